@@ -18,8 +18,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Version is stored in every result. The same scenario, seed and version give the same bytes, so
-// the version changes whenever a result does.
+// Version is the kafkasim version, which is stored in every result. The same scenario, seed and
+// version must give a byte-identical result, so the version changes whenever simulation results
+// change.
 const Version = "0.1.0"
 
 // Options configure [Run]. The zero value has the defaults of `kafkasim run`.
@@ -31,15 +32,16 @@ type Options struct {
 	Workers int
 	// Progress, if set, is called after each run, from one goroutine at a time.
 	Progress func(done, total int)
-	// Alerts loads the Prometheus rules of a scenario that has an alerts: key. Set it to the Load
-	// function of package reports/alerts. If it is nil, Run rejects such a scenario.
+	// Alerts loads the Prometheus alert rules of a scenario that has an "alerts" key in its YAML.
+	// Set it to the Load function of package reports/alerts. If it is nil, Run rejects such a
+	// scenario.
 	Alerts models.AlertLoader
 	// SkipCause skips the search for the root cause and its fixes, which needs additional runs.
 	SkipCause bool
 
 	// The remaining fields exist for the kafkasim command and may change in any release.
 
-	// Cache, if set, shares sampled incidents between calls of Run.
+	// Cache, if set, lets several calls of Run reuse each other's incident simulations.
 	Cache *models.Cache
 	// Simulator, if set, is called once instead of models.Simulate.
 	Simulator models.Simulator
@@ -48,9 +50,9 @@ type Options struct {
 }
 
 // Run simulates spec, evaluates its objectives, and finds the root cause of the worst outcome and
-// the changes that fix it. If spec has a precision: key, Run adds runs until that precision is
-// reached or max_time has elapsed. A failed objective is not an error: its verdict is in the
-// result.
+// the changes that fix it. If the scenario has a "precision" key, Run simulates more runs until
+// that precision is reached or max_time has elapsed. A failed objective is not an error: its
+// verdict is in the result.
 //
 // If ctx is done or a run fails, Run returns the error along with the result of the runs that had
 // finished. That result may be nil, and has no root cause.
@@ -59,20 +61,20 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		return nil, errors.New("the scenario is nil; read one with Load")
 	}
 	o = o.withDefaults()
-	*o.Replayer = replay.Replayer{Spec: spec, Model: o.Plane, Cache: o.Cache}
-	set, err := simulateToPrecision(ctx, o.Simulator.WithAlerts(o.Alerts), spec, models.Options{
+	*o.Replayer = replay.Replayer{Spec: spec, ModelName: o.Plane, IncidentCache: o.Cache}
+	set, err := simulateUntilPrecisionReached(ctx, o.Simulator.WithAlerts(o.Alerts), spec, models.Options{
 		Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress,
-		Cache: o.Cache, OnYearStudy: o.Replayer.SetYearStudy,
+		Cache: o.Cache, OnYearlyStudy: o.Replayer.SetYearStudy,
 	})
 	if set == nil || set.Replications == 0 {
 		return set, err
 	}
-	o.Replayer.Set = set
+	o.Replayer.Results = set
 	objectives.Evaluate(set, spec)
 	if err != nil || o.SkipCause {
 		return set, err
 	}
-	if err = o.Replayer.FindCause(ctx); err != nil {
+	if err = o.Replayer.FindRootCause(ctx); err != nil {
 		return set, cmp.Or(ctx.Err(), err)
 	}
 	return set, nil

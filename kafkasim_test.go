@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const ordersFile = "testdata/orders.yaml"
+const ordersScenarioPath = "testdata/orders.yaml"
 
 func mustLoad(t *testing.T, name string, overrides ...string) *scenario.Spec {
 	t.Helper()
@@ -30,7 +30,7 @@ func TestRunRejectsInvalidSpecAndOptions(t *testing.T) {
 		want    string
 	}{
 		{nil, kafkasim.Options{}, "the scenario is nil"},
-		{mustLoad(t, ordersFile), kafkasim.Options{Plane: "days"}, "auto, batch, flow and years"},
+		{mustLoad(t, ordersScenarioPath), kafkasim.Options{Plane: "days"}, "auto, batch, flow and years"},
 		{mustLoad(t, "testdata/alerts.yaml"), kafkasim.Options{}, "set Options.Alerts"},
 	} {
 		set, err := kafkasim.Run(t.Context(), c.spec, c.options)
@@ -42,7 +42,7 @@ func TestRunRejectsInvalidSpecAndOptions(t *testing.T) {
 
 func TestRunAddsRunsUntilThePrecisionIsReached(t *testing.T) {
 	t.Parallel()
-	spec := mustLoad(t, ordersFile, "replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}")
+	spec := mustLoad(t, ordersScenarioPath, "replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}")
 	set, err := kafkasim.Run(t.Context(), spec, kafkasim.Options{SkipCause: true})
 	if err != nil {
 		t.Fatal(err)
@@ -55,12 +55,12 @@ func TestRunAddsRunsUntilThePrecisionIsReached(t *testing.T) {
 	}
 }
 
-func TestCanceledRunReturnsTheFinishedRuns(t *testing.T) {
+func TestCanceledSimulationReturnsPartialResult(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	options := kafkasim.Options{Workers: 1, Progress: func(int, int) { cancel() }}
-	set, err := kafkasim.Run(ctx, mustLoad(t, ordersFile, "replications=1000"), options)
+	set, err := kafkasim.Run(ctx, mustLoad(t, ordersScenarioPath, "replications=1000"), options)
 	if !errors.Is(err, context.Canceled) || set == nil {
 		t.Fatalf("got error %v, want context.Canceled and a result", err)
 	}
@@ -69,7 +69,7 @@ func TestCanceledRunReturnsTheFinishedRuns(t *testing.T) {
 	}
 }
 
-func TestPackageLinksNeitherPrometheusNorTheNetwork(t *testing.T) {
+func TestPackageDoesNotImportPrometheusOrNet(t *testing.T) {
 	t.Parallel()
 	list := exec.CommandContext(t.Context(), "go", "list", "-deps", ".")
 	list.Env = append(list.Environ(), "GOOS=js", "GOARCH=wasm")

@@ -17,15 +17,15 @@ import (
 // kafkasim command has the same limit.
 const maxFileSize = 16 << 20
 
-// Load reads a scenario from the file name or, if there is no such file, the built-in scenario of
-// that name. Files that the scenario names are read relative to its directory. Each element of set
-// is an override in the form PATH=VALUE, like --set.
+// Load reads the scenario file called name or, if there is no such file, the built-in scenario with
+// that name. Files that the scenario references are read relative to its directory. Each element of
+// assignments is an override in the form PATH=VALUE, like the --set flag.
 //
 // If the scenario is invalid, the error joins one [scenario.Problem] for each mistake. Alert rules
 // are checked by [Run].
-func Load(name string, set ...string) (*scenario.Spec, error) {
-	overrides := make([]scenario.Override, len(set))
-	for i, assignment := range set {
+func Load(name string, assignments ...string) (*scenario.Spec, error) {
+	overrides := make([]scenario.Override, len(assignments))
+	for i, assignment := range assignments {
 		var err error
 		if overrides[i], err = parse.ParseOverride(assignment); err != nil {
 			return nil, fmt.Errorf("override %s: %w", assignment, err)
@@ -60,7 +60,8 @@ func readScenario(name string) ([]byte, error) {
 	if err == nil {
 		return source, nil
 	}
-	// A browser has no file system, and reports ErrUnsupported.
+	// When compiled to WebAssembly for a browser, there is no file system, and opening a file
+	// returns ErrUnsupported.
 	isMissing := errors.Is(err, fs.ErrNotExist) || errors.Is(err, errors.ErrUnsupported)
 	if info, _ := os.Stat(name); isMissing || info != nil && info.IsDir() {
 		if builtIn, found := scenarios.ByName(name); found {

@@ -38,7 +38,7 @@ func TestLoadAppliesOverridesToABuiltInScenario(t *testing.T) {
 }
 
 func TestLoadPrefersAFileToABuiltInScenario(t *testing.T) {
-	source, err := os.ReadFile(ordersFile)
+	source, err := os.ReadFile(ordersScenarioPath)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,26 +49,26 @@ func TestLoadPrefersAFileToABuiltInScenario(t *testing.T) {
 	if got := mustLoad(t, "frozen-leader").Name; got != "orders" {
 		t.Errorf("got scenario %s, want the one in the file", got)
 	}
-	mustLoad(t, "leader-crash-acks-1") // a directory does not hide a built-in scenario
+	mustLoad(t, "leader-crash-acks-1") // a directory with the same name does not hide a built-in scenario
 }
 
-func TestLoadErrors(t *testing.T) {
+func TestLoadRejectsBadFilesAndOverrides(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		name string
-		set  []string
-		want string
+		name      string
+		overrides []string
+		want      string
 	}{
 		{"leader-crash-acks-2", nil, "did you mean the built-in scenario leader-crash-acks-1?"},
 		{"testdata", nil, "cannot read the scenario"},
 		{writeTempFile(t, "large.yaml", strings.Repeat("#", 16<<20+1)), nil, "larger than 16 MiB"},
-		{ordersFile, []string{"seed"}, "override seed: "},
-		{ordersFile, []string{"cluster.brokres=3"}, "brokres"},
-		{ordersFile, []string{"alerts=[missing.yaml]"}, "missing.yaml"},
+		{ordersScenarioPath, []string{"seed"}, "override seed: "},
+		{ordersScenarioPath, []string{"cluster.brokres=3"}, "brokres"},
+		{ordersScenarioPath, []string{"alerts=[missing.yaml]"}, "missing.yaml"},
 	} {
-		spec, err := kafkasim.Load(c.name, c.set...)
+		spec, err := kafkasim.Load(c.name, c.overrides...)
 		if spec != nil || err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("Load(%s, %v): got error %v, want one with %q and no scenario", c.name, c.set, err, c.want)
+			t.Errorf("Load(%s, %v): got error %v, want one with %q and no scenario", c.name, c.overrides, err, c.want)
 		}
 	}
 	if _, err := kafkasim.Load("testdata/missing.yaml"); !errors.Is(err, fs.ErrNotExist) {

@@ -9,9 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// simulateToPrecision simulates spec. If spec has a precision: key, it doubles the number of runs
-// until the metric is precise enough. If max_time elapses first, the result is partial.
-func simulateToPrecision(ctx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
+// simulateUntilPrecisionReached simulates spec. If the scenario has a "precision" key, it doubles
+// the number of runs until the relative error of the chosen metric is small enough. If max_time
+// elapses first, the result is marked as partial.
+func simulateUntilPrecisionReached(ctx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 	precision := spec.Precision
 	if precision == nil {
 		return simulate(ctx, spec, options)
@@ -19,10 +20,10 @@ func simulateToPrecision(ctx context.Context, simulate models.Simulator, spec *s
 	deadlineCtx, cancel := context.WithTimeout(ctx, precision.MaxTime)
 	defer cancel()
 	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model == "years" {
-		return simulateYearsToPrecision(ctx, deadlineCtx, simulate, spec, options)
+		return runYearlyModelUntilPrecisionReached(ctx, deadlineCtx, simulate, spec, options)
 	}
-	var last *result.Set // result of the last completed doubling
-	options.NextReplicationCount = func(done *result.Set) int {
+	var last *result.Set // result from just before the run count was last doubled
+	options.DesiredRunCount = func(done *result.Set) int {
 		last = done
 		if done.RelativeError(precision.Metric) <= precision.RelativeError {
 			return done.Replications
@@ -33,7 +34,7 @@ func simulateToPrecision(ctx context.Context, simulate models.Simulator, spec *s
 	if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return set, err
 	}
-	if set == nil || last != nil && set.Replications < last.Replications { // the flow model restarts from zero runs at each doubling
+	if set == nil || last != nil && set.Replications < last.Replications { // the flow model starts over when the run count doubles, so last may have more runs
 		set = last
 	}
 	if set == nil || set.Replications == 0 {
@@ -43,13 +44,14 @@ func simulateToPrecision(ctx context.Context, simulate models.Simulator, spec *s
 	return set, nil
 }
 
-// simulateYearsToPrecision runs the yearly model until the metric is precise enough. It always
-// finishes the first pass, because there is no result before that, and starts further passes only
-// until deadlineCtx is done.
-func simulateYearsToPrecision(ctx, deadlineCtx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
+// runYearlyModelUntilPrecisionReached runs the yearly model repeatedly, doubling the number of runs
+// until the relative error of the chosen metric is small enough. It always finishes the first
+// round, because there is no result before that. It starts no further round after deadlineCtx is
+// done.
+func runYearlyModelUntilPrecisionReached(ctx, deadlineCtx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 	var last *result.Set
 	timedOut := false
-	options.NextReplicationCount = func(done *result.Set) int {
+	options.DesiredRunCount = func(done *result.Set) int {
 		last, timedOut = done, deadlineCtx.Err() != nil
 		if timedOut || done.RelativeError(spec.Precision.Metric) <= spec.Precision.RelativeError {
 			return done.Replications
@@ -58,7 +60,7 @@ func simulateYearsToPrecision(ctx, deadlineCtx context.Context, simulate models.
 	}
 	set, err := simulate(ctx, spec, options)
 	if set == nil {
-		set = last // a later pass was interrupted, so use the previous one
+		set = last // a later round of runs was interrupted, so use the previous round's result
 	}
 	if set != nil {
 		set.Partial = err != nil || timedOut && set.RelativeError(spec.Precision.Metric) > spec.Precision.RelativeError

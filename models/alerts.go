@@ -8,10 +8,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// An AlertEvaluator evaluates alert rules on the scrapes of one run. It is safe for concurrent use.
+// An AlertEvaluator evaluates alert rules on the simulated Prometheus scrapes of one run. It is
+// safe for concurrent use.
 type AlertEvaluator func(context.Context, *scrape.Run) ([]result.Alert, error)
 
-// An AlertLoader prepares the alert rules of spec for the model that plane selects.
+// An AlertLoader prepares the alert rules of spec for a simulation model. The plane argument names
+// the model, as the --plane flag does.
 type AlertLoader func(spec *scenario.Spec, plane string) (AlertEvaluator, error)
 
 // WithAlerts returns a Simulator that also evaluates a scenario's alert rules in each run. It calls

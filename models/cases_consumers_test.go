@@ -10,14 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// TestLagIsBoundedByDownstreamSlowdown checks that records which start processing after a slow
+// TestMaxLagMatchesDownstreamSlowdownDuration checks that records which start processing after a slow
 // database recovers are fast again, for any poll size. The maximum lag is the 10 s of the slowdown,
 // give or take a second for the 100 records processed during it.
-func TestLagIsBoundedByDownstreamSlowdown(t *testing.T) {
+func TestMaxLagMatchesDownstreamSlowdownDuration(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, records := range []string{"500", "1"} {
-		spec := loadCase(t, "database-slow-for-10s", "replications=2", "consumers.workers.config.max.poll.records="+records)
-		for _, lag := range metricValues(t, simulate(t, spec, 2), "lag.time") {
+		spec := loadTestdataScenario(t, "database-slow-for-10s", "replications=2", "consumers.workers.config.max.poll.records="+records)
+		for _, lag := range metricValuesPerRun(t, simulate(t, spec, 2), "lag.time") {
 			if lag < 9 || lag > 12 {
 				t.Errorf("polls of %s: the longest lag is %.1f s, want about 11", records, lag)
 			}
@@ -26,21 +26,22 @@ func TestLagIsBoundedByDownstreamSlowdown(t *testing.T) {
 }
 
 // TestAddedPartitionsSkipRecordsWithResetLatest checks that, with auto.offset.reset=latest, a group
-// skips the records that new partitions receive before the group discovers them. The loss is their
-// share of the load times the producer's head start, which metadata.max.age.ms bounds.
+// skips the records written to new partitions before the group discovers them. The expected loss is
+// the new partitions' record rate times the time from the first write until the discovery.
+// metadata.max.age.ms limits that time.
 func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
 	effort.SkipIfShort(t)
 	const newPartitionRate, added = 100 * 6.0 / 16, 10
-	spec := loadCase(t, "partitions-added-latest")
+	spec := loadTestdataScenario(t, "partitions-added-latest")
 	skipped, expected := 0.0, 0.0
 	for n := range 5 {
-		log, _, err := models.RecordEvents(t.Context(), spec, models.Options{}, n)
+		log, _, err := models.RecordEventLog(t.Context(), spec, models.Options{}, n)
 		if err != nil {
 			t.Fatal(err)
 		}
-		firstWrite, firstPosition := log.End, log.End
+		firstWrite, firstPosition := log.EndTime, log.EndTime
 		for i := range log.Appends {
-			if a := &log.Appends[i]; a.Partition >= added && log.Batches[a.Batch].Producer != eventlog.None {
+			if a := &log.Appends[i]; a.Partition >= added && log.Batches[a.Batch].Producer != eventlog.NoIndex {
 				firstWrite = min(firstWrite, a.At)
 			}
 		}
@@ -61,7 +62,7 @@ func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
 			}
 		}
 	}
-	// The largest measured deviation from this estimate was 10 %.
+	// The tolerance is 10 %, the largest deviation from the expected number that has been observed.
 	if expected == 0 || skipped < 0.9*expected || skipped > 1.1*expected {
 		t.Errorf("%g records are never read, want %.0f", skipped, expected)
 	}
@@ -75,8 +76,8 @@ func TestStateRestoreTimeIsIndependentOfBrokerHardware(t *testing.T) {
 	for restore, restoreSeconds := range map[string]float64{"200 MB/s": 250, "1 GB/s": 50} {
 		longest := map[string]float64{}
 		for _, machine := range []string{"m7g.xlarge", "i3en.2xlarge"} {
-			set := simulateWithModel(t, loadCase(t, "state-loaded-anew", "replications=1", "cluster.hardware="+machine, "consumers.sums.state.restore="+restore), "flow", nil)
-			longest[machine] = metricValues(t, set, "lag.time")[0]
+			set := simulateWithModel(t, loadTestdataScenario(t, "state-loaded-anew", "replications=1", "cluster.hardware="+machine, "consumers.sums.state.restore="+restore), "flow", nil)
+			longest[machine] = metricValuesPerRun(t, set, "lag.time")[0]
 		}
 		one, other := longest["m7g.xlarge"], longest["i3en.2xlarge"]
 		// The lag also includes the backlog that exists when the last partition starts restoring,
@@ -93,26 +94,27 @@ func TestColdReadsAreLimitedByDiskThroughput(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
-		// The group is 60 s behind after 70 s, then consumes less than 10 of the 20 MB/s produced,
-		// and falls behind further during the one-minute drain.
-		set := simulateWithModel(t, loadCase(t, "backlog-on-slow-disk"), model, nil)
-		for _, lag := range metricValues(t, set, "lag.time") {
+		// The consumer group is 60 s behind after 70 s. It then reads from disk at less than 10
+		// MB/s while 20 MB/s are produced, and its lag keeps growing in the minute after the
+		// producers stop.
+		set := simulateWithModel(t, loadTestdataScenario(t, "backlog-on-slow-disk"), model, nil)
+		for _, lag := range metricValuesPerRun(t, set, "lag.time") {
 			if lag < 140 || lag > 170 {
 				t.Errorf("%s: they are up to %.0f s behind, want about 155", model, lag)
 			}
 		}
 	}
-	for _, drain := range metricValues(t, simulateWithModel(t, loadCase(t, "backlog-in-a-quiet-night"), "flow", nil), "lag.drain") {
-		if drain < 600 || drain > 720 { // 270 GB, minus the page cache, at 393 MB/s
+	for _, drain := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "backlog-in-a-quiet-night"), "flow", nil), "lag.drain") {
+		if drain < 600 || drain > 720 { // time to read 270 GB, less what is cached, at 393 MB/s
 			t.Errorf("it is level after %.0f s", drain)
 		}
 	}
 }
 
-// TestMemberRestartDependsOnFramework restarts one of four members within 5 s. Kafka Streams does
+// TestConsumerRestartLagDependsOnClientFramework restarts one of four members within 5 s. Kafka Streams does
 // not leave the group on close, so its partitions are reassigned only when its 45 s session
 // expires. Connect restarts a lost task after 5 minutes, even though its worker is back.
-func TestMemberRestartDependsOnFramework(t *testing.T) {
+func TestConsumerRestartLagDependsOnClientFramework(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, c := range []struct {
@@ -121,11 +123,11 @@ func TestMemberRestartDependsOnFramework(t *testing.T) {
 		downtime  float64 // lag and downtime are in seconds
 	}{{"streams", [2]float64{44, 50}, 5}, {"spring", [2]float64{0, 4}, 5}, {"connect", [2]float64{0, 4}, 300}} {
 		for _, model := range []string{"batch", "flow"} {
-			set := simulateWithModel(t, loadCase(t, "member-of-a-framework", "replications=1", "consumers.sums.framework="+c.framework), model, nil)
-			if lag := metricValues(t, set, "lag.time")[0]; lag < c.lag[0] || lag > c.lag[1] {
+			set := simulateWithModel(t, loadTestdataScenario(t, "member-of-a-framework", "replications=1", "consumers.sums.framework="+c.framework), model, nil)
+			if lag := metricValuesPerRun(t, set, "lag.time")[0]; lag < c.lag[0] || lag > c.lag[1] {
 				t.Errorf("%s, %s: up to %.1f s behind, want %v", c.framework, model, lag, c.lag)
 			}
-			if downtime := 4*12*60 - metricValues(t, set, "consumers.time")[0]; math.Abs(downtime-c.downtime) > 1 {
+			if downtime := 4*12*60 - metricValuesPerRun(t, set, "consumers.time")[0]; math.Abs(downtime-c.downtime) > 1 {
 				t.Errorf("%s, %s: the member is away for %.1f s, want %.0f", c.framework, model, downtime, c.downtime)
 			}
 		}
@@ -138,7 +140,7 @@ func TestSingleConsumerKeepsUpWithHighRate(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
-		for _, lag := range metricValues(t, simulateWithModel(t, loadCase(t, "one-member-of-a-fast-topic", "duration=15 s", "replications=1"), model, nil), "lag.time") {
+		for _, lag := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "one-member-of-a-fast-topic", "duration=15 s", "replications=1"), model, nil), "lag.time") {
 			if lag <= 0 || lag > 0.05 {
 				t.Errorf("%s: it is up to %v s behind", model, lag)
 			}
@@ -151,8 +153,8 @@ func TestSingleConsumerKeepsUpWithHighRate(t *testing.T) {
 func TestRetentionDeletesBacklogOfOneTopicOnly(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	set := simulateWithModel(t, loadCase(t, "two-topics-one-overtaken"), "flow", nil)
-	generated, delivered, deleted := metricValues(t, set, "records.generated")[0], metricValues(t, set, "records.delivered")[0], metricValues(t, set, "records.lost.retention")[0]
+	set := simulateWithModel(t, loadTestdataScenario(t, "two-topics-one-overtaken"), "flow", nil)
+	generated, delivered, deleted := metricValuesPerRun(t, set, "records.generated")[0], metricValuesPerRun(t, set, "records.delivered")[0], metricValuesPerRun(t, set, "records.lost.retention")[0]
 	if deleted < 0.4*generated || deleted > 0.5*generated || delivered < 0.4*generated {
 		t.Errorf("of %v records %v were read and %v deleted; half of them are kept", generated, delivered, deleted)
 	}

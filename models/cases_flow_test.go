@@ -10,12 +10,13 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 )
 
-// TestFlowModelReportsCommittedLagSeries checks that the series cover the whole group, whether each
-// partition has its own series or there are too many partitions for that.
+// TestFlowModelReportsCommittedLagSeries checks that the lag.committed time series add up to the
+// lag of the whole group. It covers a topic with one series per partition, and one with too many
+// partitions for separate series.
 func TestFlowModelReportsCommittedLagSeries(t *testing.T) {
 	t.Parallel()
 	for _, partitions := range []string{"4", "100"} {
-		set := simulateWithModel(t, loadCase(t, "consumers-away-for-20min", "topics.events.partitions="+partitions), "flow", nil)
+		set := simulateWithModel(t, loadTestdataScenario(t, "consumers-away-for-20min", "topics.events.partitions="+partitions), "flow", nil)
 		var sum []float64
 		for _, s := range set.Series {
 			if strings.HasPrefix(s.Name, "lag.committed{group=readers,topic=events") {
@@ -32,12 +33,13 @@ func TestFlowModelReportsCommittedLagSeries(t *testing.T) {
 	}
 }
 
-// TestFlowModelBaselineLatencyWithLargeRecords checks that the baseline is not sampled at a higher
-// byte rate than the brokers can handle.
+// TestFlowModelBaselineLatencyWithLargeRecords checks that the flow model's fault-free produce
+// latency for 2 MiB records matches the batch model. It would be too high if the flow model
+// simulated a byte rate that overloads the brokers.
 func TestFlowModelBaselineLatencyWithLargeRecords(t *testing.T) {
 	t.Parallel()
 	median := func(model, rate string) float64 {
-		set := simulateWithModel(t, loadCase(t, "videos-of-2-mib", "producers.app.rate="+rate), model, nil)
+		set := simulateWithModel(t, loadTestdataScenario(t, "videos-of-2-mib", "producers.app.rate="+rate), model, nil)
 		latency, _ := set.Metric("produce.latency")
 		return latency.Quantiles[0].Value
 	}
@@ -49,19 +51,20 @@ func TestFlowModelBaselineLatencyWithLargeRecords(t *testing.T) {
 	}
 }
 
-// TestFlowModelGivesNoVerdictOnOverloadedDisks checks that the flow model reports no data for
-// objectives that fail in the batch model.
+// TestFlowModelGivesNoVerdictOnOverloadedDisks uses disks too slow for the load, so that the batch
+// model drops records. The flow model must then report "no data" for every objective instead of
+// passing it.
 func TestFlowModelGivesNoVerdictOnOverloadedDisks(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	spec := loadCase(t, "disks-write-half")
+	spec := loadTestdataScenario(t, "disks-write-half")
 	for _, o := range objectives.Evaluate(simulateWithModel(t, spec, "flow", nil), spec) {
 		if o.Verdict != result.NoData {
 			t.Errorf("%s: %v, want no data: %s", o.Expression, o.Verdict, o.Words)
 		}
 	}
-	set := simulateWithModel(t, loadCase(t, "disks-write-half", "duration=2 min", "replications=1"), "batch", nil)
-	if lost := metricValues(t, set, "records.lost.buffer")[0]; lost < 20_000 { // out of 120,000 records
+	set := simulateWithModel(t, loadTestdataScenario(t, "disks-write-half", "duration=2 min", "replications=1"), "batch", nil)
+	if lost := metricValuesPerRun(t, set, "records.lost.buffer")[0]; lost < 20_000 { // out of 120,000 records
 		t.Errorf("batch by batch %.0f records find no room, want a quarter", lost)
 	}
 }
@@ -73,7 +76,7 @@ func TestPreferredLeadersReturnWithDelay(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
-		set := simulateWithModel(t, loadCase(t, "brokers-restart-in-turn"), model, nil)
+		set := simulateWithModel(t, loadTestdataScenario(t, "brokers-restart-in-turn"), model, nil)
 		peak := 0.0
 		for _, s := range set.Series {
 			if strings.HasPrefix(s.Name, "leaders{") {

@@ -30,18 +30,18 @@ func TestMirrorMakerStopsAtOversizedRecord(t *testing.T) {
 			if fixed {
 				overrides = []string{"producers.mirror.config.max.request.size=4194304", "topics.copy.config.max.message.bytes=4194304"}
 			}
-			spec := loadCase(t, "mirror-of-large-records", overrides...)
+			spec := loadTestdataScenario(t, "mirror-of-large-records", overrides...)
 			set := simulateWithModel(t, spec, model, nil)
 			if warned := len(spec.Warnings) == 1 && strings.Contains(spec.Warnings[0].Message, "stops at its first record"); warned == fixed {
 				t.Errorf("%v: warnings %v", overrides, spec.Warnings)
 			}
-			lag, generated := metricValues(t, set, "lag.time{group=mirror}"), metricValues(t, set, "records.generated")
-			for i, delivered := range metricValues(t, set, "records.delivered") {
+			lag, generated := metricValuesPerRun(t, set, "lag.time{group=mirror}"), metricValuesPerRun(t, set, "records.generated")
+			for i, delivered := range metricValuesPerRun(t, set, "records.delivered") {
 				if stopped := delivered == 0 && lag[i] > 25; stopped == fixed || fixed && delivered != generated[i] {
 					t.Errorf("%s, %v: %v of %v records are read, and the mirror is up to %v s behind", model, overrides, delivered, generated[i], lag[i])
 				}
 			}
-			if targetLag := metricValues(t, set, "lag.records{group=readers}"); !fixed && targetLag[0] > 0 {
+			if targetLag := metricValuesPerRun(t, set, "lag.records{group=readers}"); !fixed && targetLag[0] > 0 {
 				t.Errorf("%s: readers of the copy lag by %v records, and there are none", model, targetLag[0])
 			}
 		}
@@ -56,14 +56,14 @@ func TestMirrorMakerLagsWhileTargetClusterIsDown(t *testing.T) {
 	t.Parallel()
 	var cache models.Cache
 	for buffer, minLag := range map[string]float64{"33554432": 19.3 * 60, "1048576": 19.9 * 60} {
-		spec := loadCase(t, "mirror-of-a-dead-cluster", "producers.mirror.config.buffer.memory="+buffer)
+		spec := loadTestdataScenario(t, "mirror-of-a-dead-cluster", "producers.mirror.config.buffer.memory="+buffer)
 		set := simulateWithModel(t, spec, "flow", &cache)
-		for _, lag := range metricValues(t, set, "lag.time{group=mirror}") {
+		for _, lag := range metricValuesPerRun(t, set, "lag.time{group=mirror}") {
 			if lag < minLag || lag > minLag+40 {
 				t.Errorf("with a buffer of %s the mirror is up to %v s behind, want %v and half a minute at most", buffer, lag, minLag)
 			}
 		}
-		for _, lag := range metricValues(t, set, "lag.time{group=readers}") {
+		for _, lag := range metricValuesPerRun(t, set, "lag.time{group=readers}") {
 			if lag > 5 {
 				t.Errorf("readers of the copy are %v s behind", lag)
 			}
@@ -86,10 +86,10 @@ func TestMirrorMakerWaitsForOfflinePartition(t *testing.T) {
 		{"flow", brokerCrash, 19, 25},
 		{"batch", brokerCrash + ", {at: 15 s, kind: consumer_crash, target: member 1 of mirror, duration: 1 s}", 45, 65}, // the lag includes session.timeout.ms
 	} {
-		set := simulateWithModel(t, loadCase(t, "mirror-of-a-dead-partition", "faults=["+c.faults+"]"), c.model, nil)
-		generated := metricValues(t, set, "records.generated")
-		for i, delivered := range metricValues(t, set, "records.delivered") {
-			lag, targetLag := metricValues(t, set, "lag.time{group=mirror}")[i], metricValues(t, set, "lag.time{group=readers}")[i]
+		set := simulateWithModel(t, loadTestdataScenario(t, "mirror-of-a-dead-partition", "faults=["+c.faults+"]"), c.model, nil)
+		generated := metricValuesPerRun(t, set, "records.generated")
+		for i, delivered := range metricValuesPerRun(t, set, "records.delivered") {
+			lag, targetLag := metricValuesPerRun(t, set, "lag.time{group=mirror}")[i], metricValuesPerRun(t, set, "lag.time{group=readers}")[i]
 			if delivered != generated[i] || lag < c.minLag || lag > c.maxLag || targetLag > 2 {
 				t.Errorf("%s, %s: %v of %v records are read; the mirror is up to %v s behind, want %v to %v, and readers of the copy %v s",
 					c.model, c.faults, delivered, generated[i], lag, c.minLag, c.maxLag, targetLag)

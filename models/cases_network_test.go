@@ -20,28 +20,28 @@ func TestProduceStallWithUnresponsiveLeader(t *testing.T) {
 		{"leader-cut-from-clients-35s", 35.1, 35.4},
 		{"leader-frozen-65s-java", 30, 30.2},
 	} {
-		set, err := models.Simulate(t.Context(), loadCase(t, c.name), models.Options{})
+		set, err := models.Simulate(t.Context(), loadTestdataScenario(t, c.name), models.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		stalls := metricValues(t, set, "produce.stall")
+		stalls := metricValuesPerRun(t, set, "produce.stall")
 		if shortest, longest := slices.Min(stalls), slices.Max(stalls); shortest < c.low || longest > c.high {
 			t.Errorf("%s: stalls of %.2f to %.2f s, want %g to %g", c.name, shortest, longest, c.low, c.high)
 		}
 	}
 }
 
-// TestConsumerLagWithUnresponsiveLeader checks that both models show the lag at the moment when the
-// clients time out. The consumers clear the backlog within 1.5 s, so the flow model must sample the
-// start of that period.
+// TestConsumerLagWithUnresponsiveLeader checks that both models report the 30 s of lag that has
+// built up when the clients' requests time out. The consumers then clear the backlog within 1.5 s,
+// so the flow model would miss the peak unless it measures lag at that moment.
 func TestConsumerLagWithUnresponsiveLeader(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, model := range []string{"batch", "flow"} {
-		set, err := models.Simulate(t.Context(), loadCase(t, "leader-frozen-65s-java", "consumers.r.processing.time=1 ms", "replications=6"), models.Options{Plane: model})
+		set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "leader-frozen-65s-java", "consumers.r.processing.time=1 ms", "replications=6"), models.Options{Plane: model})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i, lag := range metricValues(t, set, "lag.time") {
+		for i, lag := range metricValuesPerRun(t, set, "lag.time") {
 			if lag < 27 || lag > 31 {
 				t.Errorf("%s, replication %d: readers were up to %.1f s behind, want 30", model, i+1, lag)
 			}

@@ -7,10 +7,11 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// TestTooFewBrokersForOffsetsTopicInBatchModel checks that no group starts, so every record is
-// acknowledged but none is consumed (measured with one and with two brokers). A warning names the
-// setting to change, and with that change all records are consumed.
-func TestTooFewBrokersForOffsetsTopicInBatchModel(t *testing.T) {
+// TestBatchModelConsumesNothingWithoutOffsetsTopic uses fewer brokers than
+// offsets.topic.replication.factor. No group starts, so every record is acknowledged but none is
+// consumed (measured with one and with two brokers). A warning names the setting to change, and
+// with that change all records are consumed.
+func TestBatchModelConsumesNothingWithoutOffsetsTopic(t *testing.T) {
 	t.Parallel()
 	const setting = "offsets.topic.replication.factor"
 	for _, client := range []string{"java", "franz-go"} {
@@ -19,12 +20,12 @@ func TestTooFewBrokersForOffsetsTopicInBatchModel(t *testing.T) {
 			if factor != "" {
 				overrides = append(overrides, "cluster.config."+setting+"="+factor)
 			}
-			set, err := models.Simulate(t.Context(), loadCase(t, "two-brokers-default-settings", overrides...), models.Options{})
+			set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "two-brokers-default-settings", overrides...), models.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}
-			acked, delivered := metricValues(t, set, "records.acked"), metricValues(t, set, "records.delivered")
-			for i, n := range metricValues(t, set, "records.generated") {
+			acked, delivered := metricValuesPerRun(t, set, "records.acked"), metricValuesPerRun(t, set, "records.delivered")
+			for i, n := range metricValuesPerRun(t, set, "records.generated") {
 				wantDelivered := 0.0
 				if factor != "" {
 					wantDelivered = n
@@ -40,32 +41,32 @@ func TestTooFewBrokersForOffsetsTopicInBatchModel(t *testing.T) {
 	}
 }
 
-// TestTooFewBrokersForOffsetsTopicInFlowModel checks that nothing is consumed, even after the
-// members restart.
-func TestTooFewBrokersForOffsetsTopicInFlowModel(t *testing.T) {
+// TestFlowModelConsumesNothingWithoutOffsetsTopic uses too few brokers to create the offsets topic.
+// It checks that nothing is consumed, even after the consumers restart.
+func TestFlowModelConsumesNothingWithoutOffsetsTopic(t *testing.T) {
 	t.Parallel()
-	set, err := models.Simulate(t.Context(), loadCase(t, "two-brokers-default-settings", "duration=3 h",
+	set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "two-brokers-default-settings", "duration=3 h",
 		"faults=[{at: 1 h, kind: consumer_stop, target: members of r, duration: 1 h}]"), models.Options{Plane: "flow"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	waiting, members := metricValues(t, set, "records.in_flight_at_end"), metricValues(t, set, "consumers.time")
-	for i, n := range metricValues(t, set, "records.generated") {
+	waiting, members := metricValuesPerRun(t, set, "records.in_flight_at_end"), metricValuesPerRun(t, set, "consumers.time")
+	for i, n := range metricValuesPerRun(t, set, "records.generated") {
 		if n == 0 || waiting[i] != n || members[i] > 2.1*3600 {
 			t.Errorf("of %v records %v were not read, by members that ran for %v s", n, waiting[i], members[i])
 		}
 	}
 }
 
-// TestTooFewBrokersForOffsetsTopicInYearlyModel checks that the scenario is rejected, because
+// TestYearlyModelRejectsTooFewBrokersForOffsetsTopic checks that the scenario is rejected, because
 // incident impact is measured against a baseline in which nothing would be consumed.
-func TestTooFewBrokersForOffsetsTopicInYearlyModel(t *testing.T) {
+func TestYearlyModelRejectsTooFewBrokersForOffsetsTopic(t *testing.T) {
 	t.Parallel()
 	const setting = "offsets.topic.replication.factor"
-	if _, err := models.ChooseModel(loadCase(t, "two-brokers-default-settings"), "years"); err == nil || !strings.Contains(err.Error(), setting+": 2") {
+	if _, err := models.ChooseModel(loadTestdataScenario(t, "two-brokers-default-settings"), "years"); err == nil || !strings.Contains(err.Error(), setting+": 2") {
 		t.Errorf("years of a group that never starts: %v", err)
 	}
-	if _, err := models.ChooseModel(loadCase(t, "two-brokers-default-settings", "cluster.config."+setting+"=2"), "years"); err != nil {
+	if _, err := models.ChooseModel(loadTestdataScenario(t, "two-brokers-default-settings", "cluster.config."+setting+"=2"), "years"); err != nil {
 		t.Error(err)
 	}
 }

@@ -16,16 +16,16 @@ import (
 func TestGracefulRestartWhileOtherBrokersAreDown(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	set, err := models.Simulate(t.Context(), loadCase(t, "orderly-restart-while-others-away",
+	set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "orderly-restart-while-others-away",
 		"producers.app.client=franz-go", "producers.app.keys={count: 1000}"), models.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	stalls, unclean, lost := metricValues(t, set, "produce.stall"), metricValues(t, set, "elections.unclean"), metricValues(t, set, "records.lost.acked")
+	stalls, unclean, lost := metricValuesPerRun(t, set, "produce.stall"), metricValuesPerRun(t, set, "elections.unclean"), metricValuesPerRun(t, set, "records.lost.acked")
 	sum := 0.0
 	for i := range stalls {
 		sum += stalls[i]
-		if unclean[i] != 0 || lost[i] > 12 { // 60 records/s for 0.2 s
+		if unclean[i] != 0 || lost[i] > 12 { // at most 0.2 s of traffic at 60 records/s may be lost
 			t.Errorf("replication %d: %v unclean elections and %v records lost", i+1, unclean[i], lost[i])
 		}
 	}

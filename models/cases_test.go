@@ -13,9 +13,9 @@ import (
 // The scenarios in testdata/cases have outcomes that were measured on Kafka 4.3.1 or follow from
 // its source. The cases_*_test.go files check those outcomes.
 
-// loadCase parses a scenario of testdata/cases, with overrides as in --set. With -short, the
+// loadTestdataScenario parses a scenario of testdata/cases, with overrides as in --set. With -short, the
 // scenario has two replications.
-func loadCase(t *testing.T, name string, overrides ...string) *scenario.Spec {
+func loadTestdataScenario(t *testing.T, name string, overrides ...string) *scenario.Spec {
 	t.Helper()
 	path := filepath.Join("testdata", "cases", name+".yaml")
 	source, err := os.ReadFile(path)
@@ -28,9 +28,9 @@ func loadCase(t *testing.T, name string, overrides ...string) *scenario.Spec {
 	return mustParse(t, path, source, overrides...)
 }
 
-// metricValues returns the value of a metric in each replication, or its maximum if it is a
+// metricValuesPerRun returns the value of a metric in each replication, or its maximum if it is a
 // distribution.
-func metricValues(t *testing.T, set *result.Set, name string) []float64 {
+func metricValuesPerRun(t *testing.T, set *result.Set, name string) []float64 {
 	t.Helper()
 	m, ok := set.Metric(name)
 	if !ok {

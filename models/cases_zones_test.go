@@ -16,11 +16,11 @@ func TestControllerQuorumSurvivesZoneLoss(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, name := range []string{"zones-listed-by-zone", "zones-listed-in-turn"} {
-		set, err := models.Simulate(t.Context(), loadCase(t, name, "replications=6"), models.Options{})
+		set, err := models.Simulate(t.Context(), loadTestdataScenario(t, name, "replications=6"), models.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i, stall := range metricValues(t, set, "produce.stall") {
+		for i, stall := range metricValuesPerRun(t, set, "produce.stall") {
 			if stall < 7 || stall > 13.5+5+1 {
 				t.Errorf("%s, replication %d: writes stood still for %.1f s, want 7 to 19.5 s", name, i+1, stall)
 			}
@@ -31,34 +31,34 @@ func TestControllerQuorumSurvivesZoneLoss(t *testing.T) {
 	}
 }
 
-// TestLostQuorumStopsAllWrites leaves one broker, which leads half of the partitions. With acks=all
-// it waits for the lost broker, because no controller can shrink the ISR. All records produced more
-// than 2 minutes before the zone returns therefore expire, including those sent to these partitions
-// because the others had no leader.
+// TestLostQuorumStopsAllWrites loses the controller quorum and all but one broker, which leads half
+// of the partitions. With acks=all, writes to these partitions wait for the lost broker, because no
+// controller can shrink the ISR. The other partitions have no leader. All records produced more
+// than 2 minutes before the zone returns therefore expire.
 func TestLostQuorumStopsAllWrites(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
-		set, err := models.Simulate(t.Context(), loadCase(t, "quorum-lost-with-a-zone"), models.Options{Plane: model})
+		set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "quorum-lost-with-a-zone"), models.Options{Plane: model})
 		if err != nil {
 			t.Fatal(err)
 		}
 		const want = 50 * (6 - 2) * 60
-		for i, expired := range metricValues(t, set, "records.lost.expired") {
-			if expired < 0.9*want || expired > 1.1*want { // the brokers take up to 20 s to restart
+		for i, expired := range metricValuesPerRun(t, set, "records.lost.expired") {
+			if expired < 0.9*want || expired > 1.1*want { // 10 % tolerance, because the brokers take up to 20 s to restart
 				t.Errorf("%s, replication %d: %v records expired, want %v", model, i+1, expired, want)
 			}
 		}
 	}
 }
 
-// TestEarlyZoneLossLosesAllWrittenRecords loses all replicas, along with the unflushed records of
-// the last half minute, only ten seconds into the scenario. It expects 200 records for each of
-// those seconds, within 10 % for random arrivals.
+// TestEarlyZoneLossLosesAllWrittenRecords loses the machines of all replicas ten seconds into the
+// scenario. The kernel takes about 30 s to flush records to disk, so everything written so far is
+// lost: 200 records/s for 10 s, within 10 % for random arrivals.
 func TestEarlyZoneLossLosesAllWrittenRecords(t *testing.T) {
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
-		for i, lost := range metricValues(t, simulateWithModel(t, loadCase(t, "zone-lost-soon"), model, nil), "records.lost.acked") {
+		for i, lost := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "zone-lost-soon"), model, nil), "records.lost.acked") {
 			if lost < 1800 || lost > 2200 {
 				t.Errorf("%s, run %d: %v records are lost, want about 2000", model, i+1, lost)
 			}

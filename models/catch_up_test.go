@@ -12,29 +12,30 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 )
 
-// regressionMean runs a regression scenario with overrides and returns the mean of a metric.
-func regressionMean(t *testing.T, name, metric string, overrides ...string) float64 {
+// meanMetricOfRegressionScenario runs a regression scenario with overrides and returns the mean of a metric.
+func meanMetricOfRegressionScenario(t *testing.T, name, metric string, overrides ...string) float64 {
 	t.Helper()
-	_, set := runRegression(t, name, overrides...)
-	return stat.Mean(metricValues(t, set, metric), nil)
+	_, set := runRegressionScenario(t, name, overrides...)
+	return stat.Mean(metricValuesPerRun(t, set, metric), nil)
 }
 
-// TestReplacementAgreesWithDiskLoss allows a difference of 1 %, because a crash is detected 9 s
-// later than a controlled shutdown.
-func TestReplacementAgreesWithDiskLoss(t *testing.T) {
+// TestBrokerReplacementUnderReplicatesAsLongAsDiskLoss compares under_replicated.time after
+// replace_broker and after disk_loss. It allows a difference of 1 %, because a crash is detected 9
+// s later than a controlled shutdown.
+func TestBrokerReplacementUnderReplicatesAsLongAsDiskLoss(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const name, metric = "replacement-above-half-load", "under_replicated.time"
-	replaced, lost := regressionMean(t, name, metric), regressionMean(t, name, metric, "faults.0.kind=disk_loss")
+	replaced, lost := meanMetricOfRegressionScenario(t, name, metric), meanMetricOfRegressionScenario(t, name, metric, "faults.0.kind=disk_loss")
 	if !(math.Abs(lost/replaced-1) < 0.01) {
 		t.Errorf("%s is %.0f s after replace_broker and %.0f s after disk_loss", metric, replaced, lost)
 	}
 }
 
-// TestOpenUnderReplicationCountsUntilTheEnd covers each way in which a broker can stay out of the
+// TestOngoingUnderReplicationCountsUntilRunEnds covers each way in which a broker can stay out of the
 // ISR. Each of the 12 partitions may count up to 15 s less, which is the time until the fault is
 // detected.
-func TestOpenUnderReplicationCountsUntilTheEnd(t *testing.T) {
+func TestOngoingUnderReplicationCountsUntilRunEnds(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const want = 12 * 6 * 3600
@@ -42,17 +43,17 @@ func TestOpenUnderReplicationCountsUntilTheEnd(t *testing.T) {
 		"kind: broker_stop", "kind: broker_crash", "kind: broker_pause, duration: 7 h", "kind: disk_loss, duration: 350 min",
 		"kind: replace_broker, duration: 7 h", "kind: machine_loss, duration: 359 min",
 	} {
-		got := regressionMean(t, "unfinished-replacement", "under_replicated.time", "faults=[{at: 6 h, target: broker 1, "+fault+"}]")
+		got := meanMetricOfRegressionScenario(t, "unfinished-replacement", "under_replicated.time", "faults=[{at: 6 h, target: broker 1, "+fault+"}]")
 		if got > want || got < want-12*15 {
 			t.Errorf("%s: under_replicated.time is %.0f s, want %d s", fault, got, want)
 		}
 	}
 }
 
-func TestUnfinishedReassignmentPassesNoObjective(t *testing.T) {
+func TestUnfinishedReassignmentCannotPassTimeObjective(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	spec, set := runRegression(t, "unfinished-replacement", "objectives=[max(reassign.time) < 1 h, max(reassign.time) < 7 h]")
+	spec, set := runRegressionScenario(t, "unfinished-replacement", "objectives=[max(reassign.time) < 1 h, max(reassign.time) < 7 h]")
 	for i, want := range []result.Verdict{result.Fail, result.NoData} {
 		if got := objectives.Evaluate(set, spec)[i]; got.Verdict != want {
 			t.Errorf("%s: %s (%s), want %s", got.Expression, got.Verdict, got.Words, want)
@@ -60,9 +61,10 @@ func TestUnfinishedReassignmentPassesNoObjective(t *testing.T) {
 	}
 }
 
-// TestOpenIntervalsInBothModels stops the only replica of one topic and the only consumer of
-// another for the last 40 s of load.
-func TestOpenIntervalsInBothModels(t *testing.T) {
+// TestOutagesOngoingAtEndOfRunAreCounted stops the only replica of one topic and the only consumer
+// of another for the last 40 s of load. Both models must count that time, or mark the metric as
+// unfinished.
+func TestOutagesOngoingAtEndOfRunAreCounted(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	spec := mustParse(t, "open", []byte(`scenario: open
@@ -79,7 +81,7 @@ faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consu
 	for _, model := range []string{"batch", "flow"} {
 		set := simulateWithModel(t, spec, model, &cache)
 		for _, name := range []string{"leaderless.time", "produce.stall", "rebalance.pause"} {
-			if got := metricValues(t, set, name); len(got) == 0 || !(got[0] > 38 && got[0] < 46) { // the drain may or may not be included
+			if got := metricValuesPerRun(t, set, name); len(got) == 0 || !(got[0] > 38 && got[0] < 46) { // may include the 5 s after the producers stop
 				t.Errorf("%s: %s is %v s, want 40 to 45 s", model, name, got)
 			}
 		}
@@ -97,7 +99,7 @@ faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consu
 func TestLogRecoveryInTheFlowModel(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072 // seconds: MB divided by MB/s
+	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072 // log recovery times in seconds: MB to read divided by MB/s
 	for _, c := range []struct {
 		name      string
 		want      float64
@@ -113,17 +115,17 @@ func TestLogRecoveryInTheFlowModel(t *testing.T) {
 			"faults=[{at: 24 h, kind: broker_crash, target: broker 1, duration: 1 min}, {at: 1445 min, kind: broker_stop, target: broker 1, duration: 1 min}]",
 		}},
 	} {
-		if got := regressionMean(t, "log-recovery-of-full-segments", "under_replicated.time", c.overrides...) / 100; math.Abs(got-c.want) > 15 {
+		if got := meanMetricOfRegressionScenario(t, "log-recovery-of-full-segments", "under_replicated.time", c.overrides...) / 100; math.Abs(got-c.want) > 15 {
 			t.Errorf("%s: each partition is under-replicated for %.0f s, want %.0f s", c.name, got, c.want)
 		}
 	}
 }
 
-// TestYearlyModelWaitsForLongRecoveries uses crashes whose log recovery exceeds the two hours that
+// TestYearlyModelWaitsForLongLogRecovery uses crashes whose log recovery exceeds the two hours that
 // are initially simulated after an incident. Each of 100 partitions has half a 1 GiB segment on
 // average, which two threads check at 4 MB/s. The 20 % tolerance covers four standard errors of 40
 // runs with 12 crashes each, and the catch-up time.
-func TestYearlyModelWaitsForLongRecoveries(t *testing.T) {
+func TestYearlyModelWaitsForLongLogRecovery(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	spec := mustParse(t, "year", []byte(`scenario: year
@@ -135,15 +137,16 @@ producers: [{name: app, topic: events, rate: 1 MB/s, record_size: 1 KB}]
 faults: [{process: exponential, mtbf: 2190 h, each: broker, kind: broker_crash, duration: 1 min}]
 `))
 	const want = 12 * 100 * (100 * (1 << 29) / 4e6)
-	if got := stat.Mean(metricValues(t, simulateWithModel(t, spec, "years", new(models.Cache)), "under_replicated.time"), nil); !(math.Abs(got/want-1) < 0.2) {
+	if got := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "years", new(models.Cache)), "under_replicated.time"), nil); !(math.Abs(got/want-1) < 0.2) {
 		t.Errorf("under_replicated.time is %.3g s a year, want %.3g s", got, want)
 	}
 }
 
-// TestCatchUpAgreesWithTheBatchModel allows 15 % for under-replication, because the flow model
-// gives all partitions equal shares of a fetch, and a factor of 2 for the p99 of an overloaded
-// queue.
-func TestCatchUpAgreesWithTheBatchModel(t *testing.T) {
+// TestFlowModelReplicaCatchUpMatchesBatchModel compares the two models while a broker re-replicates
+// its partitions. The under-replicated time may differ by 15 %, because the flow model gives all
+// partitions equal shares of a fetch. The p99 latency of an overloaded queue may differ by a factor
+// of 2.
+func TestFlowModelReplicaCatchUpMatchesBatchModel(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: catch-up
@@ -167,14 +170,14 @@ faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
 		spec := mustParse(t, "catch-up", []byte(text), overrides...)
 		batch, flow := simulateWithModel(t, spec, "batch", &cache), simulateWithModel(t, spec, "flow", &cache)
 		for _, name := range []string{"under_replicated.time{topic=bulk}", "under_replicated.time{topic=jobs}"} {
-			if want, got := metricValues(t, batch, name)[0], metricValues(t, flow, name)[0]; !(math.Abs(got/want-1) < 0.15) {
+			if want, got := metricValuesPerRun(t, batch, name)[0], metricValuesPerRun(t, flow, name)[0]; !(math.Abs(got/want-1) < 0.15) {
 				t.Errorf("%s: %s is %.0f s in the flow model and %.0f s in the batch model", overrides, name, got, want)
 			}
 		}
 		for _, name := range []string{"produce.latency{producer=intake}", "delivery.latency"} {
 			a, _ := batch.Metric(name)
 			b, _ := flow.Metric(name)
-			if want, got := a.Column("p99")[0], b.Column("p99")[0]; !(got > want/2 && got < 2*want) {
+			if want, got := a.PerRunValues("p99")[0], b.PerRunValues("p99")[0]; !(got > want/2 && got < 2*want) {
 				t.Errorf("%s: the p99 of %s is %.3f s in the flow model and %.3f s in the batch model", overrides, name, got, want)
 			}
 		}
@@ -186,7 +189,7 @@ faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
 func TestPartitionerAvoidsPartitionBelowMinISR(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	got := regressionMean(t, "buffer-drains-during-a-long-outage", "records.lost.expired",
+	got := meanMetricOfRegressionScenario(t, "buffer-drains-during-a-long-outage", "records.lost.expired",
 		"producers=[{name: app, topic: events, rate: 4000/s, record_size: 1 KiB, client: java, partitioner: avoid_under_replicated, config: {acks: all, max.block.ms: 0}}]")
 	if got < 500 || got > 4000 {
 		t.Errorf("%.0f records expired, want 500 to 4,000", got)

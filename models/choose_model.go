@@ -10,30 +10,30 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// maxAutoBatchEvents is the most events per replication for which the batch model is chosen
-// automatically (docs/days.md). They take a few seconds on one core.
-const maxAutoBatchEvents = 20e6
+// maxEventsForBatchModel is the largest number of events per run for which the batch model is
+// chosen automatically (docs/days.md). That many events take a few seconds on one core.
+const maxEventsForBatchModel = 20e6
 
 // ChooseModel returns the name of the model that runs spec, or a user-facing error if none can. If
 // requested is "" or "auto", it picks the yearly model for long scenarios with random faults, and
 // otherwise prefers the batch model unless it would be slow.
 func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
-	batchErr, flowErr := checkBatchSupport(spec), checkFlowSupport(spec)
+	batchErr, flowErr := checkBatchModelSupport(spec), checkFlowModelSupport(spec)
 	switch requested {
 	case "batch":
 		return "batch", batchErr
 	case "flow":
 		return "flow", flowErr
 	case "years":
-		return "years", checkYearlySupport(spec)
+		return "years", checkYearlyModelSupport(spec)
 	case "", "auto":
 		if needsYearlyModel(spec) {
-			return "years", checkYearlySupport(spec)
+			return "years", checkYearlyModelSupport(spec)
 		}
 	default:
 		return "", fmt.Errorf("there is no plane %s; there are auto, batch, flow and years", requested)
 	}
-	exceededLimit := exceededBatchLimit(spec)
+	exceededLimit := describeExceededBatchModelLimit(spec)
 	switch {
 	case batchErr == nil && exceededLimit == "":
 		return "batch", nil
@@ -43,16 +43,16 @@ func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
 	return "", noSuitableModelError(spec, batchErr, exceededLimit)
 }
 
-// checkBatchSupport returns an error if the batch model cannot run spec.
-func checkBatchSupport(spec *scenario.Spec) error {
+// checkBatchModelSupport returns an error if the batch model cannot run spec.
+func checkBatchModelSupport(spec *scenario.Spec) error {
 	if unsupported := spec.UnsupportedBy(scenario.BatchModel); len(unsupported) > 0 {
 		return fmt.Errorf("scenario %s: %s", spec.Name, unsupported[0].Message)
 	}
 	return checkSharedDiskLimit(spec)
 }
 
-// checkFlowSupport returns an error if the flow model cannot run spec.
-func checkFlowSupport(spec *scenario.Spec) error {
+// checkFlowModelSupport returns an error if the flow model cannot run spec.
+func checkFlowModelSupport(spec *scenario.Spec) error {
 	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
 		return fmt.Errorf("scenario %s: %s", spec.Name, unsupported[0].Message)
 	}
@@ -85,22 +85,22 @@ func noSuitableModelError(spec *scenario.Spec, batchErr error, exceededLimit str
 		"%s can only be simulated batch by batch, which takes long for %s; leave it out, simulate a shorter time or lower rates, or force it with --plane batch", feature, exceededLimit)}
 }
 
-// exceededBatchLimit describes the size that keeps the batch model from being chosen automatically,
-// or returns "" if spec is small enough.
-func exceededBatchLimit(spec *scenario.Spec) string {
-	if partitions := countPartitions(spec); partitions > maxAutoBatchPartitions {
+// describeExceededBatchModelLimit returns the partition or event count, as text, that is too large
+// for the batch model to be chosen automatically. It returns "" if spec is small enough.
+func describeExceededBatchModelLimit(spec *scenario.Spec) string {
+	if partitions := countPartitions(spec); partitions > maxPartitionsForBatchModel {
 		return fmt.Sprintf("%d partitions", partitions)
 	}
-	if events := batch.EstimateEvents(spec); events > maxAutoBatchEvents {
+	if events := batch.EstimateEvents(spec); events > maxEventsForBatchModel {
 		return fmt.Sprintf("about %.0f million events a run", events/1e6)
 	}
 	return ""
 }
 
-// maxAutoBatchPartitions is the most partitions for which the batch model is chosen automatically.
+// maxPartitionsForBatchModel is the most partitions for which the batch model is chosen automatically.
 // Each invariant check visits every partition, which takes a few seconds per replication at this
 // size.
-const maxAutoBatchPartitions = 20_000
+const maxPartitionsForBatchModel = 20_000
 
 func countPartitions(spec *scenario.Spec) int {
 	n := 0
@@ -128,8 +128,8 @@ func checkSharedDiskLimit(spec *scenario.Spec) error {
 	return nil
 }
 
-// Grid returns the time grid of a scenario's time series, which measured runs also use.
-func Grid(spec *scenario.Spec) (result.Grid, error) {
+// TimeSeriesGrid returns the time grid of a scenario's time series, which measured runs also use.
+func TimeSeriesGrid(spec *scenario.Spec) (result.Grid, error) {
 	batchModel, err := batch.New(spec)
 	if err != nil {
 		return result.Grid{}, err

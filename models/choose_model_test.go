@@ -8,7 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// highRateDayScenario is far too large for the batch model.
+// highRateDayScenario is a 24-hour scenario at 200,000 records/s, far too large for the batch
+// model.
 const highRateDayScenario = `
 scenario: day
 duration: 24 h
@@ -76,8 +77,8 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 	}
 }
 
-// TestChooseModelNamesBatchOnlySetting checks that the error also names an unsupported feature that
-// is a scenario setting instead of a fault.
+// TestChooseModelNamesBatchOnlySetting uses a scenario that is too long for the batch model, with a
+// consumer setting that the flow model does not support. The error must name that setting.
 func TestChooseModelNamesBatchOnlySetting(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: long

@@ -14,9 +14,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// runTextInBothModels runs a scenario in the batch model and in the flow model, with different
+// runYAMLInBatchAndFlowModels runs a scenario in the batch model and in the flow model, with different
 // seeds.
-func runTextInBothModels(t *testing.T, text string, runs int, overrides ...scenario.Override) (batchSet, flowSet *result.Set) {
+func runYAMLInBatchAndFlowModels(t *testing.T, text string, runs int, overrides ...scenario.Override) (batchSet, flowSet *result.Set) {
 	t.Helper()
 	sets := make([]*result.Set, 2)
 	for i, model := range []string{"batch", "flow"} {
@@ -25,7 +25,7 @@ func runTextInBothModels(t *testing.T, text string, runs int, overrides ...scena
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		set, err := Simulate(t.Context(), spec, Options{Plane: model, Workers: 2, IncidentSamples: 4})
+		set, err := Simulate(t.Context(), spec, Options{Plane: model, Workers: 2, SamplesPerIncident: 4})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +56,7 @@ faults:
 		{"before_processing", memberCrash, "records.lost.skipped", "records.duplicated.consumed"},
 		{"after_processing", otherMemberStop, "records.duplicated.consumed", "records.lost.skipped"},
 	} {
-		batchSet, flowSet := runTextInBothModels(t, text+c.fault, 20, scenario.Override{Path: "consumers.g.commit", Value: c.commit})
+		batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text+c.fault, 20, scenario.Override{Path: "consumers.g.commit", Value: c.commit})
 		v := compareMeans(valuesPerRun(batchSet, c.affectedMetric), valuesPerRun(flowSet, c.affectedMetric), 0.2)
 		t.Logf("%s: %s: %s", c.commit, c.affectedMetric, v.summary)
 		if v.exceedsTolerance || stat.Mean(valuesPerRun(flowSet, c.affectedMetric), nil) < 100 {
@@ -85,10 +85,10 @@ faults:
   - {at: 10 s, kind: consumer_stop, target: member 2 of g, duration: 60 s}
 `
 	for _, reset := range []string{"earliest", "latest"} {
-		batchSet, flowSet := runTextInBothModels(t, text, 6, scenario.Override{Path: "consumers.g.config", Value: "{auto.offset.reset: " + reset + "}"})
-		// With latest, the group skips the remaining records, most of which are deleted soon
-		// afterwards. The batch model counts those as lost to retention and the flow model as
-		// skipped, so compare the sum.
+		batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text, 6, scenario.Override{Path: "consumers.g.config", Value: "{auto.offset.reset: " + reset + "}"})
+		// With auto.offset.reset=latest, the group skips the remaining records, most of which are
+		// deleted soon afterwards. The batch model counts these records as lost to retention and
+		// the flow model as skipped, so the test compares the sum of both counts.
 		neverConsumed := func(set *result.Set) []float64 {
 			lost := slices.Clone(valuesPerRun(set, "records.lost.retention"))
 			floats.Add(lost, valuesPerRun(set, "records.lost.skipped"))

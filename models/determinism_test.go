@@ -31,9 +31,9 @@ func TestResultsAreByteForByteReproducible(t *testing.T) {
 	names := []string{"unclean-election-elr-off", "leader-crash-acks-1", "consumer-crash-cooperative"}
 	for _, name := range names[:effort.ByTestMode(1, 2, 3)] {
 		overrides := []string{"replications=3", "drain=20 s"}
-		spec := loadEmbedded(t, name, overrides...)
+		spec := loadEmbeddedScenario(t, name, overrides...)
 		want := resultJSON(t, spec, 1)
-		for cores, again := range []*scenario.Spec{spec, loadEmbedded(t, name, overrides...)} {
+		for cores, again := range []*scenario.Spec{spec, loadEmbeddedScenario(t, name, overrides...)} {
 			before := runtime.GOMAXPROCS(cores + 1)
 			got := resultJSON(t, again, 2)
 			runtime.GOMAXPROCS(before)
@@ -41,7 +41,7 @@ func TestResultsAreByteForByteReproducible(t *testing.T) {
 				t.Errorf("%s: two workers on %d cores give another result: %s", name, cores+1, firstDifference(want, got))
 			}
 		}
-		if other := resultJSON(t, loadEmbedded(t, name, append(overrides, "seed=2")...), 2); other == want {
+		if other := resultJSON(t, loadEmbeddedScenario(t, name, append(overrides, "seed=2")...), 2); other == want {
 			t.Errorf("%s: another seed gives the same result", name)
 		}
 	}
@@ -71,7 +71,7 @@ func TestIdleTopicDoesNotAffectOtherTopics(t *testing.T) {
 		idle := fmt.Sprintf("  - {name: idle, partitions: %d, replication_factor: 3}\n", partitions)
 		text = strings.Replace(text, where[0], fmt.Sprintf(where[1], idle), 1)
 		const runs = "replications=12"
-		without, with := simulate(t, loadEmbedded(t, name, runs), 2), simulate(t, mustParse(t, name, []byte(text), runs), 2)
+		without, with := simulate(t, loadEmbeddedScenario(t, name, runs), 2), simulate(t, mustParse(t, name, []byte(text), runs), 2)
 		if n := compareLabelledMetrics(t, name, with, without); n < 30 {
 			t.Errorf("%s: %d metrics with a topic's, producer's or group's label to compare, want 30 and more", name, n)
 		}
@@ -95,7 +95,7 @@ func compareLabelledMetrics(t *testing.T, name string, with, without *result.Set
 		}
 		n++
 		for _, c := range m.Samples {
-			sumWithout, valuesWith := 0.0, other.Column(c.Name)
+			sumWithout, valuesWith := 0.0, other.PerRunValues(c.Name)
 			var differences []float64
 			for r, v := range c.Values {
 				if d := valuesWith[r] - v; !math.IsNaN(d) {

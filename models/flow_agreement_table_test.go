@@ -26,13 +26,14 @@ type modelDifference struct {
 	relativeError, uncertainty float64
 }
 
-// maxTableUncertainty is the relative uncertainty above which a difference is left out of the
-// table.
-const maxTableUncertainty = 0.5
+// maxUncertaintyInAccuracyTable is the relative uncertainty above which a difference between the
+// flow and batch models is left out of the accuracy table.
+const maxUncertaintyInAccuracyTable = 0.5
 
-// writeDifferenceTable writes one row per metric: the number of scenarios with a usable difference,
-// the median difference, and the largest significant one.
-func writeDifferenceTable(t *testing.T, all []modelDifference) {
+// writeModelDifferenceTable writes a Markdown table of the differences between the flow and batch
+// models. Each metric's row has the number of scenarios in which the difference is precise enough
+// to report, the median difference, and the largest significant one.
+func writeModelDifferenceTable(t *testing.T, all []modelDifference) {
 	t.Helper()
 	if *differenceTableFlag == "" {
 		return
@@ -42,7 +43,7 @@ func writeDifferenceTable(t *testing.T, all []modelDifference) {
 	for _, m := range comparedMetrics() {
 		var ofMetric []modelDifference
 		for _, d := range all {
-			if d.metric == m.name && d.uncertainty < maxTableUncertainty {
+			if d.metric == m.name && d.uncertainty < maxUncertaintyInAccuracyTable {
 				ofMetric = append(ofMetric, d)
 			}
 		}

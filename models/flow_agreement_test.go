@@ -27,10 +27,10 @@ import (
 //nolint:gochecknoglobals // flags are registered before tests run
 var accuracyRunsFlag = flag.Int("day.runs", 0, "runs of each plane in TestFlowModelAccuracy; 0: 8 or 20, and 60 in make long")
 
-// accuracyRuns returns how many runs of each model TestFlowModelAccuracy compares. Scenarios that
+// accuracyTestRunCount returns how many runs of each model TestFlowModelAccuracy compares. Scenarios that
 // must detect a deliberate bug, here or in internal/mutation, need 20. For the others, 8 are enough
 // to show gross errors.
-func accuracyRuns(name string) int {
+func accuracyTestRunCount(name string) int {
 	switch name {
 	case "all-brokers-die", "broker-stays-away", "brokers-die-franz-go", "java-member-frozen", "leader-dies", "member-frozen",
 		"member-pauses", "only-leader-frozen", "two-racks-die":
@@ -72,16 +72,16 @@ func TestFlowModelAccuracy(t *testing.T) {
 	for _, file := range accuracyScenarioFiles(t) {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		t.Run(name, func(t *testing.T) {
-			batchResult, flowResult := runBatchAndFlow(t, file, accuracyRuns(name), nil)
+			batchResult, flowResult := runBatchAndFlow(t, file, accuracyTestRunCount(name), nil)
 			if name == "leader-dies" {
 				checkDetectsWrongSessionTimeout(t, file, batchResult)
 			}
 			caughtUp := consumersKeepUp(batchResult) && consumersKeepUp(flowResult)
 			if caughtUp {
-				compareSteadyLag(t, batchResult, flowResult)
+				compareSteadyStateLag(t, batchResult, flowResult)
 			}
 			for _, m := range comparedMetrics() {
-				if caughtUp && strings.HasPrefix(m.name, "lag.") || m.name == "lag.drain" && drainsWithinTwoPolls(batchResult) {
+				if caughtUp && strings.HasPrefix(m.name, "lag.") || m.name == "lag.drain" && lagDrainsWithinTwoPolls(batchResult) {
 					continue
 				}
 				if name == "follower-holds-up-all" && m.name == "lag.time" {
@@ -96,28 +96,28 @@ func TestFlowModelAccuracy(t *testing.T) {
 					m.tolerance *= 2
 				}
 				v := compareMeans(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name), m.tolerance)
-				tails := compareTails(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name))
+				tails := compare90thPercentiles(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name))
 				t.Logf("%-28s %s; 9 of 10 runs: %s", m.name, v.summary, tails.summary)
 				found = append(found, modelDifference{m.name, name, v.relativeError, v.uncertainty})
 				if v.exceedsTolerance {
 					t.Errorf("%s: %s; %.0f %% is allowed", m.name, v.summary, 100*m.tolerance)
 				}
 				if tails.exceedsTolerance {
-					t.Errorf("%s, 90th percentile: %s; %.0f %% is allowed", m.name, tails.summary, 100*tailTolerance)
+					t.Errorf("%s, 90th percentile: %s; %.0f %% is allowed", m.name, tails.summary, 100*p90RelativeTolerance)
 				}
 			}
 		})
 	}
-	writeDifferenceTable(t, found)
+	writeModelDifferenceTable(t, found)
 }
 
-// consumersKeepUp reports whether the peak lag averages less than a second, in which case it
-// depends on just a poll or two.
+// consumersKeepUp reports whether the peak lag averages less than a second. So small a lag depends
+// on the timing of just one or two polls.
 func consumersKeepUp(set *result.Set) bool { return stat.Mean(valuesPerRun(set, "lag.time"), nil) < 1 }
 
-// drainsWithinTwoPolls reports whether consumers catch up within two polls, which is less than the
+// lagDrainsWithinTwoPolls reports whether consumers catch up within two polls, which is less than the
 // flow model resolves.
-func drainsWithinTwoPolls(set *result.Set) bool {
+func lagDrainsWithinTwoPolls(set *result.Set) bool {
 	return stat.Mean(valuesPerRun(set, "lag.drain"), nil) < 2*maxPollSeconds
 }
 
@@ -125,9 +125,9 @@ func drainsWithinTwoPolls(set *result.Set) bool {
 // only at its end.
 const maxPollSeconds = 0.25
 
-// compareSteadyLag compares the lag of consumers that keep up, using an absolute tolerance in
+// compareSteadyStateLag compares the lag of consumers that keep up, using an absolute tolerance in
 // seconds instead of a relative one.
-func compareSteadyLag(t *testing.T, batchResult, flowResult *result.Set) {
+func compareSteadyStateLag(t *testing.T, batchResult, flowResult *result.Set) {
 	t.Helper()
 	a, b := valuesPerRun(batchResult, "lag.time"), valuesPerRun(flowResult, "lag.time")
 	v := compareMeans(a, b, maxPollSeconds/stat.Mean(a, nil))
@@ -161,12 +161,12 @@ func accuracyScenarioFiles(t *testing.T) []string {
 // a different seed.
 func runBatchAndFlow(t *testing.T, file string, runs int, overrides []scenario.Override) (batchResult, flowResult *result.Set) {
 	t.Helper()
-	return runBatchAndModel(t, file, runs, overrides, "flow")
+	return runBatchAndGivenModel(t, file, runs, overrides, "flow")
 }
 
-// runBatchAndModel runs a scenario file in the batch model, and in the given model with overrides
+// runBatchAndGivenModel runs a scenario file in the batch model, and in the given model with overrides
 // and a different seed.
-func runBatchAndModel(t *testing.T, file string, runs int, overrides []scenario.Override, model string) (batchResult, other *result.Set) {
+func runBatchAndGivenModel(t *testing.T, file string, runs int, overrides []scenario.Override, model string) (batchResult, other *result.Set) {
 	t.Helper()
 	return runFileWithModel(t, "batch", file, runs, 1001, nil), runFileWithModel(t, model, file, runs, 2002, overrides)
 }
@@ -182,7 +182,7 @@ func runFileWithModel(t *testing.T, model, file string, runs int, seed uint64, o
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := Simulate(context.Background(), spec, Options{Plane: model, Workers: runtime.GOMAXPROCS(0), IncidentSamples: max(1, runs/2)})
+	set, err := Simulate(context.Background(), spec, Options{Plane: model, Workers: runtime.GOMAXPROCS(0), SamplesPerIncident: max(1, runs/2)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -203,19 +203,19 @@ func valuesPerRun(set *result.Set, name string) []float64 {
 			column = "mean"
 		}
 	}
-	return result.DropNaN(m.Column(column))
+	return result.DropNaN(m.PerRunValues(column))
 }
 
 // A sampleComparison is the result of testing whether two samples differ by more than a tolerance.
 type sampleComparison struct {
 	exceedsTolerance           bool
 	summary                    string
-	relativeError, uncertainty float64 // the difference and its interval's half-width, relative to the batch model
+	relativeError, uncertainty float64 // the difference and its confidence half-width, as fractions of the batch value
 }
 
-// compareMeans uses Welch's 99.9 % interval for the difference of means. With about a hundred
-// comparisons, at most one test run in ten fails by chance, and only if the true difference is at
-// the tolerance.
+// compareMeans tests whether the means of the two models differ by more than the tolerance, using
+// Welch's 99.9 % confidence interval. With about a hundred comparisons, at most one test run in ten
+// fails by chance, and only if the true difference is at the tolerance.
 func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) sampleComparison {
 	if len(batchResult) < 2 || len(flowResult) < 2 {
 		return sampleComparison{
@@ -225,7 +225,7 @@ func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) 
 	}
 	a, va := stat.MeanVariance(batchResult, nil)
 	b, vb := stat.MeanVariance(flowResult, nil)
-	ea, eb := va/float64(len(batchResult)), vb/float64(len(flowResult)/2) // the flow runs share half as many incident samples
+	ea, eb := va/float64(len(batchResult)), vb/float64(len(flowResult)/2) // halved, because every two flow runs share one simulated incident
 	halfWidth := 0.0
 	if ea+eb > 0 {
 		nu := (ea + eb) * (ea + eb) / (ea*ea/float64(len(batchResult)-1) + eb*eb/float64(max(1, len(flowResult)/2-1)))
@@ -234,12 +234,12 @@ func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) 
 	return compareWithTolerance(a, b, halfWidth, relativeTolerance)
 }
 
-// compareTails is like compareMeans but compares 90th percentiles, which describe a bad run. The
+// compare90thPercentiles is like compareMeans but compares 90th percentiles, which describe a bad run. The
 // interval contains 99.9 % of the bootstrapped differences (the percentile interval of Efron and
 // Tibshirani, An Introduction to the Bootstrap, 1993, 13.3). A normal interval would not fit,
 // because the worst tenth of the runs often forms a separate mode.
-func compareTails(batchResult, flowResult []float64) sampleComparison {
-	if len(batchResult) < minRunsForTails || len(flowResult) < minRunsForTails {
+func compare90thPercentiles(batchResult, flowResult []float64) sampleComparison {
+	if len(batchResult) < minRunsForP90 || len(flowResult) < minRunsForP90 {
 		return sampleComparison{summary: fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)), relativeError: math.NaN(), uncertainty: math.Inf(1)}
 	}
 	const tail, resamples = 0.9, 4000
@@ -251,12 +251,12 @@ func compareTails(batchResult, flowResult []float64) sampleComparison {
 		return stats.Quantile(sample, tail)
 	}
 	a, b := stats.Quantile(batchResult, tail), stats.Quantile(flowResult, tail)
-	batchSample, flowSample := make([]float64, len(batchResult)), make([]float64, len(flowResult)/2) // the flow runs share half as many incident samples
+	batchSample, flowSample := make([]float64, len(batchResult)), make([]float64, len(flowResult)/2) // halved, because every two flow runs share one simulated incident
 	differences := make([]float64, resamples)
 	for i := range differences {
 		differences[i] = resample(flowResult, flowSample) - resample(batchResult, batchSample)
 	}
-	low, high, allowed := stats.Quantile(differences, 0.0005), stats.Quantile(differences, 0.9995), tailTolerance*math.Abs(a)
+	low, high, allowed := stats.Quantile(differences, 0.0005), stats.Quantile(differences, 0.9995), p90RelativeTolerance*math.Abs(a)
 	return sampleComparison{
 		exceedsTolerance: low > allowed || high < -allowed,
 		summary:          fmt.Sprintf("truth %.4g, day %.4g (by %.3g to %.3g)", a, b, low, high),
@@ -264,12 +264,12 @@ func compareTails(batchResult, flowResult []float64) sampleComparison {
 	}
 }
 
-// tailTolerance is the relative tolerance for the 90th percentile of any metric. The flow model
-// derives that percentile from only three of its 30 incident samples.
-const tailTolerance = 0.2
+// p90RelativeTolerance is the relative tolerance for the 90th percentile of any metric. It is wide
+// because the flow model derives that percentile from only three of its 30 simulated incidents.
+const p90RelativeTolerance = 0.2
 
-// minRunsForTails is the fewest runs from which a 90th percentile is estimated.
-const minRunsForTails = 20
+// minRunsForP90 is the fewest runs from which a 90th percentile is estimated.
+const minRunsForP90 = 20
 
 // compareWithTolerance compares the flow model's value b with the batch model's value a, given the
 // half-width of the confidence interval of their difference.

@@ -9,8 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-// TestFlowModelMatchesBatchModelInIncidents covers differences that the generated comparison once
-// found. They fail the test even if the result reports them as an approximation.
+// TestFlowModelMatchesBatchModelInIncidents has regression cases for differences between the two
+// models that were found with randomly generated scenarios. A difference fails the test even if the
+// result reports the metric as approximate.
 func TestFlowModelMatchesBatchModelInIncidents(t *testing.T) {
 	effort.SkipIfShort(t)
 	const text = `scenario: incident
@@ -47,15 +48,15 @@ faults: [{at: 10 s, kind: broker_pause, target: leader of t-0, duration: 12 s}]
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var means []float64
-			for _, model := range bothModels() {
-				set, err := generatedRun{text: text, model: model, runs: c.runs}.simulate(c.overrides...)
+			for _, model := range batchAndFlowModelNames() {
+				set, err := generatedScenarioRunner{scenarioYAML: text, modelName: model, runCount: c.runs}.simulate(c.overrides...)
 				if err != nil {
 					t.Fatal(err)
 				}
 				means = append(means, stat.Mean(valuesPerRun(set, c.metric), nil))
 			}
-			// The tolerance of 25 % plus one unit is that of the generated comparison; these cases
-			// meet it with only a few runs.
+			// The tolerance, 25 % plus one second or record, is like that of
+			// TestFlowModelAgreesWithBatchModel. These scenarios meet it with only a few runs.
 			batch, flow := means[0], means[1]
 			if t.Logf("%s: batch %.4g, flow %.4g", c.metric, batch, flow); !(math.Abs(flow-batch) <= 0.25*batch+1) {
 				t.Errorf("%s is %.4g in the flow model and %.4g in the batch model", c.metric, flow, batch)

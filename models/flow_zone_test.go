@@ -27,18 +27,18 @@ consumers:
 faults: [{at: 1 h, kind: rack_loss, target: rack 1, duration: 1 h}]
 `
 
-// TestZoneLossAddsLittleLoadToSurvivors checks broker load against a calculation, for W bytes/s
+// TestZoneLossAddsLittleLoadToSurvivingBrokers checks broker load against a calculation, for W bytes/s
 // produced, R replicas, G groups and B brokers. Before the loss, a disk writes W·R/B and a link
 // sends W·(G+R−1)/B. With one replica of each partition down, the remaining two thirds of the
 // brokers write W·(R−1)/(⅔B) and send W·(G+R−2)/(⅔B). Disks stay at 100 MB/s, and links go from 133
 // to 150 MB/s, not 200.
-func TestZoneLossAddsLittleLoadToSurvivors(t *testing.T) {
+func TestZoneLossAddsLittleLoadToSurvivingBrokers(t *testing.T) {
 	effort.SkipIfShort(t)
 	spec, problems := scenarios.Parse("zone.yaml", []byte(zoneLossScenario), nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := Simulate(context.Background(), spec, Options{Plane: "flow", Workers: 2, IncidentSamples: 12})
+	set, err := Simulate(context.Background(), spec, Options{Plane: "flow", Workers: 2, SamplesPerIncident: 12})
 	if err != nil {
 		t.Fatal(err)
 	}

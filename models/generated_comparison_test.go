@@ -21,46 +21,49 @@ import (
 // must be within the metric's tolerance, or its result must list the metric as an approximation.
 // docs/days.md has the tolerances and the approximations.
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
-	kinds := sharedFaultKinds()
+	kinds := faultKindsSupportedByBothModels()
 	features := slices.Concat(clusterFeatures(), producerFeatures(), consumerFeatures())
-	// The default effort level covers every kind of fault and every feature at least once.
+	// In the default test mode, the seeds cover every kind of fault and every scenario feature at
+	// least once.
 	for seed := range effort.ByTestMode(1, max(len(kinds), len(features)), 160) {
-		// The offset pairs each feature with a different kind of fault in each round.
+		// Each pass over the features is shifted by one, so that a feature is paired with different
+		// kinds of fault.
 		kind, feature := kinds[seed%len(kinds)], features[(seed+seed/len(features))%len(features)]
 		t.Run(fmt.Sprint(seed, "-", kind, "-", feature.name), func(t *testing.T) {
 			d := newScenarioDraft("comparison", seed)
-			feature.add(d)
-			addSharedFault(d, kind)
-			checkGenerated(t, d.text(), compareModels)
+			feature.addToScenario(d)
+			addFaultSupportedByBothModels(d, kind)
+			checkGeneratedScenario(t, d.toYAML(), compareModels)
 		})
 	}
 }
 
 func TestGeneratorCoversTheFaultsOfTheFlowModel(t *testing.T) {
-	generated := sharedFaultKinds()
+	generated := faultKindsSupportedByBothModels()
 	for _, kind := range scenario.AllFaultKinds() {
 		fault := scenario.Fault{Kind: kind}
 		unsupported, _ := flow.FindUnsupported(&scenario.Spec{Faults: []scenario.Fault{fault}})
 		// An evacuation needs two clusters, and the batch model simulates one.
-		if unsupported == "" && kind != scenario.Evacuation && !slices.Contains(generated, kind) {
+		if unsupported == "" && kind != scenario.ClusterEvacuation && !slices.Contains(generated, kind) {
 			t.Errorf("the flow model accepts %s, but addSharedFault does not generate it", kind)
 		}
 	}
 }
 
-// compareModels first looks for differences with a few runs. If it sees any, it repeats the
-// comparison with enough runs for a confidence interval.
-func compareModels(text string) (found []violation, err error) {
+// compareModels runs a scenario in the batch and flow models and returns the metrics that differ.
+// It first uses a few runs. If any metric seems to differ, it repeats the comparison with enough
+// runs for a confidence interval.
+func compareModels(text string) (found []propertyViolation, err error) {
 	cache := new(Cache)
 	for _, stage := range []struct {
 		runs    int
 		differs func(batch, flow []float64, allowed float64) bool
-	}{{4, mayDiffer}, {20, differsSignificantly}} {
-		c := modelComparison{differs: stage.differs}
-		if c.batch, err = (generatedRun{text: text, model: "batch", runs: stage.runs}).simulate(); err != nil {
+	}{{4, meansMayDiffer}, {20, differsSignificantly}} {
+		c := modelComparison{differsBeyondTolerance: stage.differs}
+		if c.batchResult, err = (generatedScenarioRunner{scenarioYAML: text, modelName: "batch", runCount: stage.runs}).simulate(); err != nil {
 			return nil, err
 		}
-		if c.flow, err = (generatedRun{text: text, model: "flow", runs: stage.runs, cache: cache}).simulate(); err != nil {
+		if c.flowResult, err = (generatedScenarioRunner{scenarioYAML: text, modelName: "flow", runCount: stage.runs, cache: cache}).simulate(); err != nil {
 			return nil, err
 		}
 		if found, err = c.violations(); err != nil || len(found) == 0 {
@@ -70,8 +73,8 @@ func compareModels(text string) (found []violation, err error) {
 	return found, err
 }
 
-// mayDiffer reports whether the means are further apart than allowed plus two standard errors.
-func mayDiffer(batch, flow []float64, allowed float64) bool {
+// meansMayDiffer reports whether the means are further apart than allowed plus two standard errors.
+func meansMayDiffer(batch, flow []float64, allowed float64) bool {
 	variance := 0.0
 	for _, values := range [][]float64{batch, flow} {
 		if len(values) > 1 {
@@ -81,8 +84,8 @@ func mayDiffer(batch, flow []float64, allowed float64) bool {
 	return math.Abs(stat.Mean(flow, nil)-stat.Mean(batch, nil)) > allowed+2*math.Sqrt(variance)
 }
 
-// differsSignificantly reports whether the whole 99.9 % interval of the difference lies beyond
-// allowed.
+// differsSignificantly reports whether the whole 99.9 % confidence interval of the difference
+// between the two models' means lies beyond the allowed difference.
 func differsSignificantly(batch, flow []float64, allowed float64) bool {
 	// compareMeans takes a tolerance relative to the batch model's mean, so shift both samples to
 	// keep that mean from being 0.
@@ -103,14 +106,14 @@ type reportedApproximation struct {
 }
 
 type modelComparison struct {
-	batch, flow    *result.Set
-	differs        func(batch, flow []float64, allowed float64) bool
-	approximations []reportedApproximation
+	batchResult, flowResult *result.Set
+	differsBeyondTolerance  func(batch, flow []float64, allowed float64) bool
+	approximations          []reportedApproximation
 }
 
-func (c *modelComparison) violations() (found []violation, err error) {
+func (c *modelComparison) violations() (found []propertyViolation, err error) {
 	var file bytes.Buffer
-	if err := c.flow.WriteJSON(&file); err != nil {
+	if err := c.flowResult.WriteJSON(&file); err != nil {
 		return nil, err
 	}
 	reported := struct {
@@ -119,15 +122,15 @@ func (c *modelComparison) violations() (found []violation, err error) {
 	if err := json.Unmarshal(file.Bytes(), &reported); err != nil {
 		return nil, err
 	}
-	for i := range c.batch.Metrics {
-		batch := &c.batch.Metrics[i]
-		flow, ok := c.flow.Metric(batch.Name)
+	for i := range c.batchResult.Metrics {
+		batch := &c.batchResult.Metrics[i]
+		flow, ok := c.flowResult.Metric(batch.Name)
 		if !ok {
 			found = append(found, newViolation(batch.Name, "the flow model does not report it"))
 			continue
 		}
 		for _, column := range batch.Samples {
-			if difference := c.compare(batch, flow, column.Name); difference != "" {
+			if difference := c.describeDifference(batch, flow, column.Name); difference != "" {
 				found = append(found, newViolation(batch.Name, "%s %s", column.Name, difference))
 			}
 		}
@@ -135,20 +138,21 @@ func (c *modelComparison) violations() (found []violation, err error) {
 	return found, nil
 }
 
-// compare describes how one statistic of a metric differs, or returns "" if the difference is within
+// describeDifference describes how one statistic of a metric differs, or returns "" if the difference is within
 // the tolerance or is reported as an approximation.
-func (c *modelComparison) compare(batch, flow *result.Metric, statistic string) string {
+func (c *modelComparison) describeDifference(batch, flow *result.Metric, statistic string) string {
 	name := withoutLabels(batch.Name)
-	a, b := result.DropNaN(batch.Column(statistic)), result.DropNaN(flow.Column(statistic))
-	limit, ok := toleranceOf(batch, statistic, c.batch)
+	a, b := result.DropNaN(batch.PerRunValues(statistic)), result.DropNaN(flow.PerRunValues(statistic))
+	limit, ok := toleranceOf(batch, statistic, c.batchResult)
 	if !ok {
 		return "has no tolerance; add one to toleranceOf"
 	}
 	if len(a) == 0 || len(b) == 0 {
-		// A model has no value where nothing happened, such as a failover. The other model may have one
-		// in some of its runs, or a negligible one.
+		// A metric has no value in a run where its event, such as a failover, did not occur. If one
+		// model never has a value, the other may still have one in only some of its runs, or a
+		// negligible one.
 		values := slices.Concat(a, b)
-		if len(values) < c.batch.Replications || stat.Mean(values, nil) <= limit.absolute || c.isReported(name, statistic, "") {
+		if len(values) < c.batchResult.Replications || stat.Mean(values, nil) <= limit.absolute || c.isReportedAsApproximate(name, statistic, "") {
 			return ""
 		}
 		return fmt.Sprintf("exists in %d runs of the batch model and %d of the flow model, and is %.4g", len(a), len(b), stat.Mean(values, nil))
@@ -158,15 +162,15 @@ func (c *modelComparison) compare(batch, flow *result.Metric, statistic string) 
 	if got > want {
 		bias = "high"
 	}
-	if len(a) < c.batch.Replications/2 || len(b) < c.flow.Replications/2 || !c.differs(a, b, allowed) ||
-		isBetweenNeighbouringPercentiles(batch, statistic, got, allowed) || c.isReported(name, statistic, bias) {
+	if len(a) < c.batchResult.Replications/2 || len(b) < c.flowResult.Replications/2 || !c.differsBeyondTolerance(a, b, allowed) ||
+		isBetweenNeighbouringPercentiles(batch, statistic, got, allowed) || c.isReportedAsApproximate(name, statistic, bias) {
 		return ""
 	}
 	return fmt.Sprintf("is too %s: %.4g in the flow model, %.4g in the batch model", bias, got, want)
 }
 
-// isReported reports whether the flow result lists a statistic as approximate in this direction.
-func (c *modelComparison) isReported(name, statistic, bias string) bool {
+// isReportedAsApproximate reports whether the flow result lists a statistic as approximate in this direction.
+func (c *modelComparison) isReportedAsApproximate(name, statistic, bias string) bool {
 	return slices.ContainsFunc(c.approximations, func(a reportedApproximation) bool {
 		return slices.Contains(a.Metrics, name) && (a.Bias == "" || a.Bias == bias) &&
 			(len(a.Statistics) == 0 || slices.Contains(a.Statistics, statistic))
@@ -188,7 +192,8 @@ func isBetweenNeighbouringPercentiles(batch *result.Metric, statistic string, va
 	return at(ranks[0])-allowed <= value && value <= at(ranks[1])+allowed
 }
 
-// A tolerance allows a difference of relative times the batch model's value, plus absolute.
+// A tolerance is the allowed difference between two models: the batch model's value multiplied by
+// relative, plus absolute.
 type tolerance struct{ relative, absolute float64 }
 
 // toleranceOf returns the tolerance for one statistic of a metric, or false if the metric's unit
@@ -218,9 +223,9 @@ func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (toleran
 	case "ratio":
 		return tolerance{0, 0.03}, true
 	case "nines":
-		return tolerance{0, 0.5}, true // half a nine is a factor of 3, for losses of a few records
+		return tolerance{0, 0.5}, true // half a nine is a factor of 3 in lost records, of which there may be few
 	case "", "members":
-		return tolerance{0.2, 1}, true // the last event of a run can fall on either side of its end
+		return tolerance{0.2, 1}, true // counts may differ by one event that falls just before or after the run's end
 	case "records/s":
 		return tolerance{0.1, 1}, true
 	}
@@ -232,9 +237,9 @@ func timeTolerance(m *result.Metric, statistic string) tolerance {
 	case statistic == "p50":
 		return tolerance{0.25, 0.02} // the median is a fault-free latency, which depends on batch and poll timing
 	case statistic == "mean":
-		return tolerance{0.25, 0.1} // allows an extra second for a tenth of the records
+		return tolerance{0.25, 0.1} // the 0.1 s allows a tenth of the records to be delayed by one more second
 	case m.Kind == result.Distribution, strings.HasPrefix(m.Name, "produce.stall"):
 		return tolerance{0.2, 1}
 	}
-	return tolerance{0.2, 3} // such times end on a heartbeat (2 s or 3 s by default) or are sums over partitions
+	return tolerance{0.2, 3} // other durations end on a heartbeat (every 2 or 3 s) or are sums over partitions
 }

@@ -20,16 +20,17 @@ import (
 
 var errNotApplicable = errors.New("the property does not apply to this scenario")
 
-// A property returns its violations for a scenario in one model.
-type property func(g generatedRun, spec *scenario.Spec) ([]violation, error)
+// A propertyCheck simulates a generated scenario in one model and returns the ways in which the
+// results violate a property.
+type propertyCheck func(g generatedScenarioRunner, spec *scenario.Spec) ([]propertyViolation, error)
 
-// searchProperty checks a property on count generated scenarios, in each of the models that accepts
+// checkPropertyOnGeneratedScenarios checks a property on count generated scenarios, in each of the models that accepts
 // the scenario.
-func searchProperty(t *testing.T, models []string, count int, generate func(seed int) *scenarioDraft, check property) {
+func checkPropertyOnGeneratedScenarios(t *testing.T, models []string, count int, generate func(seed int) *scenarioDraft, check propertyCheck) {
 	t.Helper()
 	for seed := range count {
-		text, accepted := generate(seed).text(), 0
-		spec, err := generatedRun{text: text}.parse()
+		text, accepted := generate(seed).toYAML(), 0
+		spec, err := generatedScenarioRunner{scenarioYAML: text}.parse()
 		if err != nil {
 			t.Fatalf("%v\n%s", err, text)
 		}
@@ -39,8 +40,8 @@ func searchProperty(t *testing.T, models []string, count int, generate func(seed
 			}
 			accepted++
 			t.Run(fmt.Sprint(model, "-", seed), func(t *testing.T) {
-				checkGenerated(t, text, func(text string) ([]violation, error) {
-					g := generatedRun{text: text, model: model, cache: new(Cache)}
+				checkGeneratedScenario(t, text, func(text string) ([]propertyViolation, error) {
+					g := generatedScenarioRunner{scenarioYAML: text, modelName: model, cache: new(Cache)}
 					spec, err := g.parse()
 					if err != nil {
 						return nil, err
@@ -55,10 +56,10 @@ func searchProperty(t *testing.T, models []string, count int, generate func(seed
 	}
 }
 
-func bothModels() []string { return []string{"batch", "flow"} }
+func batchAndFlowModelNames() []string { return []string{"batch", "flow"} }
 
 // simulatePair runs two variants of a scenario, each given by its overrides.
-func (g generatedRun) simulatePair(first, second []string) (a, b *result.Set, err error) {
+func (g generatedScenarioRunner) simulatePair(first, second []string) (a, b *result.Set, err error) {
 	if a, err = g.simulate(first...); err != nil {
 		return nil, nil, err
 	}
@@ -80,8 +81,8 @@ func withoutLabels(name string) string {
 	return base
 }
 
-func newViolation(name, format string, args ...any) violation {
-	return violation{withoutLabels(name), name + ": " + fmt.Sprintf(format, args...)}
+func newViolation(name, format string, args ...any) propertyViolation {
+	return propertyViolation{withoutLabels(name), name + ": " + fmt.Sprintf(format, args...)}
 }
 
 // singleClientFaults returns all the ways to aim a fault at one client. BROKERS is a placeholder
@@ -113,36 +114,36 @@ func singleClientFaults() []string {
 // client.
 func TestClientFaultDoesNotAffectOtherClients(t *testing.T) {
 	faults := singleClientFaults()
-	searchProperty(t, bothModels(), effort.ByTestMode(2, len(faults), 8*len(faults)), func(seed int) *scenarioDraft {
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(2, len(faults), 8*len(faults)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("client fault", seed)
-		d.duration = 60
+		d.durationSeconds = 60
 		addSecondTopic(d)
-		d.moreGroups = append(d.moreGroups, "{group: indexers, topics: [events], members: 2, processing: {time: 1 ms}}")
-		brokers := make([]string, d.brokers)
+		d.extraConsumerGroups = append(d.extraConsumerGroups, "{group: indexers, topics: [events], members: 2, processing: {time: 1 ms}}")
+		brokers := make([]string, d.brokerCount)
 		for i := range brokers {
 			brokers[i] = fmt.Sprint("broker ", i+1)
 		}
 		fault := strings.ReplaceAll(faults[seed%len(faults)], "BROKERS", strings.Join(brokers, ", "))
 		if strings.Contains(fault, "node_loss") {
-			d.group = append(d.group, "nodes: {members: 1, start: 20 s, pool: own}")
+			d.consumerGroupEntries = append(d.consumerGroupEntries, "nodes: {members: 1, start: 20 s, pool: own}")
 		} else {
-			fault += fmt.Sprintf(", duration: %d s", oneOf(d, 10, 40))
+			fault += fmt.Sprintf(", duration: %d s", randomChoice(d, 10, 40))
 		}
 		d.addFault("at: 10 s, %s", fault)
 		return d
-	}, otherClientsAreUnaffected)
+	}, checkOtherClientsAreUnaffected)
 }
 
-func otherClientsAreUnaffected(g generatedRun, spec *scenario.Spec) ([]violation, error) {
+func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Spec) ([]propertyViolation, error) {
 	if len(spec.Faults) != 1 {
 		return nil, errNotApplicable
 	}
-	labels := unrelatedClients(spec, &spec.Faults[0])
+	labels := labelsOfUnaffectedClients(spec, &spec.Faults[0])
 	healthy, faulty, err := g.simulatePair([]string{"faults=[]"}, nil)
 	if err != nil {
 		return nil, err
 	}
-	var found []violation
+	var found []propertyViolation
 	for i := range healthy.Metrics {
 		m := &healthy.Metrics[i]
 		base := withoutLabels(m.Name)
@@ -154,7 +155,7 @@ func otherClientsAreUnaffected(g generatedRun, spec *scenario.Spec) ([]violation
 		want, got, allowed := firstRunValue(healthy, m.Name), firstRunValue(faulty, m.Name), 0.0
 		switch {
 		case base == "consumers.time", base == "nodes.time":
-			continue // these metrics include the drain, which lasts until the last group catches up
+			continue // these include the time after the load ends, until the last group catches up
 		case base == "records.delivered", base == "records.in_flight_at_end", strings.HasPrefix(base, "durability.end_to_end"), base == "records.lost.skipped":
 			continue // a producer's records count as delivered only when every group has them
 		case m.Unit == "s":
@@ -169,15 +170,16 @@ func otherClientsAreUnaffected(g generatedRun, spec *scenario.Spec) ([]violation
 	return found, nil
 }
 
-// unrelatedClients returns the labels of the producers and groups that a fault of one client must
-// not affect: all but the target, and the groups that read what a targeted producer writes.
-func unrelatedClients(spec *scenario.Spec, f *scenario.Fault) (labels []string) {
+// labelsOfUnaffectedClients returns the metric labels of the producers and groups that a fault of
+// one client must not affect. It excludes the fault's target and, if that is a producer, the groups
+// that consume its topic.
+func labelsOfUnaffectedClients(spec *scenario.Spec, f *scenario.Fault) (labels []string) {
 	producer, group := -1, -1
 	for _, target := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
 		switch target.Kind { //nolint:exhaustive // the others are not single clients
 		case scenario.TargetProducer:
 			producer = target.Producer
-		case scenario.TargetMember, scenario.TargetNode:
+		case scenario.TargetGroupMember, scenario.TargetConsumerNode:
 			group = target.Group
 		}
 	}
@@ -197,23 +199,23 @@ func unrelatedClients(spec *scenario.Spec, f *scenario.Fault) (labels []string) 
 	return labels
 }
 
-// TestLongerRunNeverReducesAccumulatedTime ends a run at several points of an incident: while the
+// TestLongerRunNeverReducesAccumulatedOutageTime ends a run at several points of an incident: while the
 // broker is down, while it starts or catches up, and afterwards.
-func TestLongerRunNeverReducesAccumulatedTime(t *testing.T) {
+func TestLongerRunNeverReducesAccumulatedOutageTime(t *testing.T) {
 	faults := []string{
 		"replace_broker, throttle: SLOW", "disk_loss", "replace_broker", "broker_crash", "broker_stop", "broker_pause", "machine_loss",
 	}
-	searchProperty(t, bothModels(), effort.ByTestMode(1, len(faults), 6*len(faults)), func(seed int) *scenarioDraft {
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(faults), 6*len(faults)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("longer run", seed)
-		d.replicationFactor, d.members = oneOf(d, 3, 3, 2), 0
-		d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", oneOf(d, 1, 2)))
-		slow := fmt.Sprintf("%d B/s", d.rate*d.recordSize/d.brokers) // a throttle below the broker's incoming traffic
-		d.addFault("at: 20 s, kind: %s, target: leader of events-0, duration: %d s", strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), oneOf(d, 20, 30))
+		d.replicationFactor, d.consumerCount = randomChoice(d, 3, 3, 2), 0
+		d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", randomChoice(d, 1, 2)))
+		slow := fmt.Sprintf("%d B/s", d.recordsPerSecond*d.recordSizeBytes/d.brokerCount) // a throttle below the broker's incoming traffic
+		d.addFault("at: 20 s, kind: %s, target: leader of events-0, duration: %d s", strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), randomChoice(d, 20, 30))
 		return d
-	}, accumulatedTimesNeverDecrease)
+	}, checkOutageTimesNeverDecrease)
 }
 
-func accumulatedTimesNeverDecrease(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
+func checkOutageTimesNeverDecrease(g generatedScenarioRunner, spec *scenario.Spec) (found []propertyViolation, err error) {
 	if len(spec.Faults) != 1 || spec.Faults[0].At > spec.Duration/3 {
 		return nil, errNotApplicable
 	}
@@ -225,8 +227,9 @@ func accumulatedTimesNeverDecrease(g generatedRun, spec *scenario.Spec) (found [
 			return nil, err
 		}
 		for _, name := range []string{"under_replicated.time", "under_min_isr.time", "leaderless.time", "records.generated"} {
-			// The flow model rounds the times in an incident, so that a run that ends during the
-			// incident can count a little more than the whole incident has.
+			// The 5 % margin is needed because the flow model rounds the times in an incident. A
+			// run that ends during the incident can therefore report slightly more time than a run
+			// that covers all of it.
 			if shorter != nil && firstRunValue(longer, name) < 0.95*firstRunValue(shorter, name) {
 				found = append(found, newViolation(name, "%.4g in a run of %v, but %.4g in a run of %v",
 					firstRunValue(shorter, name), shorter.About.Duration, firstRunValue(longer, name), duration))
@@ -242,14 +245,14 @@ func accumulatedTimesNeverDecrease(g generatedRun, spec *scenario.Spec) (found [
 	return found, nil
 }
 
-// TestReplacedBrokerAgreesWithLostDisk checks that partitions are under-replicated equally long
+// TestReplacementAndDiskLossAgreeOnGeneratedScenarios checks that partitions are under-replicated equally long
 // after replace_broker and after disk_loss, since in both cases an empty broker replicates the same
 // logs.
-func TestReplacedBrokerAgreesWithLostDisk(t *testing.T) {
+func TestReplacementAndDiskLossAgreeOnGeneratedScenarios(t *testing.T) {
 	draft := func(seed int) *scenarioDraft {
 		d := newScenarioDraft("replacement", seed)
-		d.brokers = oneOf(d, 3, 3, 6)
-		d.partitions, d.members = 2*d.brokers, 0
+		d.brokerCount = randomChoice(d, 3, 3, 6)
+		d.partitionCount, d.consumerCount = 2*d.brokerCount, 0
 		return d
 	}
 	// loads are the shares of a broker's disk throughput used by regular traffic. lengths are run
@@ -257,28 +260,28 @@ func TestReplacedBrokerAgreesWithLostDisk(t *testing.T) {
 	// caught up.
 	loads, lengths := []float64{0.55, 0.1, 0.3, 0.7}, []float64{4, 1.2, 2.5}
 	t.Run("hours", func(t *testing.T) {
-		searchProperty(t, []string{"flow"}, effort.ByTestMode(2, 6, 36), func(seed int) *scenarioDraft {
+		checkPropertyOnGeneratedScenarios(t, []string{"flow"}, effort.ByTestMode(2, 6, 36), func(seed int) *scenarioDraft {
 			d := draft(seed)
-			d.hardware, d.recordSize = "{profile: m7g.xlarge, disk_write: 100 MB/s}", 100_000
-			d.rate = int(loads[seed%len(loads)] * 1000 * float64(d.brokers) / 3)
-			d.duration = int(lengths[seed%len(lengths)] * 7200)
-			d.addFault("at: 2 h, kind: replace_broker, target: broker 1, duration: %d min", oneOf(d, 2, 10))
+			d.hardware, d.recordSizeBytes = "{profile: m7g.xlarge, disk_write: 100 MB/s}", 100_000
+			d.recordsPerSecond = int(loads[seed%len(loads)] * 1000 * float64(d.brokerCount) / 3)
+			d.durationSeconds = int(lengths[seed%len(lengths)] * 7200)
+			d.addFault("at: 2 h, kind: replace_broker, target: broker 1, duration: %d min", randomChoice(d, 2, 10))
 			return d
-		}, replacementMatchesDiskLoss)
+		}, checkReplacementMatchesDiskLoss)
 	})
 	t.Run("minutes", func(t *testing.T) {
-		searchProperty(t, bothModels(), effort.ByTestMode(0, 2, 12), func(seed int) *scenarioDraft {
+		checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(0, 2, 12), func(seed int) *scenarioDraft {
 			d := draft(seed)
-			d.hardware, d.recordSize = "{profile: i3en.2xlarge, network: 20 MB/s}", 100_000
-			d.rate = int(loads[seed%len(loads)] * 100 * float64(d.brokers) / 3)
-			d.duration = int(lengths[seed%len(lengths)]*120) + 60
+			d.hardware, d.recordSizeBytes = "{profile: i3en.2xlarge, network: 20 MB/s}", 100_000
+			d.recordsPerSecond = int(loads[seed%len(loads)] * 100 * float64(d.brokerCount) / 3)
+			d.durationSeconds = int(lengths[seed%len(lengths)]*120) + 60
 			d.addFault("at: 2 min, kind: replace_broker, target: broker 1, duration: 60 s")
 			return d
-		}, replacementMatchesDiskLoss)
+		}, checkReplacementMatchesDiskLoss)
 	})
 }
 
-func replacementMatchesDiskLoss(g generatedRun, spec *scenario.Spec) ([]violation, error) {
+func checkReplacementMatchesDiskLoss(g generatedScenarioRunner, spec *scenario.Spec) ([]propertyViolation, error) {
 	if len(spec.Faults) != 1 || spec.Faults[0].Kind != scenario.ReplaceBroker {
 		return nil, errNotApplicable
 	}
@@ -286,7 +289,7 @@ func replacementMatchesDiskLoss(g generatedRun, spec *scenario.Spec) ([]violatio
 	if err != nil {
 		return nil, err
 	}
-	g.text = strings.Replace(g.text, "replace_broker", "disk_loss", 1)
+	g.scenarioYAML = strings.Replace(g.scenarioYAML, "replace_broker", "disk_loss", 1)
 	lost, err := g.simulate()
 	if err != nil {
 		return nil, err
@@ -295,33 +298,34 @@ func replacementMatchesDiskLoss(g generatedRun, spec *scenario.Spec) ([]violatio
 	// is fenced up to 10 s later. That is a sixth of the shortest outage here.
 	const name, tolerance = "under_replicated.time", 0.25
 	if a, b := firstRunValue(replaced, name), firstRunValue(lost, name); math.Abs(a-b) > tolerance*max(a, b) {
-		return []violation{newViolation(name, "%.4g s after replace_broker, %.4g s after disk_loss", a, b)}, nil
+		return []propertyViolation{newViolation(name, "%.4g s after replace_broker, %.4g s after disk_loss", a, b)}, nil
 	}
 	return nil, nil
 }
 
-// TestConsumersNeverExceedTheirCapacity gives consumers a backlog in several ways.
-func TestConsumersNeverExceedTheirCapacity(t *testing.T) {
+// TestConsumersNeverExceedProcessingCapacity gives consumers a backlog in several ways, and checks
+// that they never process records faster than their processing time allows.
+func TestConsumersNeverExceedProcessingCapacity(t *testing.T) {
 	backlogs := []func(d *scenarioDraft){
-		func(d *scenarioDraft) { d.utilization = oneOf(d, 1.5, 3) },
+		func(d *scenarioDraft) { d.consumerUtilization = randomChoice(d, 1.5, 3) },
 		func(d *scenarioDraft) {
-			d.rateText = fmt.Sprintf("{shape: constant, rate: %d/s, bursts: [{at: 20 s, factor: 5, hold: 20 s}]}", d.rate)
+			d.rateOverrideYAML = fmt.Sprintf("{shape: constant, rate: %d/s, bursts: [{at: 20 s, factor: 5, hold: 20 s}]}", d.recordsPerSecond)
 		},
 		func(d *scenarioDraft) { d.addFault("at: 15 s, kind: broker_pause, target: each, duration: 25 s") },
 		func(d *scenarioDraft) {
-			d.addFault("at: 15 s, kind: %s, target: members of readers, duration: 25 s", oneOf(d, "consumer_crash", "consumer_pause", "consumer_stop"))
+			d.addFault("at: 15 s, kind: %s, target: members of readers, duration: 25 s", randomChoice(d, "consumer_crash", "consumer_pause", "consumer_stop"))
 		},
 	}
-	searchProperty(t, bothModels(), effort.ByTestMode(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("capacity", seed)
-		d.utilization, d.threads = oneOf(d, 0.5, 0.8), oneOf(d, 1, 1, 4)
-		d.group[0], d.groupConfig = "client: java", []string{"max.poll.records: 20"}
+		d.consumerUtilization, d.threadsPerConsumer = randomChoice(d, 0.5, 0.8), randomChoice(d, 1, 1, 4)
+		d.consumerGroupEntries[0], d.groupConfig = "client: java", []string{"max.poll.records: 20"}
 		backlogs[seed%len(backlogs)](d)
 		return d
-	}, deliveryIsWithinCapacity)
+	}, checkDeliveryIsWithinCapacity)
 }
 
-func deliveryIsWithinCapacity(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
+func checkDeliveryIsWithinCapacity(g generatedScenarioRunner, spec *scenario.Spec) (found []propertyViolation, err error) {
 	if len(spec.Groups) != 1 {
 		return nil, errNotApplicable
 	}
@@ -331,7 +335,8 @@ func deliveryIsWithinCapacity(g generatedRun, spec *scenario.Spec) (found []viol
 	}
 	group := &spec.Groups[0]
 	perSecond := float64(group.Members*max(1, group.Processing.Threads)) / group.Processing.Time.Seconds()
-	// A model may count the records of a poll all at once, so each member can be one poll ahead.
+	// A model may count all the records of a poll at once, so each consumer may exceed its capacity
+	// by one poll.
 	pollAllowance := float64(group.Members) * float64(group.Config.MaxPollRecords)
 	const name = "records.delivered"
 	total := firstRunValue(set, name)
@@ -342,7 +347,8 @@ func deliveryIsWithinCapacity(g generatedRun, spec *scenario.Spec) (found []viol
 	if !ok {
 		return nil, errors.New("the result has no time series " + name)
 	}
-	// ahead is the largest excess over the capacity in any interval that ends at the current point.
+	// ahead is the largest number of records delivered beyond the consumers' capacity, over all
+	// intervals that end at the current point of the series.
 	step, sum, ahead, maxAhead := set.Grid.Step.Seconds(), 0.0, 0.0, 0.0
 	for _, rate := range result.DropNaN(series.Mean) {
 		sum += rate * step
@@ -355,7 +361,7 @@ func deliveryIsWithinCapacity(g generatedRun, spec *scenario.Spec) (found []viol
 	// The series can end up to one step before the run does. In the flow model it also includes acknowledged
 	// records that were lost, because consumers still receive them (docs/days.md).
 	slack, lost := perSecond*step+pollAllowance+0.01*total, 0.0
-	if g.model == "flow" {
+	if g.modelName == "flow" {
 		lost = firstRunValue(set, "records.lost.acked")
 	}
 	if sum < total-slack || sum > total+lost+slack {
@@ -368,17 +374,17 @@ func deliveryIsWithinCapacity(g generatedRun, spec *scenario.Spec) (found []viol
 // down, and that a consumer group, which is not throttled, hardly changes its duration.
 func TestReassignmentTimeFollowsItsThrottle(t *testing.T) {
 	reassignments := []string{"add_brokers, count: 2", "reassign, to: [2, 3, 4]", "remove_broker, target: broker 4", "replace_broker, target: broker 1, duration: 10 s"}
-	searchProperty(t, bothModels(), effort.ByTestMode(1, len(reassignments), 5*len(reassignments)), func(seed int) *scenarioDraft {
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(reassignments), 5*len(reassignments)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("throttle", seed)
-		d.brokers, d.rate, d.recordSize, d.duration = oneOf(d, 4, 6), 20, 100_000, 240
-		d.partitions = 3 * d.brokers
-		d.producer = append(d.producer[:2], "keys: {count: 10000}")
-		d.addFault("at: 90 s, kind: %s, throttle: %d MB/s", reassignments[seed%len(reassignments)], oneOf(d, 5, 8))
+		d.brokerCount, d.recordsPerSecond, d.recordSizeBytes, d.durationSeconds = randomChoice(d, 4, 6), 20, 100_000, 240
+		d.partitionCount = 3 * d.brokerCount
+		d.producerEntries = append(d.producerEntries[:2], "keys: {count: 10000}")
+		d.addFault("at: 90 s, kind: %s, throttle: %d MB/s", reassignments[seed%len(reassignments)], randomChoice(d, 5, 8))
 		return d
-	}, reassignmentTimeFollowsThrottle)
+	}, checkReassignmentTimeFollowsThrottle)
 }
 
-func reassignmentTimeFollowsThrottle(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
+func checkReassignmentTimeFollowsThrottle(g generatedScenarioRunner, spec *scenario.Spec) (found []propertyViolation, err error) {
 	if len(spec.Faults) != 1 || spec.Faults[0].Move == nil {
 		return nil, errNotApplicable
 	}
@@ -386,7 +392,7 @@ func reassignmentTimeFollowsThrottle(g generatedRun, spec *scenario.Spec) (found
 	if err != nil {
 		return nil, err
 	}
-	g.text = strings.Replace(g.text, " MB/s", "0 MB/s", 1)
+	g.scenarioYAML = strings.Replace(g.scenarioYAML, " MB/s", "0 MB/s", 1)
 	faster, err := g.simulate()
 	if err != nil {
 		return nil, err

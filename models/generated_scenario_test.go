@@ -22,45 +22,47 @@ import (
 type scenarioDraft struct {
 	random rng.Stream
 
-	duration, drain            int // in seconds
-	brokers, partitions        int
-	replicationFactor, members int
-	rate                       int     // records/s
-	rateText                   string  // replaces rate in the producer if it is not empty
-	recordSize                 int     // in bytes
-	utilization                float64 // fraction of the consumers' capacity in use
-	threads                    int
-	hardware, acks             string
+	durationSeconds, drainSeconds    int // in seconds
+	brokerCount, partitionCount      int
+	replicationFactor, consumerCount int
+	recordsPerSecond                 int     // records/s
+	rateOverrideYAML                 string  // if not empty, used as the producer's rate instead of recordsPerSecond
+	recordSizeBytes                  int     // in bytes
+	consumerUtilization              float64 // fraction of the consumers' capacity in use
+	threadsPerConsumer               int
+	hardware, acks                   string
 
-	topLevel, cluster, topicConfig                []string
-	producer, producerConfig                      []string
-	group, groupConfig, processing                []string
-	moreTopics, moreProducers, moreGroups, faults []string
+	topLevelEntries, clusterEntries, topicConfig             []string
+	producerEntries, producerConfig                          []string
+	consumerGroupEntries, groupConfig, processingEntries     []string
+	extraTopics, extraProducers, extraConsumerGroups, faults []string
 }
 
-// newScenarioDraft returns a healthy scenario of 3 to 12 brokers that the batch model simulates in
-// a fraction of a second. The purpose and the seed determine it.
+// newScenarioDraft returns a random fault-free scenario of 3 to 12 brokers that the batch model
+// simulates in a fraction of a second. The same purpose and seed always give the same scenario.
 func newScenarioDraft(purpose string, seed int) *scenarioDraft {
 	d := &scenarioDraft{
-		random: rng.New(uint64(seed), "generated", purpose), duration: 90, drain: 60,
-		replicationFactor: 3, threads: 1, hardware: "m7g.xlarge",
+		random: rng.New(uint64(seed), "generated", purpose), durationSeconds: 90, drainSeconds: 60,
+		replicationFactor: 3, threadsPerConsumer: 1, hardware: "m7g.xlarge",
 	}
-	d.brokers = oneOf(d, 3, 3, 4, 6, 9, 12)
-	d.partitions = d.brokers * oneOf(d, 1, 2)
-	d.members = oneOf(d, 2, 3)
-	d.rate = oneOf(d, 60, 120)
-	d.recordSize = oneOf(d, 500, 2000, 8000)
-	d.utilization = oneOf(d, 0.001, 0.02, 0.2, 0.4)
-	d.acks = oneOf(d, "1", "all")
-	d.producer = []string{"client: " + oneOf(d, "java", "java", "franz-go"), fmt.Sprint("instances: ", oneOf(d, 1, 3))}
-	if oneOf(d, true, false) {
-		d.producer = append(d.producer, "keys: {count: 10000}")
+	d.brokerCount = randomChoice(d, 3, 3, 4, 6, 9, 12)
+	d.partitionCount = d.brokerCount * randomChoice(d, 1, 2)
+	d.consumerCount = randomChoice(d, 2, 3)
+	d.recordsPerSecond = randomChoice(d, 60, 120)
+	d.recordSizeBytes = randomChoice(d, 500, 2000, 8000)
+	d.consumerUtilization = randomChoice(d, 0.001, 0.02, 0.2, 0.4)
+	d.acks = randomChoice(d, "1", "all")
+	d.producerEntries = []string{"client: " + randomChoice(d, "java", "java", "franz-go"), fmt.Sprint("instances: ", randomChoice(d, 1, 3))}
+	if randomChoice(d, true, false) {
+		d.producerEntries = append(d.producerEntries, "keys: {count: 10000}")
 	}
-	d.group = []string{"client: " + oneOf(d, "java", "java", "franz-go")}
+	d.consumerGroupEntries = []string{"client: " + randomChoice(d, "java", "java", "franz-go")}
 	return d
 }
 
-func oneOf[T any](d *scenarioDraft, choices ...T) T { return choices[d.random.IntN(len(choices))] }
+func randomChoice[T any](d *scenarioDraft, choices ...T) T {
+	return choices[d.random.IntN(len(choices))]
+}
 
 func (d *scenarioDraft) addFault(format string, args ...any) {
 	d.faults = append(d.faults, "{"+fmt.Sprintf(format, args...)+"}")
@@ -68,7 +70,9 @@ func (d *scenarioDraft) addFault(format string, args ...any) {
 
 // useJavaClients switches the producer and the group to the Java client, for settings that franz-go
 // lacks.
-func (d *scenarioDraft) useJavaClients() { d.producer[0], d.group[0] = "client: java", "client: java" }
+func (d *scenarioDraft) useJavaClients() {
+	d.producerEntries[0], d.consumerGroupEntries[0] = "client: java", "client: java"
+}
 
 // yamlMap formats entries as a one-line YAML map, omitting those whose value is an empty map.
 func yamlMap(entries ...[]string) string {
@@ -83,58 +87,58 @@ func yamlMap(entries ...[]string) string {
 	return "{" + strings.Join(all, ", ") + "}"
 }
 
-func (d *scenarioDraft) text() string {
+func (d *scenarioDraft) toYAML() string {
 	var b strings.Builder
 	list := func(key string, items ...string) {
 		if len(items) > 0 {
 			fmt.Fprintf(&b, "%s:\n  - %s\n", key, strings.Join(items, "\n  - "))
 		}
 	}
-	fmt.Fprintf(&b, "scenario: generated\nduration: %d s\ndrain: %d s\nwarmup: 5 s\n", d.duration, d.drain)
-	fmt.Fprintf(&b, "cluster: %s\n", yamlMap([]string{fmt.Sprint("brokers: ", d.brokers), "hardware: " + d.hardware}, d.cluster))
-	for _, entry := range d.topLevel {
+	fmt.Fprintf(&b, "scenario: generated\nduration: %d s\ndrain: %d s\nwarmup: 5 s\n", d.durationSeconds, d.drainSeconds)
+	fmt.Fprintf(&b, "cluster: %s\n", yamlMap([]string{fmt.Sprint("brokers: ", d.brokerCount), "hardware: " + d.hardware}, d.clusterEntries))
+	for _, entry := range d.topLevelEntries {
 		fmt.Fprintln(&b, entry)
 	}
 	list("topics", append([]string{yamlMap([]string{
-		"name: events", fmt.Sprint("partitions: ", d.partitions), fmt.Sprint("replication_factor: ", d.replicationFactor),
+		"name: events", fmt.Sprint("partitions: ", d.partitionCount), fmt.Sprint("replication_factor: ", d.replicationFactor),
 		"config: " + yamlMap(d.topicConfig),
-	})}, d.moreTopics...)...)
-	rate := d.rateText
+	})}, d.extraTopics...)...)
+	rate := d.rateOverrideYAML
 	if rate == "" {
-		rate = fmt.Sprintf("%d/s", d.rate)
+		rate = fmt.Sprintf("%d/s", d.recordsPerSecond)
 	}
 	list("producers", append([]string{yamlMap([]string{
-		"name: app", "topic: events", "rate: " + rate, fmt.Sprintf("record_size: %d B", d.recordSize),
+		"name: app", "topic: events", "rate: " + rate, fmt.Sprintf("record_size: %d B", d.recordSizeBytes),
 		"config: " + yamlMap([]string{"acks: " + d.acks}, d.producerConfig),
-	}, d.producer)}, d.moreProducers...)...)
+	}, d.producerEntries)}, d.extraProducers...)...)
 	var groups []string
-	if d.members > 0 {
-		millis := 1000 * d.utilization * float64(d.members*d.threads) / float64(d.rate)
+	if d.consumerCount > 0 {
+		millis := 1000 * d.consumerUtilization * float64(d.consumerCount*d.threadsPerConsumer) / float64(d.recordsPerSecond)
 		groups = []string{yamlMap([]string{
-			"group: readers", "topics: [events]", fmt.Sprint("members: ", d.members), "config: " + yamlMap(d.groupConfig),
-			"processing: " + yamlMap([]string{fmt.Sprintf("time: %.2f ms", millis), fmt.Sprint("threads: ", d.threads)}, d.processing),
-		}, d.group)}
+			"group: readers", "topics: [events]", fmt.Sprint("members: ", d.consumerCount), "config: " + yamlMap(d.groupConfig),
+			"processing: " + yamlMap([]string{fmt.Sprintf("time: %.2f ms", millis), fmt.Sprint("threads: ", d.threadsPerConsumer)}, d.processingEntries),
+		}, d.consumerGroupEntries)}
 	}
-	list("consumers", append(groups, d.moreGroups...)...)
+	list("consumers", append(groups, d.extraConsumerGroups...)...)
 	list("faults", d.faults...)
 	return b.String()
 }
 
-// A generatedRun simulates variants of one scenario text in one model.
-type generatedRun struct {
-	text, model string
-	runs        int
-	cache       *Cache // incidents that the flow model has simulated; may be nil
+// A generatedScenarioRunner simulates variants of one scenario text in one model.
+type generatedScenarioRunner struct {
+	scenarioYAML, modelName string
+	runCount                int
+	cache                   *Cache // incidents that the flow model has simulated; may be nil
 }
 
 // parse parses the scenario with overrides of the form "path=value".
-func (g generatedRun) parse(overrides ...string) (*scenario.Spec, error) {
-	all := []scenario.Override{{Path: "replications", Value: fmt.Sprint(max(1, g.runs))}}
+func (g generatedScenarioRunner) parse(overrides ...string) (*scenario.Spec, error) {
+	all := []scenario.Override{{Path: "replications", Value: fmt.Sprint(max(1, g.runCount))}}
 	for _, o := range overrides {
 		path, value, _ := strings.Cut(o, "=")
 		all = append(all, scenario.Override{Path: path, Value: value})
 	}
-	spec, problems := scenarios.Parse("generated.yaml", []byte(g.text), all)
+	spec, problems := scenarios.Parse("generated.yaml", []byte(g.scenarioYAML), all)
 	if len(problems) > 0 {
 		return nil, fmt.Errorf("invalid scenario: %v", problems)
 	}
@@ -142,27 +146,29 @@ func (g generatedRun) parse(overrides ...string) (*scenario.Spec, error) {
 }
 
 // simulate runs the scenario with overrides of the form "path=value".
-func (g generatedRun) simulate(overrides ...string) (*result.Set, error) {
+func (g generatedScenarioRunner) simulate(overrides ...string) (*result.Set, error) {
 	spec, err := g.parse(overrides...)
 	if err != nil {
 		return nil, err
 	}
-	return Simulate(context.Background(), spec, Options{Plane: g.model, Workers: runtime.GOMAXPROCS(0), Cache: g.cache})
+	return Simulate(context.Background(), spec, Options{Plane: g.modelName, Workers: runtime.GOMAXPROCS(0), Cache: g.cache})
 }
 
-// A violation is one way in which a scenario breaks a property.
-type violation struct {
+// A propertyViolation is one way in which a scenario breaks a property.
+type propertyViolation struct {
 	metric  string // metric name without labels
 	message string
 }
 
-// A scenarioCheck returns the violations of a property. It returns an error if the scenario is
-// invalid or the property does not apply to it, which happens while a failure is being shrunk.
-type scenarioCheck func(text string) ([]violation, error)
+// A scenarioCheck returns the ways in which a scenario, given as YAML, violates a property. It
+// returns an error if the scenario is invalid or the property does not apply to it. Both can happen
+// while a failing scenario is being minimized.
+type scenarioCheck func(text string) ([]propertyViolation, error)
 
-// checkGenerated fails the test if the scenario violates the property. In a long search it also
-// prints the smallest scenario that it can find with a violation for the same metric.
-func checkGenerated(t *testing.T, text string, check scenarioCheck) {
+// checkGeneratedScenario fails the test if check finds a violation in the scenario. In the long
+// test mode, it also prints the smallest scenario that it can find with a violation for the same
+// metric.
+func checkGeneratedScenario(t *testing.T, text string, check scenarioCheck) {
 	t.Helper()
 	found, err := check(text)
 	if err != nil {
@@ -177,9 +183,9 @@ func checkGenerated(t *testing.T, text string, check scenarioCheck) {
 	}
 	t.Errorf("%s\nin this scenario:\n%s", strings.Join(messages, "\n"), text)
 	if effort.ByTestMode(false, false, true) {
-		t.Logf("shrunk to:\n%s", shrink.YAML(text, func(smaller string) bool {
+		t.Logf("shrunk to:\n%s", shrink.MinimizeYAML(text, func(smaller string) bool {
 			again, err := check(smaller)
-			return err == nil && slices.ContainsFunc(again, func(v violation) bool { return v.metric == found[0].metric })
+			return err == nil && slices.ContainsFunc(again, func(v propertyViolation) bool { return v.metric == found[0].metric })
 		}))
 	}
 }

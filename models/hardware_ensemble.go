@@ -9,13 +9,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Simulator is Simulate or a substitute for it.
+// A Simulator is a function that runs a scenario: Simulate itself, or a wrapper or replacement with
+// the same signature.
 type Simulator func(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error)
 
-// SimulateOnMachines runs a scenario on each of several equally plausible hardware profiles, so
+// SimulateOnHardwareProfiles runs a scenario on each of several equally plausible hardware profiles, so
 // that the results include the uncertainty of a calibration. Each profile gets its own seed and an
 // equal share of the runs, rounded up.
-func SimulateOnMachines(ctx context.Context, simulate Simulator, machines []scenario.Hardware, spec *scenario.Spec, runs int, o Options) ([]*result.Set, error) {
+func SimulateOnHardwareProfiles(ctx context.Context, simulate Simulator, machines []scenario.Hardware, spec *scenario.Spec, runs int, o Options) ([]*result.Set, error) {
 	runsPerMachine := (runs + len(machines) - 1) / len(machines)
 	progress := o.Progress
 	sets := make([]*result.Set, 0, len(machines))

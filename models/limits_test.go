@@ -37,7 +37,7 @@ faults: [{at: 2 min, kind: broker_crash, target: broker 1}]
 			if !c.pendingAtEnd {
 				overrides = append(overrides, scenario.Override{Path: "topics.t.config.min.insync.replicas", Value: "2"})
 			}
-			batchSet, flowSet := runTextInBothModels(t, text, 1, overrides...)
+			batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text, 1, overrides...)
 			for _, m := range []struct {
 				name              string
 				relativeTolerance float64 // allows for key distribution and the first seconds of the fault
@@ -66,7 +66,7 @@ topics: [{name: t, partitions: 3, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KiB}]
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}}]
 `
-	batch, flowSet := runTextInBothModels(t, text, 2)
+	batch, flowSet := runYAMLInBatchAndFlowModels(t, text, 2)
 	for _, set := range []struct {
 		name   string
 		count  int

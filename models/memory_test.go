@@ -16,10 +16,10 @@ import (
 func TestEstimateMemory(t *testing.T) {
 	effort.SkipIfShort(t)
 	for name, spec := range map[string]*scenario.Spec{
-		"many members": mustParse(t, "members", []byte(large.ManyMembers(500))),
-		"many topics":  mustParse(t, "topics", []byte(large.ManyTopics(300))),
-		"many records": loadEmbedded(t, "healthy-10000", "replications=1"),
-		"few records":  loadEmbedded(t, "leader-crash-acks-1", "replications=1"),
+		"many members": mustParse(t, "members", []byte(large.ManyConsumersScenario(500))),
+		"many topics":  mustParse(t, "topics", []byte(large.ManyTopicsScenario(300))),
+		"many records": loadEmbeddedScenario(t, "healthy-10000", "replications=1"),
+		"few records":  loadEmbeddedScenario(t, "leader-crash-acks-1", "replications=1"),
 	} {
 		model, err := batch.New(spec)
 		if err != nil {

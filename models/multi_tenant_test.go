@@ -36,9 +36,10 @@ type expectedMetric struct {
 	want, tolerance float64
 }
 
-// TestQuotasAndSharedNodesInBothModels checks both models against hand calculations. A quota's
-// sample windows let up to 11 s of its rate pass early, which limits the accuracy of the times.
-func TestQuotasAndSharedNodesInBothModels(t *testing.T) {
+// TestQuotasAndSharedPodNodesMatchHandCalculations checks client quotas, and nodes shared by
+// consumer groups, in the batch and flow models. Kafka measures a quota over 11 s, so a client can
+// get up to 11 s of its quota early. This limits the accuracy of the expected times.
+func TestQuotasAndSharedPodNodesMatchHandCalculations(t *testing.T) {
 	const nodes = "{members: 2, start: 40 s}"
 	var cache impact.Cache
 	for _, c := range []struct {
@@ -108,7 +109,7 @@ func TestQuotasAndSharedNodesInBothModels(t *testing.T) {
 			t.Run(c.name+"/"+model, func(t *testing.T) {
 				t.Parallel()
 				set, err := models.Simulate(t.Context(), mustParse(t, "neighbours", []byte(twoTenantScenario), c.overrides...),
-					models.Options{Plane: model, Workers: 1, Version: "test", IncidentSamples: minIncidentSamples, Cache: &cache})
+					models.Options{Plane: model, Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: &cache})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -130,8 +131,8 @@ func TestBackfillEvictsPageCacheOfOtherGroups(t *testing.T) {
 	var cache impact.Cache
 	for _, model := range []string{"batch", "flow"} {
 		drain := func(overrides ...string) float64 {
-			set, err := models.Simulate(t.Context(), loadEmbedded(t, "backfill", append(overrides, "replications=1")...),
-				models.Options{Plane: model, Workers: 1, Version: "test", IncidentSamples: minIncidentSamples, Cache: &cache})
+			set, err := models.Simulate(t.Context(), loadEmbeddedScenario(t, "backfill", append(overrides, "replications=1")...),
+				models.Options{Plane: model, Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: &cache})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -143,14 +144,15 @@ func TestBackfillEvictsPageCacheOfOtherGroups(t *testing.T) {
 	}
 }
 
-// TestFlowModelWarnsAboutRequestPercentageQuota relies on 10 requests/s to a broker using more than
-// 0.01 % and less than 1 % of a thread.
+// TestFlowModelWarnsAboutRequestPercentageQuota checks that the warning appears only if the quota
+// is exceeded. The consumers' 10 requests/s use between 0.01 % and 1 % of a broker thread, so only
+// the quota of 0.01 % triggers it.
 func TestFlowModelWarnsAboutRequestPercentageQuota(t *testing.T) {
 	t.Parallel()
 	var cache impact.Cache
 	for percent, warns := range map[string]bool{"0.01": true, "1": false} {
 		set, err := models.Simulate(t.Context(), mustParse(t, "neighbours", []byte(twoTenantScenario), "consumers.g.config.request_percentage="+percent),
-			models.Options{Plane: "flow", Workers: 1, Version: "test", IncidentSamples: minIncidentSamples, Cache: &cache})
+			models.Options{Plane: "flow", Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: &cache})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,8 +8,8 @@ import (
 )
 
 // TestOverlappingOutagesAgreeBetweenModels checks outages that last for minutes and overlap in one
-// replica set. The flow model must match the batch model, although its samples shorten each wait to
-// about half a minute.
+// replica set. The flow model must match the batch model, although it simulates incidents with the
+// time between fault events shortened to about half a minute.
 func TestOverlappingOutagesAgreeBetweenModels(t *testing.T) {
 	effort.SkipIfShort(t)
 	const runs = 8

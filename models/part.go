@@ -9,10 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// SimulatePart runs a range of a scenario's replications, which part.Merge later combines with the
-// other parts. If ctx ends early, it returns the replications finished so far together with the
-// error of ctx.
-func SimulatePart(ctx context.Context, spec *scenario.Spec, options Options, span part.Span) (*part.Recorder, error) {
+// SimulateRunRange simulates a range of a scenario's runs, so that the work can be split across
+// machines and combined later by part.Merge. If ctx ends early, it returns the runs finished so far
+// together with the error of ctx.
+func SimulateRunRange(ctx context.Context, spec *scenario.Spec, options Options, span part.RunRange) (*part.Recorder, error) {
 	name, err := ChooseModel(spec, options.Plane)
 	if err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func SimulatePart(ctx context.Context, spec *scenario.Spec, options Options, spa
 	if progress := options.Progress; progress != nil {
 		options.Progress = func(done, total int) { progress(done-skipped, total-skipped) }
 	}
-	err = runReplications(ctx, prepared, skipped, span.Last, options, recorder.Add)
+	err = runInParallel(ctx, prepared, skipped, span.Last, options, recorder.Add)
 	recorder.Incidents = prepared.sampledIncidents()
 	return recorder, err
 }

@@ -26,7 +26,7 @@ producers:
 consumers: [{group: g, topics: [t], members: 2, concurrency: 3, processing: {time: 100 ms}}]
 `
 
-func simulatePods(t *testing.T, model string, overrides ...string) *result.Set {
+func simulateTwoPodScenario(t *testing.T, model string, overrides ...string) *result.Set {
 	t.Helper()
 	spec, problems := parse.Scenario("pods.yaml", []byte(twoPodScenario), parse.Options{Overrides: parseOverrides(t, overrides)})
 	if len(problems) > 0 {
@@ -39,7 +39,7 @@ func simulatePods(t *testing.T, model string, overrides ...string) *result.Set {
 	return set
 }
 
-func TestPodsInBothModels(t *testing.T) {
+func TestPodsWithSeveralConsumersInBatchAndFlowModels(t *testing.T) {
 	effort.SkipIfShort(t)
 	const grow = "consumers.g.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 30 s, members: 4}, {at: 90 s, members: 1}]}"
 	// Times may be off by a few seconds, as the batch model runs until the last record is processed.
@@ -63,9 +63,9 @@ func TestPodsInBothModels(t *testing.T) {
 		for _, model := range []string{"batch", "flow"} {
 			t.Run(name+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				set := simulatePods(t, model, c.overrides...)
+				set := simulateTwoPodScenario(t, model, c.overrides...)
 				for _, w := range c.want {
-					if got := metricValues(t, set, w.metric)[0]; math.Abs(got-w.want) > w.tolerance {
+					if got := metricValuesPerRun(t, set, w.metric)[0]; math.Abs(got-w.want) > w.tolerance {
 						t.Errorf("%s is %v, want %v ± %v", w.metric, got, w.want, w.tolerance)
 					}
 				}
@@ -76,8 +76,8 @@ func TestPodsInBothModels(t *testing.T) {
 
 func TestReportCountsPodsAndConsumers(t *testing.T) {
 	effort.SkipIfShort(t)
-	_, scaled := runRegression(t, "listener-concurrency", "replications=1")
-	for want, set := range map[string]*result.Set{"8 pods (24 consumers)": scaled, "2 pods (6 consumers)": simulatePods(t, "flow")} {
+	_, scaled := runRegressionScenario(t, "listener-concurrency", "replications=1")
+	for want, set := range map[string]*result.Set{"8 pods (24 consumers)": scaled, "2 pods (6 consumers)": simulateTwoPodScenario(t, "flow")} {
 		var out strings.Builder
 		if err := render.WriteTerminal(&out, set, render.TerminalOptions{}); err != nil {
 			t.Fatal(err)
@@ -89,7 +89,7 @@ func TestReportCountsPodsAndConsumers(t *testing.T) {
 }
 
 // The records.delivered series counts a record when the slowest group has processed it.
-func TestDeliveredSeriesFollowsProcessing(t *testing.T) {
+func TestDeliveryRateSeriesFollowsConsumerProcessing(t *testing.T) {
 	effort.SkipIfShort(t)
 	const overload = "producers.p.rate=100/s"
 	for name, c := range map[string]struct {
@@ -108,18 +108,20 @@ func TestDeliveredSeriesFollowsProcessing(t *testing.T) {
 		for _, model := range []string{"batch", "flow"} {
 			t.Run(name+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				set := simulatePods(t, model, append(c.overrides, "drain=5 min")...)
+				set := simulateTwoPodScenario(t, model, append(c.overrides, "drain=5 min")...)
 				series, _ := set.SeriesByName("records.delivered")
 				sum, rates := 0.0, result.DropNaN(series.Mean)
 				for _, rate := range rates {
 					sum += rate * set.Grid.Step.Seconds()
 				}
-				// Each of 6 consumers may finish one more record in a step than its mean rate allows.
+				// In one step of the time series, each of the 6 consumers may finish one more
+				// record than its mean rate allows.
 				if limit := c.capacity + 6/set.Grid.Step.Seconds(); slices.Max(rates) > limit {
 					t.Errorf("the series peaks at %.1f records/s, and the consumers can process %v", slices.Max(rates), c.capacity)
 				}
-				// The series ends at its last whole step.
-				if want := metricValues(t, set, "records.delivered{producer=p}")[0]; math.Abs(sum-want) > c.capacity*set.Grid.Step.Seconds() {
+				// The time series omits the last partial step of the run, so its sum may be short
+				// by one step's records.
+				if want := metricValuesPerRun(t, set, "records.delivered{producer=p}")[0]; math.Abs(sum-want) > c.capacity*set.Grid.Step.Seconds() {
 					t.Errorf("the series adds up to %.0f records, want %v", sum, want)
 				}
 			})
@@ -127,7 +129,9 @@ func TestDeliveredSeriesFollowsProcessing(t *testing.T) {
 	}
 }
 
-// Each task of streams-scale-out has 5 GB of state, which takes 167 s to restore.
+// TestStreamsTaskAssignment checks rebalance counts and pauses when Kafka Streams moves stateful
+// tasks. Each task of the scenario streams-scale-out has 5 GB of state, which takes 167 s to
+// restore.
 func TestStreamsTaskAssignment(t *testing.T) {
 	effort.SkipIfShort(t)
 	const (
@@ -139,13 +143,15 @@ func TestStreamsTaskAssignment(t *testing.T) {
 		crash   = "faults=[{at: 1 h, kind: consumer_crash, target: member 2 of view, duration: 5 min}]"
 		standby = "consumers.view.config={num.standby.replicas: 1}"
 	)
-	// A cooperative handover takes one heartbeat interval of 3 s, and a session ends up to 3 s early.
+	// The tolerances allow for the heartbeat interval of 3 s: handing over a task in a cooperative
+	// rebalance takes one interval, and a session can expire up to one interval early.
 	for name, c := range map[string]struct {
 		overrides []string
 		want      []expectedMetric
 	}{
-		// Distributing 12 tasks over 3 instances instead of 2 moves 8 of them. Each round has a
-		// probing rebalance and a handover.
+		// Distributing 12 tasks over 3 instances instead of 2 moves 8 of them, two at a time. Each
+		// of the four rounds takes a probing rebalance and another rebalance to hand over the
+		// tasks.
 		"two warm-ups at a time":     {nil, []expectedMetric{{"rebalances", 1 + 4*2, 0}, {"rebalance.pause", 3, 1}}},
 		"all warm-ups at once":       {[]string{"consumers.view.config={max.warmup.replicas: 8, probing.rebalance.interval.ms: 900000}"}, []expectedMetric{{"rebalances", 1 + 2, 0}}},
 		"any lag is acceptable":      {[]string{"consumers.view.config={acceptable.recovery.lag: 9223372036854775807}"}, []expectedMetric{{"rebalance.pause", 4 * restore, 7}}},
@@ -159,10 +165,11 @@ func TestStreamsTaskAssignment(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			_, set := runRegression(t, "streams-scale-out", c.overrides...)
+			_, set := runRegressionScenario(t, "streams-scale-out", c.overrides...)
 			for _, w := range c.want {
-				// The flow model advances in time steps of 1/40 of the lag.
-				if got := metricValues(t, set, w.metric)[0]; math.Abs(got-w.want) > w.tolerance+w.want/40 {
+				// The extra tolerance of want/40 is needed because the flow model's time step is
+				// 1/40 of the current lag.
+				if got := metricValuesPerRun(t, set, w.metric)[0]; math.Abs(got-w.want) > w.tolerance+w.want/40 {
 					t.Errorf("%s is %v, want %.0f ± %v", w.metric, got, w.want, w.tolerance)
 				}
 			}
@@ -170,7 +177,7 @@ func TestStreamsTaskAssignment(t *testing.T) {
 	}
 }
 
-func TestCauseOfLagAfterRescaling(t *testing.T) {
+func TestLagDiagnosisAfterConsumerRescaling(t *testing.T) {
 	effort.SkipIfShort(t)
 	for name, c := range map[string]struct {
 		scenario  string
@@ -186,7 +193,7 @@ func TestCauseOfLagAfterRescaling(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, set := runRegression(t, c.scenario, c.overrides...)
+			spec, set := runRegressionScenario(t, c.scenario, c.overrides...)
 			diagnosis, err := explain.Diagnose(set, spec, explain.MetricLag, 0, nil)
 			if err != nil {
 				t.Fatal(err)

@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// TestReassignmentTimeAgreesBetweenModels allows 20 %. The flow model simulates neither a
-// throttle's bursts, which occur every 11 s in a reassignment of about 50 s, nor the order in which
-// a fetch serves partitions.
+// TestReassignmentTimeAgreesBetweenModels allows the flow and batch models to differ by 20 %. A
+// throttled reassignment of about 50 s proceeds in bursts every 11 s, which the flow model does not
+// simulate. It also ignores the order in which a fetch serves partitions.
 func TestReassignmentTimeAgreesBetweenModels(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: moving
@@ -33,7 +33,7 @@ producers: [{name: p, topic: t, rate: 6 MB/s, record_size: 300 KB, keys: {count:
 		{"disk.full.after", "cluster.hardware={profile: m7g.xlarge, disk: 300 MB}"},
 	}[:effort.ByTestMode(1, 6, 6)] {
 		spec := mustParse(t, "moving", []byte(text), c[1])
-		batchMean, flowMean := stat.Mean(metricValues(t, simulateWithModel(t, spec, "batch", &cache), c[0]), nil), stat.Mean(metricValues(t, simulateWithModel(t, spec, "flow", &cache), c[0]), nil)
+		batchMean, flowMean := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "batch", &cache), c[0]), nil), stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "flow", &cache), c[0]), nil)
 		if t.Logf("%s: %.1f s, as a day %.1f s", c[1], batchMean, flowMean); !(math.Abs(flowMean/batchMean-1) < 0.2) {
 			t.Errorf("%s: %s is %.1f s, and as a day %.1f s", c[1], c[0], batchMean, flowMean)
 		}

@@ -19,15 +19,15 @@ import (
 // incident to inspect.
 var ErrNoIncident = errors.New("it breaks no broker, so there is no incident to look into")
 
-// RecordEvents reruns the replication of spec with the given zero-based number and returns its
+// RecordEventLog reruns the replication of spec with the given zero-based number and returns its
 // event log. The result is the same as in Simulate. For the flow model, it records the first
 // incident that the replication drew.
-func RecordEvents(ctx context.Context, spec *scenario.Spec, options Options, number int) (*eventlog.Log, result.Replication, error) {
+func RecordEventLog(ctx context.Context, spec *scenario.Spec, options Options, number int) (*eventlog.Log, result.Replication, error) {
 	name, err := ChooseModel(spec, options.Plane)
 	if err != nil {
 		return nil, result.Replication{}, err
 	}
-	replay := &impact.Replay{Spec: spec, NamedSpec: spec, Number: number}
+	replay := &impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: number}
 	if name == "flow" {
 		if replay, err = firstDrawnIncident(ctx, spec, options, number); err != nil {
 			return nil, result.Replication{}, err
@@ -35,7 +35,7 @@ func RecordEvents(ctx context.Context, spec *scenario.Spec, options Options, num
 	}
 	log, replication, err := recordReplay(ctx, replay)
 	if log != nil {
-		log.Replication = number
+		log.RunIndex = number
 	}
 	return log, replication, err
 }
@@ -45,36 +45,37 @@ func recordReplay(ctx context.Context, replay *impact.Replay) (*eventlog.Log, re
 	if err != nil {
 		return nil, result.Replication{}, err
 	}
-	replication, log, err := batchModel.NewRunner().Record(ctx, replay.Number)
-	if log != nil && replay.NamedSpec != replay.Spec {
-		log.Spec = replay.NamedSpec
-		for i := range log.Partitions { // the partitions still carry the reduced scenario's topic name
+	replication, log, err := batchModel.NewRunner().Record(ctx, replay.RunIndex)
+	if log != nil && replay.SpecWithOriginalNames != replay.Spec {
+		log.Spec = replay.SpecWithOriginalNames
+		for i := range log.Partitions { // replace the scaled-down scenario's generic topic name with the original
 			if p := &log.Partitions[i]; !p.Internal {
-				p.Name = replay.NamedSpec.Topics[p.Topic].Name + strings.TrimPrefix(p.Name, replay.Spec.Topics[p.Topic].Name)
+				p.Name = replay.SpecWithOriginalNames.Topics[p.Topic].Name + strings.TrimPrefix(p.Name, replay.Spec.Topics[p.Topic].Name)
 			}
 		}
 	}
 	return log, replication, err
 }
 
-// A Cause describes a class of incidents and their expected number per run.
-type Cause struct {
-	Description string
-	Frequency   float64
+// An IncidentCause describes a kind of incident and its expected number per run.
+type IncidentCause struct {
+	Description         string
+	ExpectedCountPerRun float64
 }
 
-// A YearStudy gives access to the incidents behind a result of the yearly model.
-type YearStudy struct{ study *years.Study }
+// A YearlyStudy gives access to the incidents behind a result of the yearly model.
+type YearlyStudy struct{ study *years.Study }
 
-// RecordIncident returns the event log of a typical incident of the class that contributes most to
-// a metric, along with that class. The log is nil if no class contributes.
-func (y *YearStudy) RecordIncident(ctx context.Context, metric string) (*eventlog.Log, Cause, error) {
-	replay, err := y.study.Replay(ctx, metric)
+// RecordTypicalIncident finds the kind of incident that contributes most to a metric. It returns
+// the event log of a typical incident of that kind, and its cause. The log is nil if no incident
+// contributes.
+func (y *YearlyStudy) RecordTypicalIncident(ctx context.Context, metric string) (*eventlog.Log, IncidentCause, error) {
+	replay, err := y.study.ReplayTypicalIncident(ctx, metric)
 	if err != nil || replay == nil {
-		return nil, Cause{}, err
+		return nil, IncidentCause{}, err
 	}
 	log, _, err := recordReplay(ctx, replay.Replay)
-	return log, Cause{replay.Cause, replay.Frequency}, err
+	return log, IncidentCause{replay.Cause, replay.ExpectedCountPerRun}, err
 }
 
 // firstDrawnIncident returns the replay of the first incident that a run of the flow model sampled.

@@ -18,7 +18,7 @@ producers: [{name: p, topic: events, rate: 10/s, record_size: 100 B}]
 faults: [{process: exponential, mtbf: 30 s, each: broker, kind: broker_crash, duration: 5 s}]
 objectives: [records.generated > 0]
 `))
-	log, _, err := models.RecordEvents(t.Context(), spec, models.Options{Plane: "batch"}, 0)
+	log, _, err := models.RecordEventLog(t.Context(), spec, models.Options{Plane: "batch"}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,8 +26,8 @@ objectives: [records.generated > 0]
 		t.Fatalf("%d faults began or ended, want some six of each", len(log.Faults))
 	}
 	for _, f := range log.Faults {
-		if int(f.Index) >= len(log.Spec.Faults) {
-			t.Errorf("fault %d has no name: the scenario has %d", f.Index, len(log.Spec.Faults))
+		if int(f.SpecIndex) >= len(log.Spec.Faults) {
+			t.Errorf("fault %d has no name: the scenario has %d", f.SpecIndex, len(log.Spec.Faults))
 		}
 	}
 }

@@ -48,10 +48,10 @@ objectives: [max(under_replicated.time) < 1 h]
 	}
 }
 
-func TestUnfinishedReplacementPassesNoObjective(t *testing.T) {
+func TestUnfinishedBrokerReplacementCannotPassTimeObjectives(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	spec, set := runRegression(t, "unfinished-replacement", "replications=6", "objectives=[max(under_replicated.time) < 900 h, max(reassign.time) < 7 h]")
+	spec, set := runRegressionScenario(t, "unfinished-replacement", "replications=6", "objectives=[max(under_replicated.time) < 900 h, max(reassign.time) < 7 h]")
 	if m, _ := set.Metric("under_replicated.time"); !(set.EstimateMax(m).Value < 263000) {
 		t.Errorf("under_replicated.time is %.0f s, want about 259,200 s", set.EstimateMax(m).Value)
 	}

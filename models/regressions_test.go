@@ -28,7 +28,7 @@ func TestRegressions(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(path), ".yaml")
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, set := runRegression(t, name)
+			spec, set := runRegressionScenario(t, name)
 			if len(spec.Expectations) == 0 {
 				t.Error("the scenario has no expect: lines")
 			}
@@ -41,8 +41,8 @@ func TestRegressions(t *testing.T) {
 	}
 }
 
-// runRegression simulates a scenario of testdata/regressions, with overrides as in --set.
-func runRegression(t *testing.T, name string, overrides ...string) (*scenario.Spec, *result.Set) {
+// runRegressionScenario simulates a scenario of testdata/regressions, with overrides as in --set.
+func runRegressionScenario(t *testing.T, name string, overrides ...string) (*scenario.Spec, *result.Set) {
 	t.Helper()
 	dir := filepath.Join("testdata", "regressions")
 	read := func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(dir, name)) }

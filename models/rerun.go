@@ -20,16 +20,16 @@ func Rerun(ctx context.Context, spec *scenario.Spec, options Options, number int
 	if err != nil {
 		return nil, err
 	}
-	builder := result.NewBuilder(newHeader(spec, name, options, prepared.grid))
-	if err := runReplications(ctx, prepared, number, number+1, options, builder.Add); err != nil {
+	builder := result.NewBuilder(newHeader(spec, name, options, prepared.timeSeriesGrid))
+	if err := runInParallel(ctx, prepared, number, number+1, options, builder.Add); err != nil {
 		return nil, err
 	}
-	return builder.Set(), nil
+	return builder.Build(), nil
 }
 
-// RerunCounts is a faster Rerun. The flow model omits the time series, the broker load, and the
+// RerunCountsOnly is a faster Rerun. The flow model omits the time series, the broker load, and the
 // baseline latency and lag of clients. The record counts are the same as in Rerun.
-func RerunCounts(ctx context.Context, spec *scenario.Spec, options Options, number int) (*result.Set, error) {
+func RerunCountsOnly(ctx context.Context, spec *scenario.Spec, options Options, number int) (*result.Set, error) {
 	name, err := ChooseModel(spec, options.Plane)
 	if err != nil || name != "flow" {
 		return Rerun(ctx, spec, options, number)
@@ -43,5 +43,5 @@ func RerunCounts(ctx context.Context, spec *scenario.Spec, options Options, numb
 	if err := builder.Add(result.Replication{Index: number, Observations: counts.Observations()}); err != nil {
 		return nil, err
 	}
-	return builder.Set(), nil
+	return builder.Build(), nil
 }

@@ -13,8 +13,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// These scenarios last an hour and twenty minutes respectively, so the batch model can simulate
-// them in full. The store handles 100 calls/s.
+// These scenarios are short enough for the batch model to simulate in full: directCallScenario
+// lasts an hour and queuedCallScenario twenty minutes. In both, the service "store" can handle 100
+// calls/s.
 const (
 	directCallScenario = `scenario: called
 duration: 1 h
@@ -38,11 +39,11 @@ consumers: [{group: g, topics: [events], members: 2, processing: {time: 1 ms, th
 `
 )
 
-// oldestRecordTolerance is the relative tolerance for the age of the oldest record. The flow model
-// drains a backlog oldest first, whereas a real member drains it partition by partition. The last
-// of three partitions then waits for 2 × 850 records at 45/s, which adds 38 s to an outage of 120
-// s.
-const oldestRecordTolerance = 0.25
+// oldestRecordAgeTolerance is the relative tolerance for the age of the oldest unconsumed record.
+// The flow model drains a backlog oldest first, whereas a real consumer drains it partition by
+// partition. The last of three partitions then waits for the 850 records of each of the other two,
+// at 45 records/s. This adds 38 s to an outage of 120 s.
+const oldestRecordAgeTolerance = 0.25
 
 // TestServicesAgreeBetweenModels checks that the flow model, which extrapolates from a few
 // simulated seconds of its services, matches a full simulation.
@@ -66,7 +67,7 @@ func TestServicesAgreeBetweenModels(t *testing.T) {
 		{
 			"consumers wait for a store that is down", queuedCallScenario,
 			[]string{"faults=[{at: 9 min, kind: service_crash, target: store, duration: 2 min}]"},
-			[]metricTolerance{{"lag.time max", oldestRecordTolerance}, {"lag.records max", 0.1}, {"view.age max", oldestRecordTolerance}, {"rebalances", 0}},
+			[]metricTolerance{{"lag.time max", oldestRecordAgeTolerance}, {"lag.records max", 0.1}, {"view.age max", oldestRecordAgeTolerance}, {"rebalances", 0}},
 		},
 		{
 			"what fails is not published", queuedCallScenario,
@@ -87,7 +88,7 @@ func TestServicesAgreeBetweenModels(t *testing.T) {
 		{
 			"and for one that is slow", queuedCallScenario,
 			[]string{"faults=[{at: 9 min, kind: service_slow, target: instance 1 of store, factor: 10, duration: 2 min}]"},
-			[]metricTolerance{{"lag.time max", oldestRecordTolerance}, {"lag.records max", 0.1}, {"view.age max", oldestRecordTolerance}, {"requests.availability", 0}},
+			[]metricTolerance{{"lag.time max", oldestRecordAgeTolerance}, {"lag.records max", 0.1}, {"view.age max", oldestRecordAgeTolerance}, {"requests.availability", 0}},
 		},
 	} {
 		if i == effort.ByTestMode(0, 5, 8) {
@@ -100,11 +101,11 @@ func TestServicesAgreeBetweenModels(t *testing.T) {
 				path, value, _ := strings.Cut(s, "=")
 				sets = append(sets, scenario.Override{Path: path, Value: value})
 			}
-			batchSet, flowSet := runTextInBothModels(t, c.text, effort.ByTestMode(2, 2, 12), sets...)
+			batchSet, flowSet := runYAMLInBatchAndFlowModels(t, c.text, effort.ByTestMode(2, 2, 12), sets...)
 			for _, m := range c.metrics {
 				a, b := statisticPerRun(t, batchSet, m.name), statisticPerRun(t, flowSet, m.name)
-				// Allow three standard errors of the difference. A count has at least Poisson
-				// variance.
+				// The models may differ by three standard errors. The variance of a count is taken
+				// to be at least its mean, as for a Poisson distribution.
 				variance := (stat.Variance(a, nil) + stat.Variance(b, nil)) / float64(len(a))
 				if m.name == "requests.failed" {
 					variance = max(variance, stat.Mean(a, nil)/float64(len(a)))
@@ -127,10 +128,10 @@ func statisticPerRun(t *testing.T, set *result.Set, name string) []float64 {
 		column = "value"
 	}
 	m, found := set.Metric(name)
-	if !found || len(result.DropNaN(m.Column(column))) != set.Replications {
+	if !found || len(result.DropNaN(m.PerRunValues(column))) != set.Replications {
 		t.Fatalf("the %s plane has not measured %s in each run", set.Plane, name)
 	}
-	return result.DropNaN(m.Column(column))
+	return result.DropNaN(m.PerRunValues(column))
 }
 
 func TestUnsupportedServiceScenariosAreRejected(t *testing.T) {

@@ -20,8 +20,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// loadEmbedded parses an embedded scenario, with overrides as in --set.
-func loadEmbedded(t *testing.T, name string, setArgs ...string) *scenario.Spec {
+// loadEmbeddedScenario parses an embedded scenario, with overrides as in --set.
+func loadEmbeddedScenario(t *testing.T, name string, setArgs ...string) *scenario.Spec {
 	t.Helper()
 	e, ok := scenarios.ByName(name)
 	if !ok {
@@ -57,7 +57,8 @@ func mustParse(t *testing.T, name string, source []byte, setArgs ...string) *sce
 	return spec
 }
 
-// simulate runs a scenario, which also checks the record ledger of each replication.
+// simulate runs a scenario and fails the test on any error. The simulation itself verifies that
+// every record of each run is accounted for.
 func simulate(t *testing.T, spec *scenario.Spec, workers int) *result.Set {
 	t.Helper()
 	set, err := models.Simulate(context.Background(), spec, models.Options{Workers: workers, Version: "test"})
@@ -80,7 +81,7 @@ func TestShippedScenarios(t *testing.T) {
 			if spec.Name != e.Name {
 				t.Errorf("scenario: %s in the file %s/%s.yaml", spec.Name, e.Folder, e.Name)
 			}
-			if e.Folder == "verify" { // in this folder, the objectives are the expectations of the model
+			if e.Folder == "verify" { // these scenarios list the expected simulation results as their objectives
 				spec.Expectations, spec.Objectives = spec.Objectives, nil
 			} else if len(spec.Objectives) == 0 {
 				t.Error("it has no objectives")
@@ -91,17 +92,17 @@ func TestShippedScenarios(t *testing.T) {
 			if len(spec.Expectations) == 0 {
 				t.Error("it expects nothing of the model")
 			}
-			if testing.Short() && e.Name != shortFlowScenario && (i%16 != 0 || spec.Duration > 20*time.Minute) {
-				t.Skip("with -short one in sixteen runs, and of days " + shortFlowScenario)
+			if testing.Short() && e.Name != flowScenarioForShortMode && (i%16 != 0 || spec.Duration > 20*time.Minute) {
+				t.Skip("with -short one in sixteen runs, and of days " + flowScenarioForShortMode)
 			}
-			if cheaper := cheaperSubstitute(e.Name); cheaper != "" {
+			if cheaper := fasterSubstituteForSlowScenario(e.Name); cheaper != "" {
 				effort.SkipUnlessLong(t, cheaper)
 			}
 			conclusive := effort.ByTestMode(false, i%8 == 0, true)
 			set := runAndCheckExpectations(t, e, spec, &cache, conclusive)
 			wantWarnings := expectedWarnings(e.Name)
 			for _, w := range set.Warnings {
-				if endsBeforeRejoin(spec) && strings.Contains(w, "under_replicated.time is only a lower bound") {
+				if mayEndBeforeBrokerRejoinsISR(spec) && strings.Contains(w, "under_replicated.time is only a lower bound") {
 					continue
 				}
 				if !slices.ContainsFunc(wantWarnings, func(fragment string) bool { return strings.Contains(w, fragment) }) {
@@ -112,9 +113,9 @@ func TestShippedScenarios(t *testing.T) {
 				t.Errorf("%d warnings, and it shows %q", len(set.Warnings), wantWarnings)
 			}
 			if conclusive {
-				checkVerdicts(t, spec, set)
+				checkObjectiveVerdicts(t, spec, set)
 			}
-			checkBounds(t, spec, set)
+			checkAnalyticalBounds(t, spec, set)
 		})
 	}
 }
@@ -131,11 +132,11 @@ func TestDeadFollowerDelaysConsumersUntilItIsFenced(t *testing.T) {
 	latency, _ := set.Metric("delivery.latency")
 	rebalances, _ := set.Metric("rebalances")
 	late := 0
-	for run, longest := range result.DropNaN(latency.Column("max")) {
+	for run, longest := range result.DropNaN(latency.PerRunValues("max")) {
 		if longest < 11 {
 			continue
 		}
-		if late++; result.DropNaN(rebalances.Column("value"))[run] == 0 {
+		if late++; result.DropNaN(rebalances.PerRunValues("value"))[run] == 0 {
 			t.Errorf("run %d: a record took %.1f s to be delivered, although the group did not rebalance", run+1, longest)
 		}
 	}
@@ -144,13 +145,13 @@ func TestDeadFollowerDelaysConsumersUntilItIsFenced(t *testing.T) {
 	}
 }
 
-// shortFlowScenario is the flow-model scenario that runs with -short. It takes one second, where
+// flowScenarioForShortMode is the flow-model scenario that runs with -short. It takes one second, where
 // others take up to twenty.
-const shortFlowScenario = "consumers-away"
+const flowScenarioForShortMode = "consumers-away"
 
-// cheaperSubstitute describes what covers one of the slowest scenarios in a normal test run. It
-// returns "" for all other scenarios.
-func cheaperSubstitute(name string) string {
+// fasterSubstituteForSlowScenario returns what covers a very slow scenario when a normal test run
+// skips it, such as the name of a similar, faster scenario. It returns "" for all other scenarios.
+func fasterSubstituteForSlowScenario(name string) string {
 	switch name {
 	case "viewing-history-year", "viewing-history-year-acks-all", "keystone-year", "standby-over-a-year", "zones-lost-over-years",
 		"disks-copied-slowly", "crashes-at-random", "netflix-incident", "netflix-incident-cured", "commit-before-processing":
@@ -167,9 +168,9 @@ func cheaperSubstitute(name string) string {
 	return ""
 }
 
-// endsBeforeRejoin reports whether a scenario's load ends so soon after a broker returns that a run can end before
+// mayEndBeforeBrokerRejoinsISR reports whether a scenario's load ends so soon after a broker returns that a run can end before
 // the broker is back in the ISR.
-func endsBeforeRejoin(spec *scenario.Spec) bool {
+func mayEndBeforeBrokerRejoinsISR(spec *scenario.Spec) bool {
 	const rejoin = 20 * time.Second // time to start, register after the old session expires, and catch up
 	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 		returnsLate := f.Duration < spec.Duration && f.At+f.Duration+rejoin > spec.Duration
@@ -197,8 +198,9 @@ func expectedWarnings(name string) []string {
 }
 
 // runAndCheckExpectations runs a scenario and checks that none of its expectations fails, using one
-// replication by default. If conclusive is set, it runs six, the fewest that give a confidence
-// interval, and reruns the scenario with all its replications if a verdict is still inconclusive.
+// run by default. If conclusive is set, it uses six runs, the fewest that give a confidence
+// interval. If a verdict is then still inconclusive, it repeats the scenario with its full number
+// of runs.
 func runAndCheckExpectations(t *testing.T, e scenarios.EmbeddedScenario, spec *scenario.Spec, cache *impact.Cache, conclusive bool) *result.Set {
 	t.Helper()
 	n := min(spec.Replications, effort.ByTestMode(1, 1, spec.Replications))
@@ -206,9 +208,9 @@ func runAndCheckExpectations(t *testing.T, e scenarios.EmbeddedScenario, spec *s
 		n = max(n, min(spec.Replications, 6))
 	}
 	if model, err := models.ChooseModel(spec, "auto"); err == nil && model != "batch" {
-		n = spec.Replications // these replications share their incident samples and are cheap
+		n = spec.Replications // flow and yearly runs are cheap, because they share simulated incidents
 	}
-	set, err := models.Simulate(t.Context(), mustParse(t, e.Name, e.Source, fmt.Sprintf("replications=%d", n)), models.Options{Workers: 1, Version: "test", IncidentSamples: minIncidentSamples, Cache: cache})
+	set, err := models.Simulate(t.Context(), mustParse(t, e.Name, e.Source, fmt.Sprintf("replications=%d", n)), models.Options{Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: cache})
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
 	}
@@ -229,9 +231,9 @@ func runAndCheckExpectations(t *testing.T, e scenarios.EmbeddedScenario, spec *s
 // minIncidentSamples is the lowest number of samples per incident that the flow model accepts.
 const minIncidentSamples = 12
 
-// checkVerdicts checks that the objectives of a scenario, as shipped, get a conclusive verdict, and
+// checkObjectiveVerdicts checks that the objectives of a scenario, as shipped, get a conclusive verdict, and
 // that they do not all pass while records are lost.
-func checkVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) {
+func checkObjectiveVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	t.Helper()
 	const exitInconclusive = 98
 	code := objectives.ExitCode(objectives.Evaluate(set, spec))
@@ -248,25 +250,26 @@ func checkVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	if code != 0 || len(spec.Objectives) == 0 || set.Years != nil { // yearly scenarios state their acceptable loss in their objectives
 		return
 	}
-	for _, name := range result.LostNames() {
+	for _, name := range result.LostRecordMetricNames() {
 		if m, found := set.Metric(name); found && m.Mean > 0 {
 			t.Errorf("all objectives are met, and %s is %g", name, m.Mean)
 		}
 	}
 }
 
-// checkBounds checks every replication against the loss bound of its faults and the closed-form
-// bounds of its scenario.
-func checkBounds(t *testing.T, spec *scenario.Spec, set *result.Set) {
+// checkAnalyticalBounds checks that no run loses more acknowledged records than its faults can
+// explain (loss.bound.acked), or exceeds the bounds that are calculated for the scenario without
+// simulation.
+func checkAnalyticalBounds(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	t.Helper()
-	lost, bounds := metricValues(t, set, "records.lost.acked"), metricValues(t, set, "loss.bound.acked")
+	lost, bounds := metricValuesPerRun(t, set, "records.lost.acked"), metricValuesPerRun(t, set, "loss.bound.acked")
 	for i := range lost {
 		if lost[i] > bounds[i] {
 			t.Errorf("replication %d: %g acknowledged records are lost, and its faults can cost %g at most", i+1, lost[i], bounds[i])
 		}
 	}
 	for _, b := range guarantee.Bounds(spec) {
-		for i, v := range metricValues(t, set, b.Metric) {
+		for i, v := range metricValuesPerRun(t, set, b.Metric) {
 			if b.IsExceededBy(v) {
 				t.Errorf("replication %d: %s is %.6g, and the scenario's bound is %.6g: %+v", i+1, b.Metric, v, b.Value, b.Terms)
 			}

@@ -1,5 +1,6 @@
-// Package models runs scenarios. It chooses the batch, flow or yearly model, runs the replications
-// in parallel, and merges their results in replication order.
+// Package models runs scenarios. It chooses the batch, flow or yearly model, simulates the
+// replications (independent runs with different seeds) in parallel, and merges their results in
+// order.
 package models
 
 import (
@@ -25,19 +26,19 @@ type Options struct {
 	Progress func(done, total int) // called after each replication, never concurrently; may be nil
 	// SamplingProgress, if not nil, is called as incidents are simulated for the flow and yearly
 	// models.
-	SamplingProgress func(what string, done, total int)
-	IncidentSamples  int // samples per kind of incident; 0 selects the default
+	SamplingProgress   func(what string, done, total int)
+	SamplesPerIncident int // simulations per kind of incident; 0 selects the default
 	// Cache lets several simulations share their simulated incidents. If it is nil, each simulation
 	// has its own.
 	Cache *Cache
-	// OnYearStudy, if not nil, receives the study behind a result of the yearly model, so that its
+	// OnYearlyStudy, if not nil, receives the study behind a result of the yearly model, so that its
 	// incidents can be inspected.
-	OnYearStudy func(*YearStudy)
-	// NextReplicationCount is called with the result once all replications are done, and returns
-	// the total number wanted. The run ends unless that is more than are done. The flow model then
-	// starts over with that many samples per kind of incident. If it is nil, the scenario's number
-	// of replications is run.
-	NextReplicationCount func(done *result.Set) int
+	OnYearlyStudy func(*YearlyStudy)
+	// DesiredRunCount is called with the result once all runs are done, and returns the total
+	// number of runs wanted. If that is more than are done, the simulation continues. The flow
+	// model instead starts over, with that many simulations per kind of incident. If
+	// DesiredRunCount is nil, the scenario's number of replications is run.
+	DesiredRunCount func(done *result.Set) int
 	// EvaluateAlerts evaluates alert rules on what Prometheus would have scraped from a
 	// replication. It is called concurrently. If it is nil, nothing is scraped. The yearly model
 	// has no scrapes.
@@ -56,7 +57,7 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 		return nil, err
 	}
 	if name == "years" {
-		return simulateYears(ctx, spec, options)
+		return simulateYearlyModel(ctx, spec, options)
 	}
 	run, err := newSimulation(spec, name, options)
 	if err != nil {
@@ -64,16 +65,16 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 	}
 	for total := spec.Replications; ; {
 		set, err := run.runUpTo(ctx, total)
-		if err != nil || options.NextReplicationCount == nil {
+		if err != nil || options.DesiredRunCount == nil {
 			return set, err
 		}
-		wanted := options.NextReplicationCount(set)
+		wanted := options.DesiredRunCount(set)
 		if wanted <= total {
 			return set, nil
 		}
 		total = wanted
-		if name == "flow" { // start over, or further runs would draw the same incidents again
-			options.IncidentSamples = total
+		if name == "flow" { // start over with more incident samples, or new runs would reuse the old ones
+			options.SamplesPerIncident = total
 			if run, err = newSimulation(spec, name, options); err != nil {
 				return nil, err
 			}
@@ -83,10 +84,10 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 
 // A simulation accumulates the replications of one scenario.
 type simulation struct {
-	model   preparedModel
-	options Options
-	builder *result.Builder
-	done    int
+	model             preparedModel
+	options           Options
+	builder           *result.Builder
+	completedRunCount int
 }
 
 func newSimulation(spec *scenario.Spec, name string, options Options) (*simulation, error) {
@@ -109,9 +110,9 @@ func newHeader(spec *scenario.Spec, model string, options Options, grid result.G
 
 // runUpTo runs further replications until total are done, and returns the result of all of them.
 func (s *simulation) runUpTo(ctx context.Context, total int) (*result.Set, error) {
-	err := runReplications(ctx, s.model, s.done, total, s.options, s.builder.Add)
-	set := s.builder.SetWith(ParallelFor)
-	s.done = set.Replications
+	err := runInParallel(ctx, s.model, s.completedRunCount, total, s.options, s.builder.Add)
+	set := s.builder.BuildWith(ParallelFor)
+	s.completedRunCount = set.Replications
 	set.Partial = set.Replications < total
 	set.Incidents = result.DescribeIncidents(s.model.sampledIncidents())
 	return set, err
@@ -119,7 +120,7 @@ func (s *simulation) runUpTo(ctx context.Context, total int) (*result.Set, error
 
 // A preparedModel is the batch or flow model, set up for one scenario.
 type preparedModel struct {
-	grid           result.Grid
+	timeSeriesGrid result.Grid
 	approximations []result.Approximation
 	// newRunFunc returns a function that runs a replication by number. Each goroutine needs its
 	// own.
@@ -130,20 +131,20 @@ type preparedModel struct {
 
 // header returns the header of a result of this model.
 func (p *preparedModel) header(spec *scenario.Spec, name string, options Options) result.Header {
-	h := newHeader(spec, name, options, p.grid)
+	h := newHeader(spec, name, options, p.timeSeriesGrid)
 	h.Approximations = p.approximations
 	return h
 }
 
 func prepareModel(spec *scenario.Spec, name string, options Options) (preparedModel, error) {
 	if options.Cache == nil {
-		options.Cache = &Cache{} // shared with the control runs
+		options.Cache = &Cache{} // shared with the fault-free runs that detect false alerts
 	}
-	runControl := newControlRunner(spec, name, options)
+	runControl := newFaultFreeRunner(spec, name, options)
 	if name == "flow" {
 		sampler, flowModel := newSampler(spec, options), flow.New(spec)
 		return preparedModel{
-			grid: flowModel.Grid(), approximations: flowModel.Approximations(),
+			timeSeriesGrid: flowModel.Grid(), approximations: flowModel.Approximations(),
 			newRunFunc: func() func(context.Context, int) (result.Replication, error) {
 				return withAlerts(flowModel.NewRunner(sampler), runControl, &options)
 			},
@@ -155,7 +156,7 @@ func prepareModel(spec *scenario.Spec, name string, options Options) (preparedMo
 		return preparedModel{}, err
 	}
 	return preparedModel{
-		grid: p.Grid(),
+		timeSeriesGrid: p.Grid(),
 		newRunFunc: func() func(context.Context, int) (result.Replication, error) {
 			return withAlerts(p.NewRunner(), runControl, &options)
 		},
@@ -171,14 +172,14 @@ type runner interface {
 
 // withAlerts returns a function that runs a replication and, if Options.EvaluateAlerts is set,
 // evaluates its alerts.
-func withAlerts(r runner, runControl controlRunner, options *Options) func(context.Context, int) (result.Replication, error) {
+func withAlerts(r runner, runControl faultFreeRunner, options *Options) func(context.Context, int) (result.Replication, error) {
 	if options.EvaluateAlerts == nil {
 		return r.Run
 	}
 	return func(ctx context.Context, number int) (result.Replication, error) {
-		out, scrapes, err := runScraped(ctx, r, number)
+		out, scrapes, err := runAndAnnotateScrapes(ctx, r, number)
 		if err == nil {
-			scrapes.WithoutFaults = func(ctx context.Context) (*scrape.Run, error) { return runControl(ctx, number) }
+			scrapes.SimulateWithoutFaults = func(ctx context.Context) (*scrape.Run, error) { return runControl(ctx, number) }
 			out.Alerts, err = options.EvaluateAlerts(ctx, scrapes)
 		}
 		return out, err
@@ -188,7 +189,7 @@ func withAlerts(r runner, runControl controlRunner, options *Options) func(conte
 // newSampler returns the incident sampler that all flow-model runs of spec share.
 func newSampler(spec *scenario.Spec, options Options) *impact.Sampler {
 	return impact.NewSampler(spec, impact.Options{
-		Workers: options.Workers, SampleCount: options.IncidentSamples, Progress: options.SamplingProgress, Cache: options.Cache,
+		Workers: options.Workers, SamplesPerIncident: options.SamplesPerIncident, Progress: options.SamplingProgress, Cache: options.Cache,
 	})
 }
 
@@ -207,32 +208,32 @@ func ParallelFor(n int, do func(i int)) {
 	wg.Wait()
 }
 
-// A replicationOutcome is the result or the error of one replication.
-type replicationOutcome struct {
-	number      int
-	replication result.Replication
-	err         error
+// A runOutcome is the result or the error of one replication.
+type runOutcome struct {
+	runIndex  int
+	runResult result.Replication
+	err       error
 }
 
-// maxPendingPerWorker limits how many replications per worker may be started but not yet collected.
-const maxPendingPerWorker = 2
+// maxPendingRunsPerWorker limits how many replications per worker may be started but not yet collected.
+const maxPendingRunsPerWorker = 2
 
-// runReplications runs replications first..total-1 on the workers and passes them to add in order.
-// A finished replication waits for its predecessors, and only a few per worker are held in memory.
-// The first failure in replication order ends the run. When ctx ends, runReplications returns at
-// once, and the workers stop when they next check ctx.
-func runReplications(ctx context.Context, model preparedModel, first, total int, options Options, add func(result.Replication) error) error {
+// runInParallel simulates runs first..total-1 on the workers and passes the results to add in
+// order. A finished run waits for its predecessors, and only a few per worker are held in memory.
+// The first error in run order stops the simulation. When ctx ends, runInParallel returns at once,
+// and the workers stop when they next check ctx.
+func runInParallel(ctx context.Context, model preparedModel, first, total int, options Options, add func(result.Replication) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	workers := max(1, min(options.Workers, total-first))
 	numbers := make(chan int)
-	pendingSlots := make(chan struct{}, maxPendingPerWorker*workers) // one token per replication started but not yet added
-	outcomes := make(chan replicationOutcome, cap(pendingSlots))     // large enough that workers never block
+	pendingRunTokens := make(chan struct{}, maxPendingRunsPerWorker*workers) // one token per replication started but not yet added
+	outcomes := make(chan runOutcome, cap(pendingRunTokens))                 // large enough that workers never block
 	go func() {
 		defer close(numbers)
 		for i := first; i < total; i++ {
 			select {
-			case pendingSlots <- struct{}{}:
+			case pendingRunTokens <- struct{}{}:
 			case <-ctx.Done():
 				return
 			}
@@ -247,17 +248,17 @@ func runReplications(ctx context.Context, model preparedModel, first, total int,
 		go func() {
 			run := model.newRunFunc()
 			for i := range numbers {
-				o := replicationOutcome{number: i}
+				o := runOutcome{runIndex: i}
 				o.err = bug.Catch(func() (err error) {
-					o.replication, err = run(ctx, i)
+					o.runResult, err = run(ctx, i)
 					return err
 				})
 				outcomes <- o
 			}
 		}()
 	}
-	c := orderedCollector{add: add, pendingSlots: pendingSlots, total: total, progress: options.Progress, waiting: map[int]replicationOutcome{}, nextNumber: first}
-	for c.nextNumber < total {
+	c := orderedCollector{addResult: add, pendingRunTokens: pendingRunTokens, totalRunCount: total, progress: options.Progress, outOfOrderOutcomes: map[int]runOutcome{}, nextRunIndex: first}
+	for c.nextRunIndex < total {
 		select {
 		case o := <-outcomes:
 			if err := c.collect(o); err != nil {
@@ -270,42 +271,43 @@ func runReplications(ctx context.Context, model preparedModel, first, total int,
 	return nil
 }
 
-// An orderedCollector passes replications to add in order of their numbers.
+// An orderedCollector receives run results in any order and passes them to addResult in order of
+// run index.
 type orderedCollector struct {
-	add          func(result.Replication) error
-	pendingSlots <-chan struct{}
-	total        int
-	progress     func(done, total int)
-	waiting      map[int]replicationOutcome // outcomes that wait for an earlier replication
-	nextNumber   int
+	addResult          func(result.Replication) error
+	pendingRunTokens   <-chan struct{}
+	totalRunCount      int
+	progress           func(done, total int)
+	outOfOrderOutcomes map[int]runOutcome // outcomes that wait for an earlier replication
+	nextRunIndex       int
 }
 
 // collect stores an outcome and adds all replications that are now next in order.
-func (c *orderedCollector) collect(o replicationOutcome) error {
-	c.waiting[o.number] = o
+func (c *orderedCollector) collect(o runOutcome) error {
+	c.outOfOrderOutcomes[o.runIndex] = o
 	for {
-		o, ok := c.waiting[c.nextNumber]
+		o, ok := c.outOfOrderOutcomes[c.nextRunIndex]
 		if !ok {
 			return nil
 		}
 		if o.err != nil {
 			return o.err
 		}
-		if err := c.add(o.replication); err != nil {
+		if err := c.addResult(o.runResult); err != nil {
 			return err
 		}
-		delete(c.waiting, c.nextNumber)
-		<-c.pendingSlots
-		c.nextNumber++
+		delete(c.outOfOrderOutcomes, c.nextRunIndex)
+		<-c.pendingRunTokens
+		c.nextRunIndex++
 		if c.progress != nil {
-			c.progress(c.nextNumber, c.total)
+			c.progress(c.nextRunIndex, c.totalRunCount)
 		}
 	}
 }
 
 // collectFinished adds the replications that had already finished when ctx ended, and returns the
 // error of ctx.
-func (c *orderedCollector) collectFinished(ctx context.Context, outcomes <-chan replicationOutcome) error {
+func (c *orderedCollector) collectFinished(ctx context.Context, outcomes <-chan runOutcome) error {
 	for {
 		select {
 		case o := <-outcomes:

@@ -18,7 +18,7 @@ func TestCancellationReturnsFinishedReplications(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	set, err := models.Simulate(ctx, loadEmbedded(t, "healthy-500", "replications=100"), models.Options{Workers: 2, Progress: func(done, _ int) {
+	set, err := models.Simulate(ctx, loadEmbeddedScenario(t, "healthy-500", "replications=100"), models.Options{Workers: 2, Progress: func(done, _ int) {
 		if done == 3 {
 			cancel()
 		}
@@ -36,7 +36,7 @@ func TestCancellationReturnsFinishedReplications(t *testing.T) {
 // events of its cancellation.
 func TestCanceledReplicationStopsPromptly(t *testing.T) {
 	t.Parallel()
-	model, err := batch.New(mustParse(t, "members", []byte(large.ManyMembers(100))))
+	model, err := batch.New(mustParse(t, "members", []byte(large.ManyConsumersScenario(100))))
 	if err != nil {
 		t.Fatal(err)
 	}

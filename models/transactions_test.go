@@ -32,7 +32,9 @@ consumers:
 	}{
 		{"in time", every(50), "", "read_committed", 0},
 		{"all time out", every(90), "", "read_committed", 1},
-		// After an abort the checks come at 60 and 70 s: one transaction commits at 68 s, and the next is aborted at 62 s.
+		// The broker checks for expired transactions every 10 s, and the timeout is 60 s. After an
+		// abort, the checks come 60 and 70 s into the next transaction, which therefore commits at
+		// 68 s. The one after it is aborted by a check at 62 s.
 		{"every other one times out", every(68), "", "read_committed", 62.0 / 130},
 		{"read_uncommitted", every(90), "", "read_uncommitted", 0},
 		{"those of a forwarding group time out", "", every(90), "read_committed", 1},
@@ -54,7 +56,7 @@ consumers:
 					if !found {
 						t.Fatalf("%s: no metric %s", model, name)
 					}
-					return m.Column(column)[0]
+					return m.PerRunValues(column)[0]
 				}
 				// The first and the last of about 36 transactions may each either commit or abort.
 				if lost := value("records.lost.expired", "value") / value("records.generated", "value"); math.Abs(lost-x.lost) > 2.0/36 {
@@ -62,7 +64,8 @@ consumers:
 				}
 				lags = append(lags, value("lag.time", "max"))
 			}
-			// An abort comes 60 to 70 s after the transaction began, depending on the phase of the checks.
+			// A transaction is aborted 60 to 70 s after it began, depending on when the broker's
+			// periodic timeout check runs, so the lags may differ by 15 %.
 			if math.Abs(lags[0]-lags[1]) > 0.15*lags[0] && x.isolation == "read_committed" {
 				t.Errorf("lag.time peaks at %.3g in the batch model and at %.3g in the flow model", lags[0], lags[1])
 			}

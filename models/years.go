@@ -12,29 +12,29 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// defaultSamplesPerClass is how many incidents of each class the yearly model simulates unless more
+// defaultSamplesPerIncidentClass is how many incidents of each class the yearly model simulates unless more
 // are requested.
-const defaultSamplesPerClass = 12
+const defaultSamplesPerIncidentClass = 12
 
 // multiFaultSampleCount is how many times the batch model simulates each incident that has several
 // faults.
 const multiFaultSampleCount = 2
 
-// maxSamplesPerClass is the number of samples per class at which the yearly model stops doubling
-// them.
-const maxSamplesPerClass = 200
+// maxSamplesPerIncidentClass is the number of simulations per kind of incident at which the yearly
+// model stops doubling that number to improve precision.
+const maxSamplesPerIncidentClass = 200
 
-// minYearlyDuration is the shortest duration for which the yearly model is chosen automatically.
-const minYearlyDuration = 30 * 24 * time.Hour
+// minDurationForYearlyModel is the shortest duration for which the yearly model is chosen automatically.
+const minDurationForYearlyModel = 30 * 24 * time.Hour
 
 // needsYearlyModel reports whether a scenario has random faults and lasts at least
-// minYearlyDuration.
+// minDurationForYearlyModel.
 func needsYearlyModel(spec *scenario.Spec) bool {
-	return spec.Duration >= minYearlyDuration && slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Process != nil })
+	return spec.Duration >= minDurationForYearlyModel && slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Process != nil })
 }
 
-// checkYearlySupport returns an error if the yearly model cannot run spec.
-func checkYearlySupport(spec *scenario.Spec) error {
+// checkYearlyModelSupport returns an error if the yearly model cannot run spec.
+func checkYearlyModelSupport(spec *scenario.Spec) error {
 	if len(spec.Services) > 0 {
 		return fmt.Errorf("%s: not yet supported: years with services; leave them out, or simulate some days with --plane flow", spec.Source)
 	}
@@ -51,80 +51,80 @@ func checkYearlySupport(spec *scenario.Spec) error {
 		return fmt.Errorf("%s: years know neither disks that fill nor an operator that replaces brokers; leave disk and replace_after out, or simulate a day", spec.Source)
 	}
 	for i := range spec.Groups {
-		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].CanCreateOffsetsTopic() { // a group that never consumes gives no baseline for incidents
+		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].CanCreateOffsetsTopic() { // incident impact cannot be measured for a group that never consumes
 			return fmt.Errorf("%s: group %s never starts, and reads nothing for years; set offsets.topic.replication.factor: %d in the cluster's config, or leave the group out",
 				spec.Source, g.Name, len(spec.Clusters[g.Cluster].Brokers))
 		}
 	}
-	return checkFlowSupport(spec)
+	return checkFlowModelSupport(spec)
 }
 
-// simulateYears runs the yearly model, doubling the samples per class while
-// Options.NextReplicationCount asks for more precision.
-func simulateYears(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
-	for sampleCount := max(defaultSamplesPerClass, options.IncidentSamples); ; sampleCount *= 2 {
-		set, err := simulateYearsWithSamples(ctx, spec, options, sampleCount)
-		if err != nil || options.NextReplicationCount == nil || options.NextReplicationCount(set) <= set.Replications || sampleCount >= maxSamplesPerClass {
+// simulateYearlyModel runs the yearly model. It doubles the number of simulations per kind of
+// incident as long as Options.DesiredRunCount requests more runs.
+func simulateYearlyModel(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
+	for sampleCount := max(defaultSamplesPerIncidentClass, options.SamplesPerIncident); ; sampleCount *= 2 {
+		set, err := simulateYearlyModelWithSamples(ctx, spec, options, sampleCount)
+		if err != nil || options.DesiredRunCount == nil || options.DesiredRunCount(set) <= set.Replications || sampleCount >= maxSamplesPerIncidentClass {
 			return set, err
 		}
 	}
 }
 
-// simulateYearsWithSamples runs the yearly model with the given number of samples per class, and
-// draws each replication from those samples.
-func simulateYearsWithSamples(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int) (*result.Set, error) {
-	study, err := newYearStudy(ctx, spec, options, sampleCount, nil)
+// simulateYearlyModelWithSamples runs the yearly model with sampleCount simulations per kind of
+// incident, and draws each run's result from those simulations.
+func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int) (*result.Set, error) {
+	study, err := newYearlyStudy(ctx, spec, options, sampleCount, nil)
 	if err != nil {
 		return nil, err
 	}
-	if options.OnYearStudy != nil {
-		options.OnYearStudy(&YearStudy{study})
+	if options.OnYearlyStudy != nil {
+		options.OnYearlyStudy(&YearlyStudy{study})
 	}
 	builder := result.NewBuilder(newHeader(spec, "years", options, result.Grid{}))
 	builder.AddScenarioWarnings(spec)
 	for i := range spec.Replications {
-		if err := builder.Add(study.Run(i)); err != nil {
+		if err := builder.Add(study.DrawRun(i)); err != nil {
 			return nil, err
 		}
 		if options.Progress != nil {
 			options.Progress(i+1, spec.Replications)
 		}
 	}
-	set := builder.SetWith(ParallelFor)
+	set := builder.BuildWith(ParallelFor)
 	study.SetExpectedValues(set)
 	set.Years = study.Report()
 	set.Warnings = append(set.Warnings, study.Warnings()...)
-	return set, addSensitivityCases(ctx, set.Years, study, spec, options, sampleCount)
+	return set, addSensitivityAnalysis(ctx, set.Years, study, spec, options, sampleCount)
 }
 
-func newYearStudy(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int, base *years.Study) (*years.Study, error) {
+func newYearlyStudy(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int, base *years.Study) (*years.Study, error) {
 	samplerWith := func(sampleCount int) *impact.Sampler {
 		return impact.NewSampler(spec, impact.Options{
-			Workers: options.Workers, SampleCount: sampleCount, Progress: options.SamplingProgress, Cache: options.Cache, Approximate: true,
+			Workers: options.Workers, SamplesPerIncident: sampleCount, Progress: options.SamplingProgress, Cache: options.Cache, ExtrapolateHighRates: true,
 		})
 	}
-	return years.New(ctx, spec, years.Options{Sampler: samplerWith(sampleCount), MultiFaultSampler: samplerWith(multiFaultSampleCount), FineSampler: samplerWith(years.FineSampleFactor * sampleCount), SamplesPerClass: sampleCount, ParallelFor: ParallelFor, BaseStudy: base, Progress: options.SamplingProgress})
+	return years.New(ctx, spec, years.Options{Sampler: samplerWith(sampleCount), MultiFaultSampler: samplerWith(multiFaultSampleCount), HighPrecisionSampler: samplerWith(years.HighPrecisionSampleFactor * sampleCount), SamplesPerIncidentClass: sampleCount, ParallelFor: ParallelFor, BaseStudy: base, Progress: options.SamplingProgress})
 }
 
-// addSensitivityCases adds the durability at other failure rates, and without human error, to y.
-func addSensitivityCases(ctx context.Context, y *result.YearlyResult, study *years.Study, spec *scenario.Spec, options Options, sampleCount int) error {
-	if spec.HasFleet() {
+// addSensitivityAnalysis adds the durability at other failure rates, and without human error, to y.
+func addSensitivityAnalysis(ctx context.Context, y *result.YearlyResult, study *years.Study, spec *scenario.Spec, options Options, sampleCount int) error {
+	if spec.HasFailurePreset() {
 		for _, x := range []struct {
 			name  string
 			rates scenario.FailureRateLevel
-		}{{"low rates of failures", scenario.LowRates}, {"likely rates", scenario.LikelyRates}, {"high rates", scenario.HighRates}} {
+		}{{"low rates of failures", scenario.LowFailureRates}, {"likely rates", scenario.LikelyFailureRates}, {"high rates", scenario.HighFailureRates}} {
 			other := study
 			if variant := spec.WithFailureRates(x.rates); variant != spec {
 				var err error
-				if other, err = newYearStudy(ctx, variant, options, sampleCount, study); err != nil {
+				if other, err = newYearlyStudy(ctx, variant, options, sampleCount, study); err != nil {
 					return err
 				}
 			}
-			y.Cases = append(y.Cases, other.DurabilityCase(x.name))
+			y.Cases = append(y.Cases, other.DurabilitySummary(x.name))
 		}
 	}
 	if other := study.WithoutHumanError(); other != nil {
-		y.Cases = append(y.Cases, other.DurabilityCase("without mistakes of people"))
+		y.Cases = append(y.Cases, other.DurabilitySummary("without mistakes of people"))
 	}
 	return nil
 }

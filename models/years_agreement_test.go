@@ -12,22 +12,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func yearsFlag(name, usage string) *int { return flag.Int("years."+name, 0, usage) }
+func registerYearlyTestFlag(name, usage string) *int { return flag.Int("years."+name, 0, usage) }
 
 //nolint:gochecknoglobals // flags are registered before tests run
 var (
-	yearsRunsFlag      = yearsFlag("runs", "runs of the truth model in TestYearlyModelMatchesBatchModel; 0: it is skipped")
-	yearsEstimatesFlag = yearsFlag("estimates", "years that TestYearlyIntervalCoverage estimates; 0: it is skipped")
+	batchRunCountFlag       = registerYearlyTestFlag("runs", "runs of the truth model in TestYearlyModelMatchesBatchModel; 0: it is skipped")
+	yearlyEstimateCountFlag = registerYearlyTestFlag("estimates", "years that TestYearlyIntervalCoverage estimates; 0: it is skipped")
 )
 
 // TestYearlyModelMatchesBatchModel compares the yearly model with a batch simulation of a cluster
 // whose brokers fail far more often than real ones. The means must agree within their combined 99 %
 // uncertainty plus 10 %. 200 runs take eleven minutes on one core.
 func TestYearlyModelMatchesBatchModel(t *testing.T) {
-	if *yearsRunsFlag == 0 {
+	if *batchRunCountFlag == 0 {
 		t.Skip("asked for with -years.runs")
 	}
-	batchSet, yearlySet := runBatchAndModel(t, "testdata/overlap/broker-dies-every-half-hour.yaml", *yearsRunsFlag, nil, "years")
+	batchSet, yearlySet := runBatchAndGivenModel(t, "testdata/overlap/broker-dies-every-half-hour.yaml", *batchRunCountFlag, nil, "years")
 	for _, name := range []string{"records.lost.acked", "records.truncated", "leaderless.time", "under_replicated.time", "elections.clean", "elections.unclean"} {
 		values := valuesPerRun(batchSet, name)
 		mean, deviation := stat.MeanStdDev(values, nil)
@@ -54,7 +54,7 @@ faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: broker_pause, 
 // and therefore different incidents. Between 90 and 99 % of the 95 % intervals must contain the
 // mean of all estimates. With 200 estimates, a correct interval fails this check once in 300 times.
 func TestYearlyIntervalCoverage(t *testing.T) {
-	n := *yearsEstimatesFlag
+	n := *yearlyEstimateCountFlag
 	if n == 0 {
 		t.Skip("asked for with -years.estimates")
 	}

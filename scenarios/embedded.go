@@ -15,16 +15,16 @@ import (
 var embeddedFiles embed.FS
 
 //go:embed starter.yaml
-var starter []byte
+var starterScenarioYAML []byte
 
 // Starter returns a commented scenario that users can take as a template for their own.
-func Starter() []byte { return slices.Clone(starter) }
+func Starter() []byte { return slices.Clone(starterScenarioYAML) }
 
 // An EmbeddedScenario is a scenario file that is compiled into the program.
 type EmbeddedScenario struct {
 	Name     string // file name without .yaml
 	Folder   string // seeds, services, verify, capacity, autoscaling, operations, tenants or durability
-	Question string // the question that the scenario answers; one of Questions
+	Question string // the user question that the scenario answers; one of Questions()
 	Source   []byte
 }
 
@@ -61,7 +61,7 @@ func Embedded() []EmbeddedScenario {
 			if err != nil {
 				panic("scenarios: an embedded file cannot be read: " + err.Error())
 			}
-			inFolder = append(inFolder, EmbeddedScenario{Name: name, Folder: folder, Question: questionOf(folder, source), Source: source})
+			inFolder = append(inFolder, EmbeddedScenario{Name: name, Folder: folder, Question: questionAnsweredBy(folder, source), Source: source})
 		}
 		// ReadDir sorts by file name including ".yaml", which puts "a-b" before "a". Sort by
 		// scenario name instead.
@@ -71,10 +71,10 @@ func Embedded() []EmbeddedScenario {
 	return all
 }
 
-// Suites returns the named sets of scenarios in the verify folder. The suite "short" is a quick
-// substitute for all franz-go scenarios: one mechanism per scenario, at most 35 s, with one
-// controller, three brokers and at most three consumers. The suite "java" has all scenarios with
-// Java clients, and "all" has every scenario.
+// Suites returns the names of the scenarios in the verify folder, grouped by suite name. The suite
+// "all" has every scenario of the folder, and "java" has those with Java clients. The suite "short"
+// is a quick substitute for running all franz-go scenarios. Each of its scenarios tests one Kafka
+// mechanism in at most 35 s, with one controller, three brokers and at most three consumers.
 func Suites() map[string][]string {
 	suites := map[string][]string{"short": {
 		"follower-kill-acks-all",

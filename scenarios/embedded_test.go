@@ -15,11 +15,11 @@ import (
 )
 
 // Each scenario must be listed under one of Questions, and each question must have a scenario.
-func TestEveryScenarioAnswersAQuestion(t *testing.T) {
+func TestEveryScenarioIsListedUnderAKnownQuestion(t *testing.T) {
 	unanswered := Questions()
 	for _, e := range Embedded() {
 		if !slices.Contains(Questions(), e.Question) {
-			t.Errorf("%s/%s.yaml: the first line must be %q and one of %q", e.Folder, e.Name, questionPrefix, Questions())
+			t.Errorf("%s/%s.yaml: the first line must be %q and one of %q", e.Folder, e.Name, questionCommentPrefix, Questions())
 		}
 		unanswered = slices.DeleteFunc(unanswered, func(q string) bool { return q == e.Question })
 	}
@@ -32,7 +32,7 @@ func TestEveryScenarioAnswersAQuestion(t *testing.T) {
 		"#\n": "",
 		"":    "",
 	} {
-		if got := questionOf("seeds", []byte(source)); got != want {
+		if got := questionAnsweredBy("seeds", []byte(source)); got != want {
 			t.Errorf("the question of %q is %q, want %q", source, got, want)
 		}
 	}
@@ -155,19 +155,19 @@ func TestIntroductoryScenarioCanRun(t *testing.T) {
 }
 
 // mustParse parses a scenario and fails the test if it is invalid.
-func mustParse(t *testing.T, source string, set ...string) *Spec {
+func mustParse(t *testing.T, source string, overrides ...string) *Spec {
 	t.Helper()
-	spec, problems := Parse("test.yaml", []byte(source), mustParseOverrides(t, set...))
+	spec, problems := Parse("test.yaml", []byte(source), mustParseOverrides(t, overrides...))
 	if len(problems) > 0 {
 		t.Fatalf("Parse finds problems:\n%s", parse.RenderProblems([]byte(source), problems))
 	}
 	return spec
 }
 
-func mustParseOverrides(t *testing.T, set ...string) []Override {
+func mustParseOverrides(t *testing.T, overrides ...string) []Override {
 	t.Helper()
 	var all []Override
-	for _, text := range set {
+	for _, text := range overrides {
 		o, err := parse.ParseOverride(text)
 		if err != nil {
 			t.Fatalf("ParseOverride(%q): %v", text, err)

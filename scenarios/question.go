@@ -5,15 +5,16 @@ import (
 	"strings"
 )
 
-// questionPrefix starts the first line of an embedded scenario. It is followed by the question that
+// questionCommentPrefix starts the first line of an embedded scenario. It is followed by the question that
 // the scenario answers, which is one of Questions.
-const questionPrefix = "# Question: "
+const questionCommentPrefix = "# Question: "
 
-// realKafkaQuestion is the question under which all scenarios of the verify folder are listed,
-// whatever they test.
-const realKafkaQuestion = "Was the model right? (real Kafka)"
+// verifyFolderQuestion is the heading under which the scenario list shows all scenarios of the
+// verify folder, which compare the simulation with real Kafka.
+const verifyFolderQuestion = "Was the model right? (real Kafka)"
 
-// Questions returns the questions under which the embedded scenarios are grouped, in listing order.
+// Questions returns the user questions, such as "How long do writes stall?", that serve as headings
+// in the list of embedded scenarios. They are in listing order.
 func Questions() []string {
 	return []string{
 		"What does a good day look like?",
@@ -29,18 +30,19 @@ func Questions() []string {
 		"What do autoscalers do?",
 		"What do neighbours do to each other?",
 		"How many nines does a year have?",
-		realKafkaQuestion,
+		verifyFolderQuestion,
 	}
 }
 
-// questionOf returns the question that a scenario file answers. It comes from the folder or from
-// the file's first line, and is "" if neither gives one.
-func questionOf(folder string, source []byte) string {
+// questionAnsweredBy returns the heading under which a scenario file is listed. The verify folder
+// has one fixed heading. Any other file gives its heading in a "# Question:" comment on its first
+// line. The result is "" if that comment is missing.
+func questionAnsweredBy(folder string, source []byte) string {
 	if folder == "verify" {
-		return realKafkaQuestion
+		return verifyFolderQuestion
 	}
 	first, _, _ := bytes.Cut(source, []byte("\n"))
-	question, found := strings.CutPrefix(string(first), questionPrefix)
+	question, found := strings.CutPrefix(string(first), questionCommentPrefix)
 	if !found {
 		return ""
 	}

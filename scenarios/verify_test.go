@@ -21,10 +21,11 @@ func TestScenarioNamesAreUniqueAcrossFolders(t *testing.T) {
 	}
 }
 
-// Scenarios that also run on real brokers must fit on a machine with two cores. They must also pin
-// down whatever a testbed could do differently from the simulation: replica placement, the client
-// library, and the automatic leader rebalance, which a fresh cluster's controller has never run.
-func TestVerifyScenariosCanRunOnRealKafka(t *testing.T) {
+// Scenarios that also run on real brokers must fit on a machine with two cores. They must also
+// specify everything that could differ between real Kafka and the simulation: replica placement,
+// the client library and the automatic leader rebalance. The rebalance must be off, because the
+// controller of a newly started cluster has not run it yet.
+func TestScenariosInVerifyFolderCanRunOnRealKafka(t *testing.T) {
 	readme, err := os.ReadFile("verify/README.md")
 	if err != nil {
 		t.Fatal(err)

@@ -9,43 +9,44 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// An eventSet is a priority queue of events. The benchmarks run each model on three implementations
-// in one run, because machine speed varies: compare ratios, never times from different runs.
+// An eventScheduler is a priority queue of events. Each benchmark measures three implementations in
+// the same run. Machine speed varies, so compare the ratios within a run and never the times of
+// different runs.
 //
-//   - engine: this package.
+//   - engine: the Engine of this package.
 //   - bareheap: a 4-ary heap of 16-byte keys, without payload, clock, checks, counter or
 //     fingerprint.
 //   - containerheap: container/heap with pointers to events.
-type eventSet interface {
+type eventScheduler interface {
 	Schedule(at Time, kind Kind, entity Entity, arg int64)
 	Next() (Event, bool)
 }
 
-// runOnEachEventSet runs the benchmark on each eventSet implementation.
-func runOnEachEventSet(b *testing.B, run func(b *testing.B, q eventSet)) {
+// runOnEachScheduler runs the benchmark on each eventScheduler implementation.
+func runOnEachScheduler(b *testing.B, run func(b *testing.B, q eventScheduler)) {
 	b.Helper()
 	for _, c := range []struct {
-		name        string
-		newEventSet func() eventSet
+		name         string
+		newScheduler func() eventScheduler
 	}{
-		{"engine", func() eventSet { return new(Engine) }},
-		{"bareheap", func() eventSet { return new(bareHeap) }},
-		{"containerheap", func() eventSet { return new(containerHeap) }},
+		{"engine", func() eventScheduler { return new(Engine) }},
+		{"bareheap", func() eventScheduler { return new(keysOnlyHeap) }},
+		{"containerheap", func() eventScheduler { return new(containerHeap) }},
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			b.ReportAllocs()
-			run(b, c.newEventSet())
+			run(b, c.newScheduler())
 		})
 	}
 }
 
-type bareHeap struct {
+type keysOnlyHeap struct {
 	keys         []eventKey
 	nextSequence uint64
 }
 
-func (h *bareHeap) Schedule(at Time, _ Kind, entity Entity, _ int64) {
-	x := eventKey{uint64(at), h.nextSequence<<slotBits | uint64(entity)}
+func (h *keysOnlyHeap) Schedule(at Time, _ Kind, entity Entity, _ int64) {
+	x := eventKey{uint64(at), h.nextSequence<<payloadIndexBits | uint64(entity)}
 	h.nextSequence++
 	h.keys = append(h.keys, x)
 	hole := len(h.keys) - 1
@@ -56,7 +57,7 @@ func (h *bareHeap) Schedule(at Time, _ Kind, entity Entity, _ int64) {
 	h.keys[hole] = x
 }
 
-func (h *bareHeap) Next() (Event, bool) {
+func (h *keysOnlyHeap) Next() (Event, bool) {
 	top := h.keys[0]
 	last := len(h.keys) - 1
 	x, keys := h.keys[last], h.keys[:last]
@@ -84,28 +85,28 @@ func (h *bareHeap) Next() (Event, bool) {
 	if last > 0 {
 		keys[hole] = x
 	}
-	return Event{At: Time(top.at), Entity: Entity(top.slot())}, true
+	return Event{At: Time(top.at), Entity: Entity(top.payloadIndex())}, true
 }
 
-type pointerItem struct {
+type containerHeapItem struct {
 	Event
 	sequence uint64
 }
 
-type pointerItems []*pointerItem
+type containerHeapItems []*containerHeapItem
 
-func (p pointerItems) Len() int      { return len(p) }
-func (p pointerItems) Swap(i, j int) { p[i], p[j] = p[j], p[i] }
-func (p *pointerItems) Push(x any)   { *p = append(*p, x.(*pointerItem)) }
+func (p containerHeapItems) Len() int      { return len(p) }
+func (p containerHeapItems) Swap(i, j int) { p[i], p[j] = p[j], p[i] }
+func (p *containerHeapItems) Push(x any)   { *p = append(*p, x.(*containerHeapItem)) }
 
-func (p pointerItems) Less(i, j int) bool {
+func (p containerHeapItems) Less(i, j int) bool {
 	if p[i].At != p[j].At {
 		return p[i].At < p[j].At
 	}
 	return p[i].sequence < p[j].sequence
 }
 
-func (p *pointerItems) Pop() any {
+func (p *containerHeapItems) Pop() any {
 	last := len(*p) - 1
 	x := (*p)[last]
 	*p = (*p)[:last]
@@ -113,20 +114,22 @@ func (p *pointerItems) Pop() any {
 }
 
 type containerHeap struct {
-	items        pointerItems
+	items        containerHeapItems
 	nextSequence uint64
 }
 
 func (h *containerHeap) Schedule(at Time, kind Kind, entity Entity, arg int64) {
-	heap.Push(&h.items, &pointerItem{Event{at, kind, entity, arg}, h.nextSequence})
+	heap.Push(&h.items, &containerHeapItem{Event{at, kind, entity, arg}, h.nextSequence})
 	h.nextSequence++
 }
 
-func (h *containerHeap) Next() (Event, bool) { return heap.Pop(&h.items).(*pointerItem).Event, true }
+func (h *containerHeap) Next() (Event, bool) {
+	return heap.Pop(&h.items).(*containerHeapItem).Event, true
+}
 
-// pregenerateGaps draws 2¹⁶ inter-event times in advance, so that a benchmark measures the event
-// set and not the random number generator.
-func pregenerateGaps(draw func(s *rng.Stream) time.Duration) []time.Duration {
+// pregenerateEventDelays draws 2¹⁶ inter-event times in advance, so that a benchmark measures the
+// event queue and not the random number generator.
+func pregenerateEventDelays(draw func(s *rng.Stream) time.Duration) []time.Duration {
 	s := rng.New(1, "benchmark", "gaps")
 	drawn := make([]time.Duration, 1<<16)
 	for i := range drawn {
@@ -135,11 +138,11 @@ func pregenerateGaps(draw func(s *rng.Stream) time.Duration) []time.Duration {
 	return drawn
 }
 
-func exponentialGap(s *rng.Stream) time.Duration { return s.ExpDuration(time.Millisecond) }
+func drawExponentialDelay(s *rng.Stream) time.Duration { return s.ExpDuration(time.Millisecond) }
 
-// kafkaGap draws a delay from a mix typical of Kafka: 90 % around 5 ms (requests and linger times),
+// drawKafkaLikeDelay draws a delay from a mix typical of Kafka: 90 % around 5 ms (requests and linger times),
 // 9.9 % around 30 s (sessions and intervals), and 0.1 % around 30 days (machine failures).
-func kafkaGap(s *rng.Stream) time.Duration {
+func drawKafkaLikeDelay(s *rng.Stream) time.Duration {
 	switch u := s.Float64(); {
 	case u < 0.9:
 		return s.ExpDuration(5 * time.Millisecond)
@@ -150,17 +153,17 @@ func kafkaGap(s *rng.Stream) time.Duration {
 	}
 }
 
-// BenchmarkHold runs the classic hold model: it removes the earliest of n events and reschedules it
+// BenchmarkPopAndReschedule runs the classic hold model: it removes the earliest of n events and reschedules it
 // after a random delay.
-func BenchmarkHold(b *testing.B) {
+func BenchmarkPopAndReschedule(b *testing.B) {
 	for _, mix := range []struct {
 		name string
 		draw func(*rng.Stream) time.Duration
-	}{{"exponential", exponentialGap}, {"kafka", kafkaGap}} {
-		drawn := pregenerateGaps(mix.draw)
+	}{{"exponential", drawExponentialDelay}, {"kafka", drawKafkaLikeDelay}} {
+		drawn := pregenerateEventDelays(mix.draw)
 		for _, n := range []int{1e2, 1e4, 1e6} {
 			b.Run(fmt.Sprintf("%s/n=%d", mix.name, n), func(b *testing.B) {
-				runOnEachEventSet(b, func(b *testing.B, q eventSet) {
+				runOnEachScheduler(b, func(b *testing.B, q eventScheduler) {
 					b.Helper()
 					for i := range n {
 						q.Schedule(Time(drawn[i%len(drawn)]), 1, Entity(i), 0)
@@ -176,10 +179,12 @@ func BenchmarkHold(b *testing.B) {
 	}
 }
 
-// BenchmarkPHOLD runs the PHOLD benchmark with the defaults of ROSS: remote 0.25, lookahead 1, and
-// one start event and one random stream per logical process. "exponential" adds an exponential
-// delay of mean 1 to the lookahead. "lockstep" matches what ROSS's own program does with a mean of
-// 1: it subtracts the lookahead from the mean, so every event fires exactly 1 after its cause.
+// BenchmarkPHOLD runs PHOLD, a standard benchmark for discrete-event simulators, with the defaults
+// of the ROSS simulator. Each logical process has one start event and one random stream. An event
+// schedules its successor on a random process with probability 0.25, after a minimum delay (the
+// lookahead) of 1. The "exponential" variant adds an exponential delay of mean 1. The "lockstep"
+// variant adds nothing. This matches ROSS's own program with a mean of 1, because that program
+// subtracts the lookahead from the mean.
 //
 // Source: ROSS-org/ROSS, models/phold/phold.c.
 func BenchmarkPHOLD(b *testing.B) {
@@ -190,7 +195,7 @@ func BenchmarkPHOLD(b *testing.B) {
 	}{{"exponential", unit}, {"lockstep", 0}} {
 		for _, n := range []int{1e2, 1e4, 1e6} {
 			b.Run(fmt.Sprintf("%s/n=%d", mean.name, n), func(b *testing.B) {
-				runOnEachEventSet(b, func(b *testing.B, q eventSet) {
+				runOnEachScheduler(b, func(b *testing.B, q eventScheduler) {
 					b.Helper()
 					streams := make([]rng.Stream, n)
 					for i := range streams {
@@ -213,15 +218,15 @@ func BenchmarkPHOLD(b *testing.B) {
 	}
 }
 
-// BenchmarkMM1 measures one customer, or two events, of an M/M/1 queue at load 0.9.
-func BenchmarkMM1(b *testing.B) {
-	runOnEachEventSet(b, func(b *testing.B, q eventSet) {
+// BenchmarkMM1Queue measures one customer, or two events, of an M/M/1 queue at load 0.9.
+func BenchmarkMM1Queue(b *testing.B) {
+	runOnEachScheduler(b, func(b *testing.B, q eventScheduler) {
 		b.Helper()
 		m := newMM1Queue(1, 0.9)
 		m.start(q)
 		b.ResetTimer()
 		for range b.N {
-			m.nextSojourn(q)
+			m.runUntilDeparture(q)
 		}
 	})
 }

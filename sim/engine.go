@@ -13,7 +13,7 @@ type Entity int32
 type Event struct {
 	At     Time
 	Kind   Kind
-	Entity Entity // included in the fingerprint
+	Entity Entity // index of the model object that the event applies to; included in the engine's fingerprint
 	Arg    int64  // model-defined data; not included in the fingerprint
 }
 
@@ -37,8 +37,8 @@ func (e *Engine) Now() Time { return e.now }
 // Len returns the number of pending events.
 func (e *Engine) Len() int { return e.queue.len() }
 
-// Fired returns the number of events that have fired.
-func (e *Engine) Fired() uint64 { return e.firedCount }
+// FiredCount returns the number of events that have fired.
+func (e *Engine) FiredCount() uint64 { return e.firedCount }
 
 // Fingerprint returns a rolling hash of the time, kind and entity of every fired event, in order.
 // Two runs with equal fingerprints fired the same events. The hash is not cryptographic.
@@ -50,7 +50,7 @@ func (e *Engine) Schedule(at Time, kind Kind, entity Entity, arg int64) {
 	if at < e.now || at == Never {
 		e.panicInvalidTime(at, kind, entity)
 	}
-	e.queue.push(e.now, at, payload{arg: arg, entity: entity, kind: kind})
+	e.queue.push(e.now, at, eventPayload{arg: arg, entity: entity, kind: kind})
 }
 
 func (e *Engine) panicInvalidTime(at Time, kind Kind, entity Entity) {
@@ -70,27 +70,27 @@ func (e *Engine) Next() (Event, bool) {
 	}
 	e.now = event.At
 	e.firedCount++
-	e.fingerprint = mixFingerprint(e.fingerprint, event)
+	e.fingerprint = mixEventIntoFingerprint(e.fingerprint, event)
 	return event, true
 }
 
-// PeekTime returns the time of the earliest pending event, or Never and false if there is none.
-func (e *Engine) PeekTime() (Time, bool) {
+// NextEventTime returns the time of the earliest pending event, or Never and false if there is none.
+func (e *Engine) NextEventTime() (Time, bool) {
 	at := e.queue.peek()
 	return at, at != Never
 }
 
-// Pending yields the events that have not fired yet, in no particular order.
-func (e *Engine) Pending(yield func(Event) bool) {
+// PendingEvents yields the events that have not fired yet, in no particular order.
+func (e *Engine) PendingEvents(yield func(Event) bool) {
 	q := &e.queue
-	for _, x := range q.nearEvents[:q.nearCount] {
+	for _, x := range q.imminentEvents[:q.imminentEventCount] {
 		if !yield(x.toEvent(x.eventKey)) {
 			return
 		}
 	}
 	if q.heap.ensureRoot() {
 		for _, k := range q.heap.keys[rootIndex:] {
-			if !yield(q.heap.payloads[k.slot()].toEvent(k)) {
+			if !yield(q.heap.payloads[k.payloadIndex()].toEvent(k)) {
 				return
 			}
 		}
@@ -103,11 +103,11 @@ func (e *Engine) Reset() {
 	*e = Engine{queue: eventQueue{heap: e.queue.heap}}
 }
 
-// mixFingerprint mixes an event into the fingerprint h. Each step (addition, xor, multiplication by
+// mixEventIntoFingerprint mixes an event into the fingerprint h. Each step (addition, xor, multiplication by
 // an odd number, xor with a right shift) is a bijection of h, so no event can erase the effect of
 // earlier events. The addition ensures that even an all-zero event changes a zero hash. The
 // constants come from Philox4x64: they are odd and have about half of their bits set.
-func mixFingerprint(h uint64, event Event) uint64 {
+func mixEventIntoFingerprint(h uint64, event Event) uint64 {
 	h = (h + 0x9E3779B97F4A7C15 ^ uint64(event.At)) * 0xD2E7470EE14C6C93
 	h ^= h >> 32
 	h = (h ^ (uint64(event.Kind)<<32 | uint64(uint32(event.Entity)))) * 0xCA5A826395121157

@@ -46,10 +46,10 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		var e Engine
 		var ref referenceEngine
-		spread := 1 + r.IntN(1000) // a small spread makes nearly all times equal
-		// Depending on tick, events go to the sorted list until it is full, to both the list and
-		// the heap, or mostly to the heap.
-		tick := time.Duration([]Time{1, nearHorizon / 500, nearHorizon / 4}[seed%3])
+		spread := 1 + r.IntN(1000) // number of distinct delays; if it is small, many events have equal times
+		// tick is the unit of the delays. Depending on its size, events go to the queue's sorted
+		// list until the list is full, to both the list and the heap, or mostly to the heap.
+		tick := time.Duration([]Time{1, imminentEventHorizon / 500, imminentEventHorizon / 4}[seed%3])
 		for step := range 4000 {
 			pushProbability := 0.5 + 0.25*float64(1-2*(step/500%2))
 			switch p := r.Float64(); {
@@ -68,10 +68,10 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 			if e.Len() != len(ref.pending) || e.Now() != ref.now {
 				t.Fatalf("seed %d, step %d: %d pending at %v; the twin has %d at %v", seed, step, e.Len(), e.Now(), len(ref.pending), ref.now)
 			}
-			if step%100 == 0 && !slices.Equal(sortedByArg(e.Pending), sortedByArg(slices.Values(ref.pending))) {
+			if step%100 == 0 && !slices.Equal(sortedByArg(e.PendingEvents), sortedByArg(slices.Values(ref.pending))) {
 				t.Fatalf("seed %d, step %d: other events are pending than the twin has", seed, step)
 			}
-			due, ok := e.PeekTime()
+			due, ok := e.NextEventTime()
 			if ok != (len(ref.pending) > 0) || ok && due != ref.pending[0].At || !ok && due != Never {
 				t.Fatalf("seed %d, step %d: PeekTime = %v, %v", seed, step, due, ok)
 			}
@@ -121,8 +121,8 @@ func TestResetRestoresInitialState(t *testing.T) {
 	fireAndReschedule(&e, 500)
 	first := e.Fingerprint()
 	e.Reset()
-	if e.Len() != 0 || e.Now() != 0 || e.Fired() != 0 || e.Fingerprint() != 0 {
-		t.Fatalf("after Reset: %d pending at %v, %d fired, fingerprint %x", e.Len(), e.Now(), e.Fired(), e.Fingerprint())
+	if e.Len() != 0 || e.Now() != 0 || e.FiredCount() != 0 || e.Fingerprint() != 0 {
+		t.Fatalf("after Reset: %d pending at %v, %d fired, fingerprint %x", e.Len(), e.Now(), e.FiredCount(), e.Fingerprint())
 	}
 	for i := range 100 {
 		e.Schedule(Time(i%7), 1, Entity(i), int64(i)*0x9E3779B9)
@@ -139,7 +139,7 @@ func TestResetRestoresInitialState(t *testing.T) {
 }
 
 // Each case changes one property of a sequence of three events and expects a different fingerprint.
-func TestFingerprintCoversTimeKindEntityAndOrder(t *testing.T) {
+func TestFingerprintDependsOnEventTimeKindEntityAndOrder(t *testing.T) {
 	run := func(events ...Event) uint64 {
 		var e Engine
 		for _, x := range events {

@@ -10,40 +10,41 @@ import "math/bits"
 // Entries 0 to 2 of keys are unused. With the root at index 3, the children of j are 4j−8 to 4j−5,
 // and each group of four starts at a multiple of four.
 //
-// Removing the earliest event leaves the root vacant. Handling that event usually schedules another
-// one soon after, which then sifts down from the root instead of up from the bottom, and the last
-// element stays in place.
+// Removing the earliest event leaves the root vacant instead of moving the last element there.
+// Handling an event usually schedules a new event that is due soon. The new event takes the vacant
+// root and sifts down a short way, rather than sifting up from the bottom.
 type eventHeap struct {
 	keys         []eventKey
-	payloads     []payload
-	freeListHead int32 // 1 + the first free payload slot, or 0 if none; arg links to the next
+	payloads     []eventPayload
+	freeListHead int32 // 1 + the index of the first unused entry of payloads, or 0 if none; each unused entry's arg links to the next
 	isRootVacant bool  // the root event was popped and has not been replaced yet
 }
 
 const rootIndex = 3
 
-// An eventKey orders events by time, and by scheduling order for equal times. sequenceAndSlot holds
+// An eventKey orders events by time, and by scheduling order for equal times. sequenceAndPayloadIndex holds
 // the sequence number in its high bits and the index of the event's payload in its low bits.
 type eventKey struct {
-	at              uint64 // times are never negative
-	sequenceAndSlot uint64
+	at                      uint64 // times are never negative
+	sequenceAndPayloadIndex uint64
 }
 
 // Limits of an eventHeap: 2²⁴ pending events, and 2⁴⁰ events per run (days of CPU time).
 const (
-	slotBits    = 24
-	maxPending  = 1 << slotBits
-	maxSequence = 1 << (64 - slotBits)
+	payloadIndexBits       = 24
+	maxPendingEvents       = 1 << payloadIndexBits
+	maxEventSequenceNumber = 1 << (64 - payloadIndexBits)
 )
 
-// A payload is an event without its time. In a free slot, arg links to the next free slot.
-type payload struct {
+// An eventPayload is an event without its time. In an unused entry of eventHeap.payloads, arg links
+// to the next unused entry.
+type eventPayload struct {
 	arg    int64
 	entity Entity
 	kind   Kind
 }
 
-func (p *payload) toEvent(k eventKey) Event {
+func (p *eventPayload) toEvent(k eventKey) Event {
 	return Event{At: Time(k.at), Kind: p.kind, Entity: p.entity, Arg: p.arg}
 }
 
@@ -51,7 +52,7 @@ func (p *payload) toEvent(k eventKey) Event {
 // numbers, using the borrow of their difference. This avoids a branch that the CPU would mispredict
 // half of the time.
 func firesBefore(a, b eventKey) uint64 {
-	_, borrow := bits.Sub64(a.sequenceAndSlot, b.sequenceAndSlot, 0)
+	_, borrow := bits.Sub64(a.sequenceAndPayloadIndex, b.sequenceAndPayloadIndex, 0)
 	_, borrow = bits.Sub64(a.at, b.at, borrow)
 	return borrow
 }
@@ -83,10 +84,11 @@ func (h *eventHeap) fillVacantRoot() {
 	}
 }
 
-func (k eventKey) slot() uint64 { return k.sequenceAndSlot & (maxPending - 1) }
+func (k eventKey) payloadIndex() uint64 { return k.sequenceAndPayloadIndex & (maxPendingEvents - 1) }
 
-// push adds an event and stores the index of its payload slot in the key.
-func (h *eventHeap) push(x eventKey, p payload) {
+// push adds an event to the heap. It stores the payload in an unused entry of payloads, and that
+// entry's index in the event's key.
+func (h *eventHeap) push(x eventKey, p eventPayload) {
 	slot := h.freeListHead - 1
 	if slot >= 0 {
 		h.freeListHead = int32(h.payloads[slot].arg)
@@ -94,7 +96,7 @@ func (h *eventHeap) push(x eventKey, p payload) {
 	} else {
 		slot = h.appendPayload(p)
 	}
-	x.sequenceAndSlot |= uint64(slot)
+	x.sequenceAndPayloadIndex |= uint64(slot)
 	if h.isRootVacant {
 		h.isRootVacant = false
 		siftDown(h.keys, x)
@@ -104,9 +106,9 @@ func (h *eventHeap) push(x eventKey, p payload) {
 	siftUp(h.keys, x)
 }
 
-// appendPayload stores p in a new slot and returns the slot's index.
-func (h *eventHeap) appendPayload(p payload) int32 {
-	if len(h.payloads) == maxPending {
+// appendPayload appends p to the heap's payloads and returns its index.
+func (h *eventHeap) appendPayload(p eventPayload) int32 {
+	if len(h.payloads) == maxPendingEvents {
 		panic("sim: more than 2^24 events pending")
 	}
 	if len(h.keys) < rootIndex {
@@ -132,7 +134,7 @@ func siftUp(keys []eventKey, x eventKey) {
 
 // pop removes and returns the earliest event. ensureRoot must have returned true.
 func (h *eventHeap) pop() Event {
-	slot := h.keys[rootIndex].slot()
+	slot := h.keys[rootIndex].payloadIndex()
 	event := h.payloads[slot].toEvent(h.keys[rootIndex])
 	h.payloads[slot].arg = int64(h.freeListHead)
 	h.freeListHead = int32(slot) + 1

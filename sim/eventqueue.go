@@ -6,50 +6,51 @@ import "time"
 // and go into a short sorted list. Timers, which are numerous, go into a heap. The firing order
 // does not depend on where an event is stored.
 type eventQueue struct {
-	nearEvents   [maxNearEvents]nearEvent // sorted with the earliest event last
-	nearCount    int                      // number of entries used in nearEvents
-	heap         eventHeap
-	nextSequence uint64 // sequence number of the next pushed event
+	imminentEvents     [maxImminentEvents]imminentEvent // events that are due soon, sorted with the earliest event last
+	imminentEventCount int                              // number of entries used in imminentEvents
+	heap               eventHeap
+	nextSequence       uint64 // sequence number of the next pushed event
 }
 
-// Limits of the sorted list of near events. At 10,000 records/s on three brokers, 97 % of events
-// are scheduled less than 3 ms ahead, with fewer than 14 events before them. Runs were 1 % slower
-// with a horizon of 2 ms, and 2 % slower with 0.5 ms.
+// Limits of the sorted list of imminent events: how far ahead an event may be, and how many events
+// fit. At 10,000 records/s on three brokers, 97 % of events are scheduled less than 3 ms ahead,
+// with fewer than 14 events before them. Runs were 1 % slower with a horizon of 2 ms, and 2 %
+// slower with 0.5 ms.
 const (
-	nearHorizon   = Time(10 * time.Millisecond)
-	maxNearEvents = 16
+	imminentEventHorizon = Time(10 * time.Millisecond)
+	maxImminentEvents    = 16
 )
 
-type nearEvent struct {
+type imminentEvent struct {
 	eventKey
-	payload
+	eventPayload
 }
 
-func (q *eventQueue) len() int { return q.nearCount + q.heap.len() }
+func (q *eventQueue) len() int { return q.imminentEventCount + q.heap.len() }
 
 // push adds an event that fires at time at. now is the current time.
-func (q *eventQueue) push(now, at Time, p payload) {
-	if q.nextSequence >= maxSequence {
+func (q *eventQueue) push(now, at Time, p eventPayload) {
+	if q.nextSequence >= maxEventSequenceNumber {
 		panic("sim: more than 2^40 events scheduled in one run")
 	}
-	x := eventKey{uint64(at), q.nextSequence << slotBits}
+	x := eventKey{uint64(at), q.nextSequence << payloadIndexBits}
 	q.nextSequence++
-	if at-now >= nearHorizon || q.nearCount == maxNearEvents {
+	if at-now >= imminentEventHorizon || q.imminentEventCount == maxImminentEvents {
 		q.heap.push(x, p)
 		return
 	}
-	i := q.nearCount
-	for ; i > 0 && q.nearEvents[i-1].at <= x.at; i-- {
-		q.nearEvents[i] = q.nearEvents[i-1]
+	i := q.imminentEventCount
+	for ; i > 0 && q.imminentEvents[i-1].at <= x.at; i-- {
+		q.imminentEvents[i] = q.imminentEvents[i-1]
 	}
-	q.nearEvents[i] = nearEvent{x, p}
-	q.nearCount++
+	q.imminentEvents[i] = imminentEvent{x, p}
+	q.imminentEventCount++
 }
 
 // isEarliestInHeap reports whether the earliest event is in the heap rather than in the sorted
 // list.
 func (q *eventQueue) isEarliestInHeap() bool {
-	return q.heap.ensureRoot() && (q.nearCount == 0 || firesBefore(q.heap.keys[rootIndex], q.nearEvents[q.nearCount-1].eventKey) != 0)
+	return q.heap.ensureRoot() && (q.imminentEventCount == 0 || firesBefore(q.heap.keys[rootIndex], q.imminentEvents[q.imminentEventCount-1].eventKey) != 0)
 }
 
 // pop removes and returns the earliest event, or returns false if the queue is empty.
@@ -57,11 +58,11 @@ func (q *eventQueue) pop() (Event, bool) {
 	switch {
 	case q.isEarliestInHeap():
 		return q.heap.pop(), true
-	case q.nearCount == 0:
+	case q.imminentEventCount == 0:
 		return Event{}, false
 	}
-	q.nearCount--
-	x := &q.nearEvents[q.nearCount]
+	q.imminentEventCount--
+	x := &q.imminentEvents[q.imminentEventCount]
 	return x.toEvent(x.eventKey), true
 }
 
@@ -70,8 +71,8 @@ func (q *eventQueue) peek() Time {
 	switch {
 	case q.isEarliestInHeap():
 		return Time(q.heap.keys[rootIndex].at)
-	case q.nearCount == 0:
+	case q.imminentEventCount == 0:
 		return Never
 	}
-	return Time(q.nearEvents[q.nearCount-1].at)
+	return Time(q.imminentEvents[q.imminentEventCount-1].at)
 }

@@ -10,70 +10,71 @@ import (
 )
 
 const (
-	arrival Kind = iota + 1
-	departure
+	evCustomerArrival Kind = iota + 1
+	evCustomerDeparture
 )
 
 // mm1Queue is an M/M/1 queue: Poisson arrivals, exponential service times and one first-come,
 // first-served server. The mean service time is one millisecond.
 type mm1Queue struct {
-	arrivals, services   rng.Stream
-	meanInterarrival     time.Duration // mean time between arrivals
-	arrivalTimes         []Time        // ring buffer with the arrival time of each customer in the system
-	head, customerCount  int
-	customerTimeIntegral float64 // ∫ customerCount dt, in ns
-	lastEventAt          Time
+	interarrivalRNG, serviceTimeRNG    rng.Stream
+	meanInterarrival                   time.Duration // mean time between arrivals
+	arrivalTimes                       []Time        // ring buffer with the arrival time of each customer in the system
+	oldestCustomerIndex, customerCount int
+	customerCountIntegral              float64 // ∫ customerCount dt, in ns
+	lastEventAt                        Time
 }
 
 const mm1MeanServiceTime = time.Millisecond
 
 func newMM1Queue(seed uint64, load float64) *mm1Queue {
 	return &mm1Queue{
-		arrivals:         rng.New(seed, "queue", "arrivals"),
-		services:         rng.New(seed, "queue", "services"),
+		interarrivalRNG:  rng.New(seed, "queue", "arrivals"),
+		serviceTimeRNG:   rng.New(seed, "queue", "services"),
 		meanInterarrival: time.Duration(float64(mm1MeanServiceTime) / load),
 		arrivalTimes:     make([]Time, 1024),
 	}
 }
 
-func (m *mm1Queue) start(q eventSet) {
-	q.Schedule(Time(m.arrivals.ExpDuration(m.meanInterarrival)), arrival, 0, 0)
+func (m *mm1Queue) start(q eventScheduler) {
+	q.Schedule(Time(m.interarrivalRNG.ExpDuration(m.meanInterarrival)), evCustomerArrival, 0, 0)
 }
 
-// nextSojourn runs until a customer leaves and returns that customer's time in the system. It tells
-// arrivals from departures by Entity, because not every eventSet stores the event kind.
-func (m *mm1Queue) nextSojourn(q eventSet) time.Duration {
+// runUntilDeparture runs until a customer leaves and returns that customer's time in the system. It
+// distinguishes arrivals from departures by the event's Entity, because not every eventScheduler
+// stores the event kind.
+func (m *mm1Queue) runUntilDeparture(q eventScheduler) time.Duration {
 	for {
 		e, _ := q.Next()
-		m.customerTimeIntegral += float64(m.customerCount) * float64(e.At-m.lastEventAt)
+		m.customerCountIntegral += float64(m.customerCount) * float64(e.At-m.lastEventAt)
 		m.lastEventAt = e.At
 		if e.Entity == 0 {
-			m.arrive(q, e.At)
+			m.handleArrival(q, e.At)
 			continue
 		}
-		arrivedAt := m.arrivalTimes[m.head]
-		m.head = (m.head + 1) % len(m.arrivalTimes)
+		arrivedAt := m.arrivalTimes[m.oldestCustomerIndex]
+		m.oldestCustomerIndex = (m.oldestCustomerIndex + 1) % len(m.arrivalTimes)
 		m.customerCount--
 		if m.customerCount > 0 {
-			q.Schedule(e.At.Add(m.services.ExpDuration(mm1MeanServiceTime)), departure, 1, 0)
+			q.Schedule(e.At.Add(m.serviceTimeRNG.ExpDuration(mm1MeanServiceTime)), evCustomerDeparture, 1, 0)
 		}
 		return e.At.Sub(arrivedAt)
 	}
 }
 
-func (m *mm1Queue) arrive(q eventSet, now Time) {
+func (m *mm1Queue) handleArrival(q eventScheduler, now Time) {
 	if m.customerCount == len(m.arrivalTimes) {
 		grown := make([]Time, 2*len(m.arrivalTimes))
-		n := copy(grown, m.arrivalTimes[m.head:])
-		copy(grown[n:], m.arrivalTimes[:m.head])
-		m.arrivalTimes, m.head = grown, 0
+		n := copy(grown, m.arrivalTimes[m.oldestCustomerIndex:])
+		copy(grown[n:], m.arrivalTimes[:m.oldestCustomerIndex])
+		m.arrivalTimes, m.oldestCustomerIndex = grown, 0
 	}
-	m.arrivalTimes[(m.head+m.customerCount)%len(m.arrivalTimes)] = now
+	m.arrivalTimes[(m.oldestCustomerIndex+m.customerCount)%len(m.arrivalTimes)] = now
 	m.customerCount++
 	if m.customerCount == 1 {
-		q.Schedule(now.Add(m.services.ExpDuration(mm1MeanServiceTime)), departure, 1, 0)
+		q.Schedule(now.Add(m.serviceTimeRNG.ExpDuration(mm1MeanServiceTime)), evCustomerDeparture, 1, 0)
 	}
-	q.Schedule(now.Add(m.arrivals.ExpDuration(m.meanInterarrival)), arrival, 0, 0)
+	q.Schedule(now.Add(m.interarrivalRNG.ExpDuration(m.meanInterarrival)), evCustomerArrival, 0, 0)
 }
 
 // The test checks the engine and the random streams against the closed form of M/M/1 at load 0.9: a
@@ -89,15 +90,15 @@ func TestMM1QueueMatchesClosedForm(t *testing.T) {
 	m := newMM1Queue(1, 0.9)
 	m.start(&e)
 	for range size / 10 { // warm up from an empty queue to the steady state
-		m.nextSojourn(&e)
+		m.runUntilDeparture(&e)
 	}
 	from := e.Now()
-	m.customerTimeIntegral = 0
+	m.customerCountIntegral = 0
 	sum, squares := 0.0, 0.0
 	for range batches {
 		batch := time.Duration(0)
 		for range size {
-			batch += m.nextSojourn(&e)
+			batch += m.runUntilDeparture(&e)
 		}
 		mean := float64(batch) / size / float64(mm1MeanServiceTime)
 		sum += mean
@@ -117,7 +118,7 @@ func TestMM1QueueMatchesClosedForm(t *testing.T) {
 	if want := math.Sqrt(variance / (batches * size)); math.Abs(standardError/want-1) > 0.4 {
 		t.Errorf("standard error = %.4f service times, theory %.4f", standardError, want)
 	}
-	meanCustomers := m.customerTimeIntegral / float64(e.Now()-from)
+	meanCustomers := m.customerCountIntegral / float64(e.Now()-from)
 	if math.Abs(meanCustomers-9) > 4*0.9*standardError*1.2 { // Little's law, L = λW; the factor 1.2 allows for noise in λ
 		t.Errorf("mean number in the system = %.3f, closed form 9", meanCustomers)
 	}

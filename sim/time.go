@@ -9,8 +9,8 @@ import (
 // Never, about 292 years later.
 type Time int64
 
-// Never is a time later than any event. An engine rejects events at Never; to avoid a wake-up, do
-// not schedule one.
+// Never is a time later than any event. Scheduling an event at Never panics, so a caller that needs
+// no event must not schedule one.
 const Never Time = math.MaxInt64
 
 // Add returns t + d, or Never if the sum overflows. Never plus any duration is Never.

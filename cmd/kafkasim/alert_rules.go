@@ -19,8 +19,9 @@ func (s *session) addAlertsFlag(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&s.alertRuleFiles, "alerts", nil, "evaluate Prometheus' rules in each run: a rule `FILE` or a PrometheusRule; repeatable")
 }
 
-// withAlertRules adds the --alerts files to t as if the scenario listed them. The paths are made
-// relative to the scenario's directory, so that a baseline is valid in every checkout.
+// withAlertRules returns t with the --alerts rule files added, as if the scenario listed them. The
+// paths are made relative to the scenario's directory, so that a baseline file that stores them is
+// valid in every checkout.
 func (s *session) withAlertRules(t scenarioText) scenarioText {
 	var names []string
 	for _, name := range s.alertRuleFiles {
@@ -29,7 +30,7 @@ func (s *session) withAlertRules(t scenarioText) scenarioText {
 		if relative, err := filepath.Rel(folder, file); err == nil && !filepath.IsAbs(name) {
 			name = filepath.ToSlash(relative)
 		}
-		names, t.alertOverrides = append(names, name), append(t.alertOverrides, scenario.Override{Path: scenario.AddAlertsPath, Value: name})
+		names, t.alertOverrides = append(names, name), append(t.alertOverrides, scenario.Override{Path: scenario.AppendAlertsOverridePath, Value: name})
 	}
 	if read := s.relativeFileReader(t.name); t.readFile == nil && len(names) > 0 { // a scenario on stdin may read only the --alerts files
 		t.readFile = func(name string) ([]byte, error) {
@@ -42,8 +43,9 @@ func (s *session) withAlertRules(t scenarioText) scenarioText {
 	return t
 }
 
-// alertRuleProblems returns the problems in a scenario's alert rule files. The line and column are
-// appended to the file name, because they do not refer to the scenario's own source.
+// alertRuleProblems returns the problems in a scenario's alert rule files. Each problem's line and
+// column are moved into its file name, because they are positions in the rule file rather than in
+// the scenario file.
 func alertRuleProblems(spec *scenario.Spec) []scenario.Problem {
 	_, problems := alerts.Read(spec.Alerts)
 	for i := range problems {
@@ -59,7 +61,7 @@ func alertRuleProblems(spec *scenario.Spec) []scenario.Problem {
 }
 
 // loadAlerts calls alerts.Load and wraps any error as a usage error.
-func loadAlerts(spec *scenario.Spec, plane string) (models.AlertEvaluator, error) {
-	evaluate, err := alerts.Load(spec, plane)
+func loadAlerts(spec *scenario.Spec, model string) (models.AlertEvaluator, error) {
+	evaluate, err := alerts.Load(spec, model)
 	return evaluate, usageError(err)
 }

@@ -21,9 +21,9 @@ import (
 // alertsOptions holds the flags of `kafkasim alerts`.
 type alertsOptions struct {
 	drill.Options
-	overrides              []string
-	detectWithin, jsonPath string
-	evaluateRules, quiet   bool
+	overrides                  []string
+	detectWithin, jsonPath     string
+	shouldEvaluateRules, quiet bool
 }
 
 func (s *session) alertsCommand() *cobra.Command {
@@ -41,13 +41,13 @@ func (s *session) alertsCommand() *cobra.Command {
 		Args: argCountBetween(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error { return s.runAlerts(cmd.Context(), args, &o) },
 	}
-	addSetFlag(cmd, &o.overrides)
+	addOverrideFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
 	flags.StringArrayVar(&s.alertRuleFiles, "alerts", nil, "judge the rules of a rule `FILE` or a PrometheusRule; repeatable")
-	flags.BoolVar(&o.evaluateRules, "judge", false, "judge the rules that the scenario names under alerts:")
+	flags.BoolVar(&o.shouldEvaluateRules, "judge", false, "judge the rules that the scenario names under alerts:")
 	flags.StringVar(&o.detectWithin, "within", "5min", "the `TIME` within which a failure is to be detected")
 	flags.IntVar(&o.HealthyDays, "days", 0, "how many healthy days are simulated, a `NUMBER`, instead of 30, or fewer of a large cluster")
-	flags.IntVar(&o.Runs, "replications", 3, "how often each failure is run, a `NUMBER`")
+	flags.IntVar(&o.RunsPerFailure, "replications", 3, "how often each failure is run, a `NUMBER`")
 	flags.StringVar(&o.jsonPath, "json", "", "write how good the rules are as JSON to `FILE`, or to stdout if that is -")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and nothing else")
 	flags.BoolVar(&s.printAllTables, "full", false, "name every selector that matches no series")
@@ -67,11 +67,11 @@ func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
 		return usageError(fmt.Errorf("--within %s: write a time from %v, which is between two scrapes, to 6h", o.detectWithin, step))
 	case o.HealthyDays < 0 || o.HealthyDays > 3660:
 		return usageError(fmt.Errorf("--days %d: write a number from 1 to 3660", o.HealthyDays))
-	case o.Runs < 1 || o.Runs > 1000:
-		return usageError(fmt.Errorf("--runs %d: write a number from 1 to 1000", o.Runs))
-	case o.evaluateRules && len(spec.Alerts) == 0:
+	case o.RunsPerFailure < 1 || o.RunsPerFailure > 1000:
+		return usageError(fmt.Errorf("--runs %d: write a number from 1 to 1000", o.RunsPerFailure))
+	case o.shouldEvaluateRules && len(spec.Alerts) == 0:
 		return usageError(fmt.Errorf("--judge: %s names no rules; name their file with --alerts", spec.Name))
-	case o.jsonPath == "-" && !o.evaluateRules:
+	case o.jsonPath == "-" && !o.shouldEvaluateRules:
 		return usageError(errors.New("--json -: stdout has the rules; name a file"))
 	case len(spec.Topics) == 0 || len(spec.Producers) == 0:
 		return usageError(fmt.Errorf("scenario %s has no producer that writes to a topic, so there is nothing to watch", spec.Name))
@@ -85,11 +85,11 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 		return err
 	}
 	spec := specs[0]
-	o.evaluateRules, o.Cache = o.evaluateRules || len(s.alertRuleFiles) > 0, &s.incidentCache
+	o.shouldEvaluateRules, o.Cache = o.shouldEvaluateRules || len(s.alertRuleFiles) > 0, &s.incidentCache
 	if err := o.validate(spec); err != nil {
 		return err
 	}
-	file, err := s.files.create(o.jsonPath)
+	file, err := s.files.createOutput(o.jsonPath)
 	if err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 	switch {
 	case o.jsonPath == "-":
 		return writeJSON(s.stdout)
-	case o.evaluateRules:
+	case o.shouldEvaluateRules:
 		err = render.WriteAlertQuality(s.stdout, q, s.terminalOptions())
 	case o.quiet:
 		_, err = io.WriteString(s.stdout, text)
@@ -127,13 +127,14 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 }
 
 // generateOrEvaluateRules generates alert rules for spec, or evaluates the scenario's own rules if
-// o.evaluateRules is set. It returns the generated rule file, if any, and the quality of the rules.
+// o.shouldEvaluateRules is set. It returns the generated rule file, if any, and a report on how
+// well the rules detect failures.
 func (o *alertsOptions) generateOrEvaluateRules(ctx context.Context, spec *scenario.Spec) (text string, q *quality.Quality, err error) {
 	d, err := drill.New(ctx, spec, o.Options)
 	if err != nil {
 		return "", nil, err
 	}
-	if !o.evaluateRules {
+	if !o.shouldEvaluateRules {
 		return d.GenerateRules(ctx)
 	}
 	rules, _ := alerts.Read(spec.Alerts) // rule errors were reported when the scenario was parsed

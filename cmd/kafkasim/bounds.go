@@ -11,7 +11,7 @@ import (
 )
 
 func (s *session) boundsCommand() *cobra.Command {
-	var set []string
+	var overrides []string
 	var jsonPath string
 	cmd := &cobra.Command{
 		Use:   "bounds FILE|NAME",
@@ -25,22 +25,23 @@ func (s *session) boundsCommand() *cobra.Command {
 			"  kafkasim bounds mine.yaml --set producers.playback.config.acks=all",
 		Args: argCountBetween(1, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return s.runBounds(args, set, jsonPath)
+			return s.runBounds(args, overrides, jsonPath)
 		},
 	}
-	addSetFlag(cmd, &set)
+	addOverrideFlag(cmd, &overrides)
 	cmd.Flags().StringVar(&jsonPath, "json", "", "write the bounds as JSON to `FILE`, or to stdout if that is -")
 	return cmd
 }
 
-// runBounds reads a scenario and prints its upper bounds as a table. If jsonPath is "-", it prints
-// JSON instead; if jsonPath names a file, it also writes JSON to that file.
-func (s *session) runBounds(names, set []string, jsonPath string) error {
-	texts, err := s.readScenarioTexts(names, set)
+// runBounds reads a scenario and prints a table of analytic upper bounds on its metrics. If
+// jsonPath is "-", it prints JSON instead; if jsonPath names a file, it also writes JSON to that
+// file.
+func (s *session) runBounds(names, overrides []string, jsonPath string) error {
+	texts, err := s.readScenarioTexts(names, overrides)
 	if err != nil {
 		return err
 	}
-	specs, err := s.parseAll(texts, scenarioText.parseForBounds)
+	specs, err := s.parseScenarios(texts, scenarioText.parseForBounds)
 	if err != nil {
 		return err
 	}
@@ -48,7 +49,7 @@ func (s *session) runBounds(names, set []string, jsonPath string) error {
 	if jsonPath == "-" {
 		return s.printJSON(report)
 	}
-	file, err := s.files.create(jsonPath)
+	file, err := s.files.createOutput(jsonPath)
 	if err != nil {
 		return err
 	}
@@ -56,8 +57,9 @@ func (s *session) runBounds(names, set []string, jsonPath string) error {
 	return errors.Join(writeErr, s.print(report.Text(s.outputWidth())))
 }
 
-// parseForBounds parses a scenario for `kafkasim bounds`. For a scenario with several clusters it
-// ignores problems that only prevent simulation, because the traffic can still be added up.
+// parseForBounds parses a scenario for `kafkasim bounds`. If the scenario has several clusters,
+// problems that only prevent simulation are ignored, because the command can sum the clusters'
+// traffic without simulating them.
 func (t scenarioText) parseForBounds() (*scenario.Spec, []scenario.Problem) {
 	spec, problems := t.parse()
 	switch {
@@ -66,5 +68,5 @@ func (t scenarioText) parseForBounds() (*scenario.Spec, []scenario.Problem) {
 	case len(spec.Clusters) > 1:
 		return spec, nil
 	}
-	return spec, spec.UnsupportedBy(scenario.BatchModel) // the bounds describe the batch model's behavior
+	return spec, spec.UnsupportedBy(scenario.BatchModel) // the upper bounds are derived from the batch model
 }

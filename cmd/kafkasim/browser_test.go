@@ -36,10 +36,10 @@ func requireChromium(t *testing.T) string {
 	return path
 }
 
-// inspectionScript is appended to a copy of a report page to find elements that overflow. The page
+// layoutInspectionScript is appended to a copy of a report page to find elements that overflow. The page
 // is shown in an iframe, because Chromium's window cannot be narrower than 500 pixels. The script
 // writes its findings as JSON into the parent page.
-const inspectionScript = `<script>
+const layoutInspectionScript = `<script>
 const found = [];
 const name = e => e.tagName + (e.id ? "#" + e.id : "") + " " + JSON.stringify((e.textContent || "").trim().slice(0, 60));
 const width = document.documentElement.clientWidth;
@@ -66,7 +66,7 @@ told.textContent += JSON.stringify({width: width, figures: document.querySelecto
 </script>
 `
 
-// A pageInspection holds what inspectionScript found at one window width: the counts of figures,
+// A pageInspection holds what layoutInspectionScript found at one window width: the counts of figures,
 // text labels and tooltips (Spots), and the layout problems (Found).
 type pageInspection struct {
 	Width, Figures, Texts, Spots int
@@ -86,7 +86,7 @@ func inspectPage(t *testing.T, chromium, page string) map[int]pageInspection {
 	wrapper := `<!DOCTYPE html><meta charset="utf-8"><pre id="found"></pre>`
 	for _, width := range widths {
 		wrapper += fmt.Sprintf("<iframe style=\"width:%dpx;height:1000px;border:0\" srcdoc=\"%s\"></iframe>",
-			width, html.EscapeString(strings.Replace(text, "</body>", inspectionScript+"</body>", 1)))
+			width, html.EscapeString(strings.Replace(text, "</body>", layoutInspectionScript+"</body>", 1)))
 	}
 	if err := os.WriteFile(path, []byte(wrapper), 0o600); err != nil {
 		t.Fatal(err)
@@ -128,7 +128,7 @@ func inspectPage(t *testing.T, chromium, page string) map[int]pageInspection {
 func programWithSimulatedKafka() program {
 	p := fakeProgram()
 	p.simulate = models.Simulate
-	p.measure = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 		measured := *spec
 		measured.Replications, measured.Seed = o.repetitions, o.seed
 		set, err := models.Simulate(ctx, &measured, models.Options{Plane: "auto", Workers: 1, Version: version})
@@ -139,9 +139,10 @@ func programWithSimulatedKafka() program {
 	return p
 }
 
-// crowdedScenario stresses the report layout with long names, several groups, many faults (some
-// without a live target) and objectives with every verdict.
-const crowdedScenario = `scenario: a-scenario-with-a-name-that-is-much-longer-than-anybody-would-like-to-read-on-a-telephone
+// layoutStressScenario stresses the report layout. It has long names, several consumer groups, many
+// injected faults (some aimed at a broker that is already down) and objectives with every possible
+// verdict.
+const layoutStressScenario = `scenario: a-scenario-with-a-name-that-is-much-longer-than-anybody-would-like-to-read-on-a-telephone
 description: Everything breaks, one after the other, and several times.
 duration: 30 s
 drain: 20 s
@@ -191,13 +192,13 @@ func TestReportsRenderInBrowser(t *testing.T) {
 	chromium := requireChromium(t)
 	dir := t.TempDir()
 	path, autoscalingPath := filepath.Join(dir, "crowded.yaml"), filepath.Join(dir, "scaled.yaml")
-	if err := errors.Join(os.WriteFile(path, []byte(crowdedScenario), 0o600), os.WriteFile(autoscalingPath, []byte(autoscalingScenario), 0o600)); err != nil {
+	if err := errors.Join(os.WriteFile(path, []byte(layoutStressScenario), 0o600), os.WriteFile(autoscalingPath, []byte(autoscalingScenario), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
-		name    string
-		figures int // minimum number of figures
-		args    []string
+		name       string
+		minFigures int // minimum number of figures
+		args       []string
 	}{
 		{"loss", 15, []string{"run", "leader-pause-15s", "--replications", "3"}},
 		{"one", 10, []string{"run", "healthy-baseline", "--replications", "1"}},
@@ -213,12 +214,12 @@ func TestReportsRenderInBrowser(t *testing.T) {
 			page := filepath.Join(dir, c.name+".html")
 			var stdout, stderr strings.Builder
 			code := programWithSimulatedKafka().run(t.Context(), append(c.args, "--report", page, "--quiet"), strings.NewReader(""), &stdout, &stderr)
-			if code == exitRuntimeError || code == exitUsage || code == exitInvalid {
+			if code == exitRuntimeError || code == exitUsage || code == exitInvalidInput {
 				t.Fatalf("exit code %d: %s", code, stderr.String())
 			}
 			savePageForReview(t, page)
 			for width, s := range inspectPage(t, chromium, page) {
-				if s.Figures < c.figures || s.Texts < 10*s.Figures || s.Spots < 10 {
+				if s.Figures < c.minFigures || s.Texts < 10*s.Figures || s.Spots < 10 {
 					t.Errorf("a window of %d shows %d figures with %d texts and %d values to point at", width, s.Figures, s.Texts, s.Spots)
 				}
 				for _, problem := range s.Found {

@@ -9,19 +9,19 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// reportBug prints one line about a defect of kafkasim, and the command that reproduces it.
-// KAFKASIM_DEBUG=1 adds the stack trace or the last events.
+// reportBug prints a one-line summary of an internal kafkasim error and the command that reproduces
+// it. With KAFKASIM_DEBUG=1, it also prints the stack trace or the last simulation events.
 func (s *session) reportBug(bugErr *bug.Error, args []string) {
 	s.logf("kafkasim: this is a bug in kafkasim %s, not a problem with your input: %s", version, bugErr.Summary)
-	s.logf("To reproduce it: KAFKASIM_DEBUG=1 %s", commandLine(args))
+	s.logf("To reproduce it: KAFKASIM_DEBUG=1 %s", formatCommandLine(args))
 	if s.getenv("KAFKASIM_DEBUG") == "1" && bugErr.Details != "" {
 		s.logf("%s", strings.TrimSpace(bugErr.Details))
 	}
 }
 
-// commandLine returns the kafkasim command line for args, quoted for a shell and with secrets
+// formatCommandLine returns the kafkasim command line for args, quoted for a shell and with secrets
 // masked.
-func commandLine(args []string) string {
+func formatCommandLine(args []string) string {
 	words := []string{"kafkasim"}
 	for _, arg := range args {
 		flag := ""

@@ -20,23 +20,24 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A measureHealthyFunc measures a real, fault-free Kafka cluster for a calibration.
-type measureHealthyFunc func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error)
+// A measureHealthyClusterFunc measures a real, fault-free Kafka cluster for a calibration.
+type measureHealthyClusterFunc func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error)
 
 // calibrateFlags holds the flags of `kafkasim calibrate`.
 type calibrateFlags struct {
 	profilePath, plotPath, jsonPath string   // output files; "-" for stdout, "" for none
-	inputPaths                      []string // files with earlier measurements
+	measurementPaths                []string // files with earlier measurements
 	baseProfile                     string
 	repetitions                     int
 	seed                            uint64
-	image, artifactDir              string
+	kafkaImage, artifactDir         string
 	quiet                           bool
-	parallel                        int
+	parallelism                     int
 }
 
-// calibrationRepetitions is the default number of measurements per calibration. One is enough for
-// an accuracy of a few percent, because each load level lasts ten seconds.
+// calibrationRepetitions is the default number of times that a calibration measures the cluster.
+// One measurement is accurate to a few percent, because it holds each producer rate for ten
+// seconds.
 const calibrationRepetitions = 1
 
 func (s *session) calibrateCommand() *cobra.Command {
@@ -59,14 +60,14 @@ func (s *session) calibrateCommand() *cobra.Command {
 	flags.StringVar(&o.profilePath, "out", "", "write the profile to `FILE`, or to stdout instead of the table if that is -")
 	flags.StringVar(&o.plotPath, "plot", "", "draw fitted against measured latencies into `FILE`, an SVG or a PNG by its name")
 	flags.StringVar(&o.jsonPath, "json", "", "write what was measured as JSON to `FILE`")
-	flags.StringArrayVar(&o.inputPaths, "from", nil, "fit to earlier measurements instead of measuring: a `FILE` from --json (repeatable), or one profile.yaml to fit again")
+	flags.StringArrayVar(&o.measurementPaths, "from", nil, "fit to earlier measurements instead of measuring: a `FILE` from --json (repeatable), or one profile.yaml to fit again")
 	flags.StringVar(&o.baseProfile, "base", "container", "the profile that the fit begins with, a `NAME` or a file: what is not found stays as in it")
 	flags.IntVar(&o.repetitions, "repetitions", calibrationRepetitions, "how often the cluster is measured, a `NUMBER`, each time a new one")
 	flags.Uint64Var(&o.seed, "seed", 1, "the seed of the load and of the simulations, a `NUMBER`")
-	flags.StringVar(&o.image, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
+	flags.StringVar(&o.kafkaImage, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
 	flags.StringVar(&o.artifactDir, "keep", "", "keep the raw artefacts of the measurement in `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "run a `NUMBER` of simulations at a time; the profile does not depend on it")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "run a `NUMBER` of simulations at a time; the profile does not depend on it")
 	return cmd
 }
 
@@ -76,13 +77,13 @@ func (o *calibrateFlags) validate() error {
 	switch {
 	case o.repetitions < 1:
 		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed", o.repetitions))
-	case o.parallel < 1:
-		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallel))
+	case o.parallelism < 1:
+		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallelism))
 	case o.plotPath != "" && !strings.HasSuffix(o.plotPath, ".svg") && !strings.HasSuffix(o.plotPath, ".png"):
 		return usageError(fmt.Errorf("--plot %s: the name must end in .svg or .png", o.plotPath))
 	case o.jsonPath == "-":
 		return usageError(errors.New("--json -: what was measured goes to a file; name it"))
-	case len(o.inputPaths) > 0 && o.jsonPath != "":
+	case len(o.measurementPaths) > 0 && o.jsonPath != "":
 		return usageError(errors.New("--json writes what is measured, and --from measures nothing; give one of them"))
 	}
 	return nil
@@ -98,20 +99,20 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 	if err != nil {
 		return err
 	}
-	previous, err := s.profileToRefit(o.inputPaths)
+	previous, err := s.profileToRefit(o.measurementPaths)
 	if err != nil {
 		return err
 	}
 	outputs := map[string]*outputFile{}
 	for _, path := range []string{o.profilePath, o.plotPath, o.jsonPath} {
-		if outputs[path], err = s.files.create(path); err != nil {
+		if outputs[path], err = s.files.createOutput(path); err != nil {
 			return err
 		}
 	}
-	options := fitOptions(base.Hardware, s.simulate, o.seed, o.parallel, o.image)
+	options := profileFitOptions(base.Hardware, s.simulate, o.seed, o.parallelism, o.kafkaImage)
 	var measured []calibrate.Measurement
 	if previous == nil {
-		if measured, err = s.collectMeasurements(ctx, o); err != nil {
+		if measured, err = s.readOrTakeMeasurements(ctx, o); err != nil {
 			return wrapIfInterrupted(ctx, err)
 		}
 		// Save the measurement before fitting, so that a failed fit can be repeated without
@@ -148,21 +149,21 @@ func (s *session) profileToRefit(paths []string) (*calibrate.Profile, error) {
 	return s.loadProfile(paths[0])
 }
 
-// collectMeasurements reads one measurement from each --from file. Without --from, it measures a
+// readOrTakeMeasurements reads one measurement from each --from file. Without --from, it measures a
 // healthy cluster.
-func (s *session) collectMeasurements(ctx context.Context, o *calibrateFlags) ([]calibrate.Measurement, error) {
-	if len(o.inputPaths) == 0 {
+func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags) ([]calibrate.Measurement, error) {
+	if len(o.measurementPaths) == 0 {
 		log := io.Writer(s.stderr)
 		if o.quiet {
 			log = io.Discard
 		}
-		m, err := s.measureHealthy(ctx, calibrate.HealthyScenario(), realKafkaOptions{
-			image: o.image, repetitions: o.repetitions, seed: o.seed, includeJavaClients: true, artifactDir: o.artifactDir, log: log,
+		m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
+			image: o.kafkaImage, repetitions: o.repetitions, seed: o.seed, includeJavaClients: true, artifactDir: o.artifactDir, progressLog: log,
 		})
 		return []calibrate.Measurement{m}, err
 	}
-	measured := make([]calibrate.Measurement, len(o.inputPaths))
-	for i, path := range o.inputPaths {
+	measured := make([]calibrate.Measurement, len(o.measurementPaths))
+	for i, path := range o.measurementPaths {
 		text, err := s.files.read(path, maxInputBytes)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read what was measured: %w", err)
@@ -174,21 +175,21 @@ func (s *session) collectMeasurements(ctx context.Context, o *calibrateFlags) ([
 	return measured, nil
 }
 
-// fitOptions returns the options for fitting a hardware profile to the local machine. The fit
+// profileFitOptions returns the options for fitting a hardware profile to the local machine. The fit
 // starts from base, with the core count replaced by that of the local machine.
-func fitOptions(base scenario.Hardware, simulate models.Simulator, seed uint64, parallel int, imageName string) calibrate.Options {
+func profileFitOptions(base scenario.Hardware, simulate models.Simulator, seed uint64, parallel int, imageName string) calibrate.Options {
 	machine := calibrate.LocalMachine()
 	base.Cores = machine.Cores
 	return calibrate.Options{
-		Base: base, Simulate: calibrate.SimulateFunc(simulate), Seed: seed, Workers: parallel,
+		InitialHardware: base, Simulate: calibrate.SimulateFunc(simulate), Seed: seed, Workers: parallel,
 		Provenance: calibrate.Provenance{
 			ProgramVersion: version, Machine: machine, Image: imageName, KafkaVersion: image.DefaultKafkaVersion(calibrate.HealthyScenario().Clusters[0].Version),
 		},
 	}
 }
 
-// writeProfile writes the profile in every requested format. A failure to write one output does not
-// prevent the others from being written.
+// writeProfile writes the hardware profile in every requested format. If one output fails, the
+// remaining outputs are still written.
 func (s *session) writeProfile(p *calibrate.Profile, o *calibrateFlags, outputs map[string]*outputFile) error {
 	var profile, summary bytes.Buffer
 	if err := errors.Join(p.Write(&profile), p.WriteText(&summary)); err != nil {
@@ -230,42 +231,42 @@ func (s *session) loadProfile(name string) (*calibrate.Profile, error) {
 	}
 	p, err := calibrate.Read(name, source)
 	if err != nil {
-		return nil, &exitError{exitInvalid, err}
+		return nil, &exitError{exitInvalidInput, err}
 	}
 	return p, nil
 }
 
 // hardwareForVerify returns the hardware that `kafkasim verify` simulates: the profile named by
 // --hardware, or else the result of calibrating the local machine now.
-func (s *session) hardwareForVerify(ctx context.Context, o calibrateOptions) (*calibratedHardware, error) {
+func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
 	if o.hardwareProfile != "" {
 		p, err := s.loadProfile(o.hardwareProfile)
 		if err != nil {
 			return nil, err
 		}
-		return sampleHardware(p, o, o.hardwareProfile), nil
+		return drawHardwareSamples(p, o, o.hardwareProfile), nil
 	}
 	base, err := s.loadProfile("container")
 	if err != nil {
 		return nil, err
 	}
-	options := fitOptions(base.Hardware, s.simulate, o.seed, o.parallel, o.image)
-	o.progress("measuring a healthy cluster")
-	m, err := s.measureHealthy(ctx, calibrate.HealthyScenario(), realKafkaOptions{
-		image: o.image, repetitions: calibrationRepetitions, seed: o.seed, includeJavaClients: o.includeJavaClients, artifactDir: o.artifactDir, log: io.Discard, engineLog: logFuncWriter(o.progress),
+	options := profileFitOptions(base.Hardware, s.simulate, o.seed, o.parallelism, o.image)
+	o.reportProgress("measuring a healthy cluster")
+	m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
+		image: o.image, repetitions: calibrationRepetitions, seed: o.seed, includeJavaClients: o.includeJavaClients, artifactDir: o.artifactDir, progressLog: io.Discard, engineLog: logFuncWriter(o.reportProgress),
 	})
 	if err != nil {
 		return nil, err
 	}
-	o.progress("fitting a profile to it")
+	o.reportProgress("fitting a profile to it")
 	p, err := calibrate.Fit(ctx, []calibrate.Measurement{m}, options)
 	if err != nil {
 		return nil, err
 	}
 	for _, warning := range p.Warnings {
-		o.progress("warning: " + warning)
+		o.reportProgress("warning: " + warning)
 	}
-	return sampleHardware(p, o, "measured here"), s.saveProfile(p, o.artifactDir)
+	return drawHardwareSamples(p, o, "measured here"), s.saveProfile(p, o.artifactDir)
 }
 
 // A logFuncWriter adapts a logging function to io.Writer. Each write becomes one message.
@@ -287,15 +288,15 @@ func (s *session) saveProfile(p *calibrate.Profile, dir string) error {
 	return s.writeFile(filepath.Join(dir, "profile.yaml"), p.Write)
 }
 
-// sampleHardware draws the hardware samples that a verification simulates from the uncertainty of
-// profile p.
-func sampleHardware(p *calibrate.Profile, o calibrateOptions, source string) *calibratedHardware {
-	draws := o.sampleCount
+// drawHardwareSamples returns the hardware configurations that `kafkasim verify` simulates. They
+// are drawn at random according to the uncertainty of the parameters in the hardware profile p.
+func drawHardwareSamples(p *calibrate.Profile, o verifyCalibrationOptions, source string) *calibratedHardware {
+	draws := o.hardwareSampleCount
 	if len(p.Parameters) == 0 {
 		draws = 1 // a profile without fitted parameters is treated as exact
 	}
 	return &calibratedHardware{
-		samples:    p.SampleHardware(draws, o.seed),
-		provenance: verify.Calibration{Profile: p.Hardware.Name, Source: source, Provenance: p.SummaryLines()},
+		hardwareSamples: p.SampleHardware(draws, o.seed),
+		provenance:      verify.Calibration{Profile: p.Hardware.Name, Source: source, Provenance: p.SummaryLines()},
 	}
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// fakeLatencySimulator replaces the simulator. Every latency is a linear combination of the
-// hardware parameters, with different weights at each operating point.
+// fakeLatencySimulator is a fake simulator for calibration tests. Each latency is a linear
+// combination of the hardware parameters, with different weights for each producer and topic.
 func fakeLatencySimulator(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 	return syntheticLatencies(spec, spec.Clusters[0].Brokers[0].Hardware, result.Simulated)
 }
@@ -42,33 +42,33 @@ func syntheticLatencies(spec *scenario.Spec, h *scenario.Hardware, origin result
 			stream := rng.New(rng.DeriveSeed(spec.Seed, uint64(r)), name, "imagined")
 			values := make([]int64, 300)
 			for k := range values {
-				wakeup := float64(h.Wakeup.Median) * math.Pow(float64(h.Wakeup.P99)/float64(h.Wakeup.Median), stream.Norm()/rng.Z99)
+				wakeup := float64(h.Wakeup.Median) * math.Pow(float64(h.Wakeup.P99)/float64(h.Wakeup.Median), stream.Norm()/rng.StdNormalP99)
 				values[k] = int64(float64(1+i%3)*float64(h.CPUPerRequest) + 0.05*float64(i%4)*float64(h.CPUPerMB) + wakeup)
 			}
-			run.Distribution(name, values...)
+			run.WithDistribution(name, values...)
 		}
-		if err := b.Add(run.Replication(r)); err != nil {
+		if err := b.Add(run.Build(r)); err != nil {
 			return nil, err
 		}
 	}
-	return b.Set(), nil
+	return b.Build(), nil
 }
 
-// measureSlowMachine fakes the measurement of a machine that needs three times as much CPU time per
+// fakeSlowMachineMeasurement fakes the measurement of a machine that needs three times as much CPU time per
 // request as the "container" profile.
-func measureSlowMachine(_ context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error) {
+func fakeSlowMachineMeasurement(_ context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error) {
 	h := *spec.Clusters[0].Brokers[0].Hardware
 	h.CPUPerRequest *= 3
 	measured := *spec
 	measured.Replications, measured.Seed = o.repetitions, o.seed+100
 	set, err := syntheticLatencies(&measured, &h, result.Measured)
 	starts := []time.Duration{2 * time.Second, 2200 * time.Millisecond, 2100 * time.Millisecond}
-	return calibrate.Measurement{Spec: spec, Set: set, Readings: calibrate.DirectReadings{TimeToFollow: starts}, BackgroundLoad: 0.05}, err
+	return calibrate.Measurement{Spec: spec, Results: set, Readings: calibrate.DirectReadings{StartToFirstFetch: starts}, BackgroundCPUUtilization: 0.05}, err
 }
 
-func executeCalibrate(healthy measureHealthyFunc, args ...string) commandResult {
+func executeCalibrate(healthy measureHealthyClusterFunc, args ...string) commandResult {
 	var stdout, stderr bytes.Buffer
-	p := program{simulate: fakeLatencySimulator, measureHealthy: healthy, getenv: func(string) string { return "" }}
+	p := program{simulate: fakeLatencySimulator, measureHealthyCluster: healthy, getenv: func(string) string { return "" }}
 	code := p.run(context.Background(), append([]string{"calibrate"}, args...), strings.NewReader(""), &stdout, &stderr)
 	return commandResult{code, stdout.String(), stderr.String()}
 }
@@ -77,9 +77,9 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	effort.SkipIfShort(t)
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
-	got := executeCalibrate(measureSlowMachine, "--out", in("p.yaml"), "--plot", in("f.svg"), "--json", in("m.json"), "--quiet")
-	if got.code != exitOK || got.stderr != "" {
-		t.Fatalf("exit code %d, stderr %q", got.code, got.stderr)
+	got := executeCalibrate(fakeSlowMachineMeasurement, "--out", in("p.yaml"), "--plot", in("f.svg"), "--json", in("m.json"), "--quiet")
+	if got.exitCode != exitOK || got.stderr != "" {
+		t.Fatalf("exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 	for _, want := range []string{"\ncpu_per_request       120 µs   3", "produce.latency{producer=light-all}", "warning: rtt is not identified"} {
 		if !strings.Contains(got.stdout, want) {
@@ -94,7 +94,7 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	if relativeError := float64(p.Hardware.CPUPerRequest)/360e3 - 1; math.Abs(relativeError) > 0.1 {
 		t.Errorf("cpu_per_request %v", p.Hardware.CPUPerRequest)
 	}
-	if p.Provenance.KafkaVersion != "4.3.1" || p.Provenance.ProgramVersion != version || p.Provenance.Runs[0].Repetitions != 1 || p.Hardware.Cores != calibrate.LocalMachine().Cores {
+	if p.Provenance.KafkaVersion != "4.3.1" || p.Provenance.ProgramVersion != version || p.Provenance.Measurements[0].Repetitions != 1 || p.Hardware.Cores != calibrate.LocalMachine().Cores {
 		t.Errorf("provenance %+v", p.Provenance)
 	}
 	if svg := mustReadFile(t, in("f.svg")); !strings.Contains(svg, "<svg") || !strings.Contains(svg, "produce.latency p99") {
@@ -102,33 +102,34 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	}
 	// Fitting to the saved measurement gives the same profile again.
 	again := executeCalibrate(nil, "--from", in("m.json"), "--out", "-", "--quiet")
-	if again.code != exitOK {
-		t.Fatalf("from what was measured: exit code %d\n%s", again.code, again.stderr)
+	if again.exitCode != exitOK {
+		t.Fatalf("from what was measured: exit code %d\n%s", again.exitCode, again.stderr)
 	}
 	q, err := calibrate.Read("p.yaml", []byte(again.stdout))
 	if err != nil {
 		t.Fatal(err)
 	}
 	q.Hardware.Name = p.Hardware.Name
-	if twice := executeCalibrate(nil, "--from", in("m.json"), "--from", in("m.json"), "--out", "-", "--quiet"); twice.code != exitOK ||
+	if twice := executeCalibrate(nil, "--from", in("m.json"), "--from", in("m.json"), "--out", "-", "--quiet"); twice.exitCode != exitOK ||
 		strings.Count(twice.stdout, `"scenario":"calibration","spec_sha256"`) != 2 {
-		t.Errorf("from two measurements: exit code %d\n%s%s", twice.code, twice.stderr, twice.stdout)
+		t.Errorf("from two measurements: exit code %d\n%s%s", twice.exitCode, twice.stderr, twice.stdout)
 	}
 	if q.Hardware != p.Hardware || !slices.Equal(q.Parameters, p.Parameters) || q.Provenance.Machine != p.Provenance.Machine {
 		t.Errorf("from what was measured: %+v, %v\nwas %+v", q, err, p)
 	}
-	// Refitting from the profile file gives nearly the same profile. It is not identical, because
-	// the file stores only the sum of the measurements' scatter.
+	// Refitting from the profile file gives nearly the same hardware profile. It is not identical,
+	// because the file stores only the combined variation of the measurements rather than the raw
+	// data.
 	refitted := executeCalibrate(nil, "--from", in("p.yaml"), "--out", "-", "--quiet")
-	if refitted.code != exitOK {
-		t.Fatalf("from a profile: exit code %d\n%s", refitted.code, refitted.stderr)
+	if refitted.exitCode != exitOK {
+		t.Fatalf("from a profile: exit code %d\n%s", refitted.exitCode, refitted.stderr)
 	}
 	q, err = calibrate.Read("p.yaml", []byte(refitted.stdout))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if relativeError := float64(q.Hardware.CPUPerRequest)/float64(p.Hardware.CPUPerRequest) - 1; math.Abs(relativeError) > 0.05 || len(q.Points) != len(p.Points) {
-		t.Errorf("from a profile: cpu_per_request %v with %d points, was %v with %d", q.Hardware.CPUPerRequest, len(q.Points), p.Hardware.CPUPerRequest, len(p.Points))
+	if relativeError := float64(q.Hardware.CPUPerRequest)/float64(p.Hardware.CPUPerRequest) - 1; math.Abs(relativeError) > 0.05 || len(q.Comparisons) != len(p.Comparisons) {
+		t.Errorf("from a profile: cpu_per_request %v with %d points, was %v with %d", q.Hardware.CPUPerRequest, len(q.Comparisons), p.Hardware.CPUPerRequest, len(p.Comparisons))
 	}
 }
 
@@ -139,7 +140,7 @@ func TestCalibrateRejectsInvalidInput(t *testing.T) {
 		t.Fatal(err)
 	}
 	var simulated bytes.Buffer
-	if err := (&calibrate.Measurement{Set: set}).WriteJSON(&simulated); err != nil {
+	if err := (&calibrate.Measurement{Results: set}).WriteJSON(&simulated); err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(dir, "simulated.json")
@@ -157,59 +158,59 @@ func TestCalibrateRejectsInvalidInput(t *testing.T) {
 		{[]string{"--plot", "f.pdf"}, exitUsage, "--plot f.pdf: the name must end in .svg or .png"},
 		{[]string{"--from", file, "--json", "m.json"}, exitUsage, "give one of them"},
 		{[]string{"--base", "nothing"}, exitUsage, "there is no file and no profile nothing"},
-		{[]string{"--base", file}, exitInvalid, "a setting has a single value"},
+		{[]string{"--base", file}, exitInvalidInput, "a setting has a single value"},
 		{[]string{"--from", "calibrate_test.go"}, exitRuntimeError, "calibrate_test.go: this is not what calibrate --json writes"},
 		{[]string{"--from", file}, exitRuntimeError, "is a simulated result of calibration and not what a calibration measured"},
 		{[]string{"--from", "../../scenarios/hardware/container.yaml"}, exitRuntimeError, "the profile does not say what it was fitted to"},
 		{[]string{"more"}, exitUsage, `unexpected argument "more"`},
 	} {
-		got := executeCalibrate(measureSlowMachine, append(c.args, "--out", out)...)
-		if got.code != c.code || !strings.Contains(got.stderr, c.want) || got.stdout != "" {
-			t.Errorf("%v: exit code %d, stderr %q, want %d and %q", c.args, got.code, got.stderr, c.code, c.want)
+		got := executeCalibrate(fakeSlowMachineMeasurement, append(c.args, "--out", out)...)
+		if got.exitCode != c.code || !strings.Contains(got.stderr, c.want) || got.stdout != "" {
+			t.Errorf("%v: exit code %d, stderr %q, want %d and %q", c.args, got.exitCode, got.stderr, c.code, c.want)
 		}
 	}
 	failing := func(context.Context, *scenario.Spec, realKafkaOptions) (calibrate.Measurement, error) {
 		return calibrate.Measurement{}, errors.New("no container engine answers")
 	}
-	if got := executeCalibrate(failing, "--out", out); got.code != exitRuntimeError || !strings.Contains(got.stderr, "no container engine answers") {
-		t.Errorf("without an engine: exit code %d, %q", got.code, got.stderr)
+	if got := executeCalibrate(failing, "--out", out); got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "no container engine answers") {
+		t.Errorf("without an engine: exit code %d, %q", got.exitCode, got.stderr)
 	}
 	if left := listDir(t, dir); len(left) != 1 {
 		t.Errorf("the folder holds %v beside what was there", left)
 	}
 }
 
-// TestVerifySamplesHardwareFromProfile checks that a verification draws its hardware samples from a
-// fresh calibration, or from the profile named by --hardware.
+// TestVerifySamplesHardwareFromProfile checks that `kafkasim verify` draws the hardware
+// configurations to simulate from a fresh calibration, or from the profile named by --hardware.
 func TestVerifySamplesHardwareFromProfile(t *testing.T) {
 	effort.SkipIfShort(t)
 	dir := t.TempDir()
 	s := &session{
-		program: program{simulate: fakeLatencySimulator, measureHealthy: measureSlowMachine},
+		program: program{simulate: fakeLatencySimulator, measureHealthyCluster: fakeSlowMachineMeasurement},
 		files:   &fileManager{},
 	}
 	var stages []string
-	o := calibrateOptions{sampleCount: 12, seed: 3, parallel: 2, artifactDir: dir, progress: func(stage string) { stages = append(stages, stage) }}
+	o := verifyCalibrationOptions{hardwareSampleCount: 12, seed: 3, parallelism: 2, artifactDir: dir, reportProgress: func(stage string) { stages = append(stages, stage) }}
 	local, err := s.hardwareForVerify(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(local.samples) != 12 || local.samples[0] == local.samples[1] || local.provenance.Source != "measured here" || len(local.provenance.Provenance) < 5 || len(stages) < 2 {
-		t.Errorf("%d draws, %+v, said %q", len(local.samples), local.provenance, stages)
+	if len(local.hardwareSamples) != 12 || local.hardwareSamples[0] == local.hardwareSamples[1] || local.provenance.Source != "measured here" || len(local.provenance.Provenance) < 5 || len(stages) < 2 {
+		t.Errorf("%d draws, %+v, said %q", len(local.hardwareSamples), local.provenance, stages)
 	}
 	o.hardwareProfile = filepath.Join(dir, "profile.yaml")
 	saved, err := s.hardwareForVerify(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range saved.samples {
-		saved.samples[i].Name = local.samples[i].Name
-		if saved.samples[i] != local.samples[i] {
-			t.Fatalf("draw %d of the profile that was kept: %+v, calibrated %+v", i, saved.samples[i], local.samples[i])
+	for i := range saved.hardwareSamples {
+		saved.hardwareSamples[i].Name = local.hardwareSamples[i].Name
+		if saved.hardwareSamples[i] != local.hardwareSamples[i] {
+			t.Fatalf("draw %d of the profile that was kept: %+v, calibrated %+v", i, saved.hardwareSamples[i], local.hardwareSamples[i])
 		}
 	}
 	o.hardwareProfile = "m7g.xlarge"
-	if shipped, err := s.hardwareForVerify(t.Context(), o); err != nil || len(shipped.samples) != 1 || shipped.samples[0].Name != "m7g.xlarge" {
+	if shipped, err := s.hardwareForVerify(t.Context(), o); err != nil || len(shipped.hardwareSamples) != 1 || shipped.hardwareSamples[0].Name != "m7g.xlarge" {
 		t.Errorf("a shipped profile: %+v, %v", shipped, err)
 	}
 }

@@ -28,13 +28,13 @@ type checkOptions struct {
 	updateBaseline     bool
 	junitPath          string
 	summaryPath        string
-	faultSet           string
+	faultSetName       string
 	guaranteesOnly     bool // compare guarantees without simulating
 	failOnVersionDrift bool
 	maxTime            time.Duration
 	model              string
 	quiet              bool
-	parallel           int
+	parallelism        int
 }
 
 func (s *session) checkCommand() *cobra.Command {
@@ -59,49 +59,49 @@ func (s *session) checkCommand() *cobra.Command {
 			return s.runCheck(cmd.Context(), args, &o)
 		},
 	}
-	addSetFlag(cmd, &o.overrides)
+	addOverrideFlag(cmd, &o.overrides)
 	s.addAlertsFlag(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&o.baselinePath, "baseline", "", "compare with what held when `FILE` was written")
 	flags.BoolVar(&o.updateBaseline, "update-baseline", false, "write the baseline instead: what holds now is what a later change is compared with")
 	flags.StringVar(&o.junitPath, "junit", "", "write the result as JUnit XML to `FILE`")
 	flags.StringVar(&o.summaryPath, "summary", "", "write the result as Markdown to `FILE`, such as \"$GITHUB_STEP_SUMMARY\"")
-	flags.StringVar(&o.faultSet, "faults", "own", "what breaks: `own|standard`; standard takes a fixed set of faults instead of each scenario's own")
+	flags.StringVar(&o.faultSetName, "faults", "own", "what breaks: `own|standard`; standard takes a fixed set of faults instead of each scenario's own")
 	flags.BoolVar(&o.guaranteesOnly, "guarantees", false, "compare guarantees alone, which takes no run")
 	flags.BoolVar(&o.failOnVersionDrift, "figures", false, "fail also where only another version of kafkasim changed the figures")
 	flags.DurationVar(&o.maxTime, "max-time", time.Minute, "add runs until every verdict is settled, for at most this `TIME` in all")
 	flags.Uint64Var(&seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenarios'")
 	addSimulationFlags(cmd, &o.model, &o.quiet)
-	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short")
 	return cmd
 }
 
 // validate returns a usage error if the flags are invalid or conflict with each other.
 func (o *checkOptions) validate() error {
 	switch {
-	case o.faultSet != "own" && o.faultSet != "standard":
-		return usageError(fmt.Errorf("--faults %s: there are own and standard", o.faultSet))
+	case o.faultSetName != "own" && o.faultSetName != "standard":
+		return usageError(fmt.Errorf("--faults %s: there are own and standard", o.faultSetName))
 	case o.baselinePath == "-" || o.junitPath == "-" || o.summaryPath == "-":
 		return usageError(errors.New("--baseline, --junit and --summary are files; name them, since stdout has the result as text"))
 	case o.maxTime <= 0:
 		return usageError(fmt.Errorf("--max-time %v: write a time, as in 60s", o.maxTime))
-	case o.guaranteesOnly && (o.updateBaseline || o.faultSet == "standard"):
+	case o.guaranteesOnly && (o.updateBaseline || o.faultSetName == "standard"):
 		return usageError(errors.New("--guarantees runs nothing; leave out --update-baseline and --faults"))
 	case o.guaranteesOnly && o.baselinePath == "":
 		return usageError(errors.New("--guarantees needs a --baseline to compare with"))
-	case o.updateBaseline && o.faultSet == "standard":
+	case o.updateBaseline && o.faultSetName == "standard":
 		return usageError(errors.New("--update-baseline keeps the scenarios; --faults standard takes its faults from no baseline, so leave one of them out"))
 	}
-	return (&runOptions{model: o.model, parallel: o.parallel}).validate(1)
+	return (&runOptions{model: o.model, parallelism: o.parallelism}).validate(1)
 }
 
 // A checkedScenario is a scenario that `kafkasim check` evaluates, together with its version in the
 // baseline.
 type checkedScenario struct {
-	text         scenarioText
-	spec         *scenario.Spec
-	baselineSpec *scenario.Spec // nil if there is no baseline version
-	change       *gate.Change   // nil if the scenario is not in the baseline
+	text               scenarioText
+	spec               *scenario.Spec
+	baselineSpec       *scenario.Spec // nil if the baseline file has no earlier version of the scenario
+	changeFromBaseline *gate.Change   // nil if the scenario is not in the baseline
 }
 
 // runCheck evaluates the named scenarios, compares them with the baseline if there is one, and
@@ -124,7 +124,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	}
 	report := &gate.Report{BaselinePath: o.baselinePath}
 	if skippedFiles > 0 {
-		report.Notes = append(report.Notes, result.Plural(skippedFiles, "other YAML file")+" without scenario: at the top, left out")
+		report.Notes = append(report.Notes, result.FormatCount(skippedFiles, "other YAML file")+" without scenario: at the top, left out")
 	}
 	candidates, invalid, problems := parseCheckedScenarios(texts)
 	out, err := s.createCheckOutputs(o)
@@ -135,33 +135,34 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 		report.Scenarios = invalid
 		report.Notes = append(report.Notes, "nothing was run: fix the errors first")
 		s.logf("%s", strings.TrimRight(problems, "\n"))
-		return errors.Join(s.writeCheckReport(report, out), silentExit(report.ExitCode()))
+		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 	}
 	removed, err := s.matchBaseline(baseline, o, names, candidates)
 	if err != nil {
 		return err
 	}
-	entries, err := s.evaluateAll(ctx, candidates, o, report)
+	entries, err := s.evaluateScenarios(ctx, candidates, o, report)
 	if err != nil {
-		if ctx.Err() != nil && len(report.Scenarios) > 0 { // report finished scenarios; write no baseline
-			s.files.setPartial(true)
-			report.Notes = append(report.Notes, fmt.Sprintf("interrupted: %d of %s were judged", len(report.Scenarios), result.Plural(len(candidates), "scenario")))
+		if ctx.Err() != nil && len(report.Scenarios) > 0 { // report the finished scenarios, but do not update the baseline
+			s.files.setResultPartial(true)
+			report.Notes = append(report.Notes, fmt.Sprintf("interrupted: %d of %s were judged", len(report.Scenarios), result.FormatCount(len(candidates), "scenario")))
 			return errors.Join(s.writeCheckReport(report, out), err)
 		}
 		return err
 	}
 	if o.updateBaseline {
-		return s.updateBaseline(removed.obsolete, entries, o, report, out)
+		return s.updateBaseline(removed.obsoleteNames, entries, o, report, out)
 	}
-	removed.addTo(report)
-	if o.baselinePath != "" && report.CountInState(gate.Regressed) > 0 {
+	removed.addToReport(report)
+	if o.baselinePath != "" && report.CountInState(gate.StateRegressed) > 0 {
 		report.Notes = append(report.Notes, "If the change is intended, run check with --update-baseline and commit "+o.baselinePath+".")
 	}
-	return errors.Join(s.writeCheckReport(report, out), silentExit(report.ExitCode()))
+	return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 }
 
-// parseCheckedScenarios parses texts. Each invalid scenario is returned as a failed case in
-// invalid, and messages holds its problems formatted for the terminal.
+// parseCheckedScenarios parses the scenario texts and returns the valid scenarios as candidates.
+// For each invalid scenario, it adds a failed report to invalid and appends the problems, formatted
+// for the terminal, to messages.
 func parseCheckedScenarios(texts []scenarioText) (candidates []checkedScenario, invalid []gate.ScenarioReport, messages string) {
 	fileByName := map[string]string{}
 	for _, t := range texts {
@@ -184,32 +185,32 @@ func parseCheckedScenarios(texts []scenarioText) (candidates []checkedScenario, 
 	return candidates, invalid, messages
 }
 
-// evaluateAll evaluates the scenarios in order, adds their cases to report, and returns their
-// baseline entries.
-func (s *session) evaluateAll(ctx context.Context, candidates []checkedScenario, o *checkOptions, report *gate.Report) ([]gate.Entry, error) {
+// evaluateScenarios evaluates the scenarios in order, adds their results to report, and returns the
+// entries to store in the baseline file.
+func (s *session) evaluateScenarios(ctx context.Context, candidates []checkedScenario, o *checkOptions, report *gate.Report) ([]gate.BaselineEntry, error) {
 	changed := 0
 	for i := range candidates {
 		if b := &candidates[i]; b.baselineSpec != nil && !gate.IsUnchanged(b.baselineSpec, b.spec) {
 			changed++
 		}
 	}
-	ck := checker{session: s, opts: o, deadline: time.Now().Add(o.maxTime), alpha: familywiseAlpha / float64(max(changed, 1))}
-	var entries []gate.Entry
+	ck := scenarioChecker{session: s, opts: o, deadline: time.Now().Add(o.maxTime), significanceLevel: familywiseAlpha / float64(max(changed, 1))}
+	var entries []gate.BaselineEntry
 	for i := range candidates {
-		ck.remainingEvaluations, ck.remainingScenarios = len(candidates)-i, len(candidates)-i-1
-		cases, entry, err := ck.evaluateScenario(ctx, &candidates[i])
+		ck.remainingEvaluationCount, ck.remainingScenarioCount = len(candidates)-i, len(candidates)-i-1
+		reports, entry, err := ck.evaluateScenario(ctx, &candidates[i])
 		if err != nil {
 			return nil, err
 		}
 		b := &candidates[i]
-		for i := range cases { // a case can be new only if there is a baseline
-			cases[i].IsNew = (cases[i].IsNew || b.baselineSpec == nil) && o.baselinePath != ""
-			cases[i].LocateFindings(b.baselineSpec, b.spec)
+		for i := range reports { // a scenario is marked as new only if a baseline was given
+			reports[i].IsNew = (reports[i].IsNew || b.baselineSpec == nil) && o.baselinePath != ""
+			reports[i].SetFindingLocations(b.baselineSpec, b.spec)
 		}
-		report.Scenarios = append(report.Scenarios, cases...)
+		report.Scenarios = append(report.Scenarios, reports...)
 		entries = append(entries, entry)
 	}
-	report.Notes = append(report.Notes, ck.notes...)
+	report.Notes = append(report.Notes, ck.reportNotes...)
 	return entries, nil
 }
 
@@ -219,14 +220,14 @@ type checkOutputs struct{ baseline, junit, summary *outputFile }
 
 func (s *session) createCheckOutputs(o *checkOptions) (out checkOutputs, err error) {
 	if o.updateBaseline {
-		if out.baseline, err = s.files.create(o.baselinePath); err != nil {
+		if out.baseline, err = s.files.createOutput(o.baselinePath); err != nil {
 			return out, err
 		}
 	}
-	if out.junit, err = s.files.create(o.junitPath); err != nil {
+	if out.junit, err = s.files.createOutput(o.junitPath); err != nil {
 		return out, err
 	}
-	out.summary, err = s.files.create(o.summaryPath)
+	out.summary, err = s.files.createOutput(o.summaryPath)
 	return out, err
 }
 
@@ -235,10 +236,10 @@ func (s *session) createCheckOutputs(o *checkOptions) (out checkOutputs, err err
 func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
 	var writeErr error
 	for _, format := range []struct {
-		to    *outputFile
+		file  *outputFile
 		write func(io.Writer, *gate.Report) error
 	}{{out.junit, render.WriteJUnit}, {out.summary, render.WriteCheckMarkdown}} {
-		writeErr = errors.Join(writeErr, format.to.commitWith(func(w io.Writer) error { return format.write(w, r) }))
+		writeErr = errors.Join(writeErr, format.file.commitWith(func(w io.Writer) error { return format.write(w, r) }))
 	}
 	if s.getenv("GITHUB_ACTIONS") == "true" {
 		writeErr = errors.Join(writeErr, render.WriteGitHubAnnotations(s.stdout, r))
@@ -246,13 +247,13 @@ func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
 	return errors.Join(writeErr, render.WriteCheckReport(s.stdout, r, render.TerminalOptions{Width: s.outputWidth(), Colour: s.shouldUseColour()}))
 }
 
-// updateBaseline writes the baseline with the new entries and without the removed scenarios, and
-// reports what it contains. It rereads the file under a lock, because another check may have
-// written it in the meantime.
-func (s *session) updateBaseline(removed []string, entries []gate.Entry, o *checkOptions, report *gate.Report, out checkOutputs) error {
-	if slices.ContainsFunc(entries, func(e gate.Entry) bool { return e.Name == "" }) {
+// updateBaseline rewrites the baseline file with the new entries and without the removed scenarios,
+// and then writes the check report. It rereads the file under a lock, because another `kafkasim
+// check` process may have changed the file in the meantime.
+func (s *session) updateBaseline(removed []string, entries []gate.BaselineEntry, o *checkOptions, report *gate.Report, out checkOutputs) error {
+	if slices.ContainsFunc(entries, func(e gate.BaselineEntry) bool { return e.Name == "" }) {
 		report.Notes = append(report.Notes, o.baselinePath+" was not written: time was up before all runs were done; give them longer with --max-time")
-		return errors.Join(s.writeCheckReport(report, out), silentExit(report.ExitCode()))
+		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 	}
 	var next *gate.Baseline
 	if err := out.baseline.withLock(func() error {
@@ -266,9 +267,9 @@ func (s *session) updateBaseline(removed []string, entries []gate.Entry, o *chec
 		return err
 	}
 	for i := range report.Scenarios {
-		report.Scenarios[i].AcceptFindings()
+		report.Scenarios[i].MarkFindingsPreexisting()
 	}
-	note := fmt.Sprintf("written: %s, with %s; commit it", o.baselinePath, result.Plural(len(next.Scenarios), "scenario"))
+	note := fmt.Sprintf("written: %s, with %s; commit it", o.baselinePath, result.FormatCount(len(next.Scenarios), "scenario"))
 	if len(removed) > 0 {
 		note += "; left out, as they were deleted or renamed: " + strings.Join(removed, ", ")
 	}

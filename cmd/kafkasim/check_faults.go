@@ -11,29 +11,30 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
-// evaluateStandardFaults evaluates a scenario under the standard faults and returns one case per
-// fault. A case fails if a guarantee is violated or if the baseline's configuration does better.
-// Without a baseline, the metrics are only reported.
-func (ck *checker) evaluateStandardFaults(ctx context.Context, b *checkedScenario, in *gate.Input) ([]gate.ScenarioReport, error) {
+// evaluateStandardFaults simulates a scenario with each fault of the built-in set (--faults
+// standard) and returns one report per fault. A report fails if a guarantee is violated or if the
+// scenario's baseline version performs better. Without a baseline, the metrics are reported but
+// cause no failure.
+func (ck *scenarioChecker) evaluateStandardFaults(ctx context.Context, b *checkedScenario, in *gate.Input) ([]gate.ScenarioReport, error) {
 	out := []gate.ScenarioReport{gate.EvaluateWithoutRuns(in)}
-	cases, skipped := standard.CasesFor(b.spec, b.text.readFile)
-	var before []standard.Case
+	cases, skipped := standard.FaultCasesFor(b.spec, b.text.readFile)
+	var baselineCases []standard.FaultCase
 	if b.baselineSpec != nil {
-		before, _ = standard.CasesFor(b.baselineSpec, parse.ReadFiles(b.change.Entry.Files))
+		baselineCases, _ = standard.FaultCasesFor(b.baselineSpec, parse.ReadFiles(b.changeFromBaseline.Entry.Files))
 	}
 	for _, reason := range skipped {
-		ck.notes = append(ck.notes, b.spec.Name+": skipped "+reason)
+		ck.reportNotes = append(ck.reportNotes, b.spec.Name+": skipped "+reason)
 	}
 	for i, c := range cases {
 		start := time.Now()
-		variant := checkedScenario{text: b.text, spec: c.Spec, change: b.change}
-		if k := slices.IndexFunc(before, func(o standard.Case) bool { return o.Name == c.Name }); k >= 0 {
-			variant.baselineSpec = before[k].Spec
+		variant := checkedScenario{text: b.text, spec: c.Spec, changeFromBaseline: b.changeFromBaseline}
+		if k := slices.IndexFunc(baselineCases, func(o standard.FaultCase) bool { return o.Name == c.Name }); k >= 0 {
+			variant.baselineSpec = baselineCases[k].Spec
 		}
-		ck.remainingEvaluations = len(cases) - i + len(cases)*ck.remainingScenarios
-		input := gate.Input{Source: in.Source, Current: gate.ScenarioResult{Spec: c.Spec}, Alpha: ck.alpha / float64(len(cases)), ReportOnly: true, Scope: in.Scope}
-		input.Unchanged = variant.baselineSpec != nil && gate.IsUnchanged(variant.baselineSpec, c.Spec)
-		err := ck.simulatePair(ctx, &variant, &input)
+		ck.remainingEvaluationCount = len(cases) - i + len(cases)*ck.remainingScenarioCount
+		input := gate.Input{Source: in.Source, Current: gate.ScenarioResult{Spec: c.Spec}, SignificanceLevel: ck.significanceLevel / float64(len(cases)), ReportOnly: true, Scope: in.Scope}
+		input.IsUnchanged = variant.baselineSpec != nil && gate.IsUnchanged(variant.baselineSpec, c.Spec)
+		err := ck.simulateCurrentAndBaseline(ctx, &variant, &input)
 		var outcome gate.ScenarioReport
 		switch {
 		case errors.Is(err, errMaxTimeExceeded):
@@ -41,7 +42,7 @@ func (ck *checker) evaluateStandardFaults(ctx context.Context, b *checkedScenari
 		case err != nil:
 			return nil, err
 		default:
-			input.RefutedGuarantee = standard.GuaranteeViolation(c.Spec, input.Current.Set)
+			input.RefutedGuarantee = standard.DescribeGuaranteeViolation(c.Spec, input.Current.Set)
 			if outcome, err = gate.Evaluate(&input); err != nil {
 				return nil, err
 			}

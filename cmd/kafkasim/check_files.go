@@ -41,7 +41,7 @@ func (s *session) findScenarios(names []string, baseline string) (found []string
 			source, err := s.files.readUnprotected(path)
 			switch {
 			case errors.Is(err, fs.ErrNotExist): // a dangling symlink, such as an editor's lock file
-			case err != nil && exitCode(err) != exitInvalid: // exitInvalid means too large to be a scenario
+			case err != nil && exitCode(err) != exitInvalidInput: // exitInvalidInput: the file is too large to be a scenario, so it is skipped
 				return err
 			case isScenario(source):
 				found = append(found, path)
@@ -65,7 +65,7 @@ func (s *session) findScenarios(names []string, baseline string) (found []string
 func isScenario(source []byte) bool {
 	source = yamltree.NormalizeText(source)
 	switch {
-	case !bytes.Contains(source, []byte("scenario")) || isResult(source):
+	case !bytes.Contains(source, []byte("scenario")) || isResultJSON(source):
 		return false
 	case json.Valid(source):
 		return hasTopLevelKey(source, "scenario")
@@ -106,8 +106,8 @@ func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error)
 }
 
 // baselineEntrySpec parses the scenario stored in a baseline entry.
-func baselineEntrySpec(e *gate.Entry) (*scenario.Spec, error) {
-	spec, err := parseStoredSpec(e.Source, e.Text, e.Overrides, e.Files)
+func baselineEntrySpec(e *gate.BaselineEntry) (*scenario.Spec, error) {
+	spec, err := parseStoredSpec(e.Source, e.ScenarioText, e.Overrides, e.Files)
 	if err != nil {
 		return nil, fmt.Errorf("the baseline's scenario cannot be read any more (%w); write it again with --update-baseline", err)
 	}
@@ -116,8 +116,8 @@ func baselineEntrySpec(e *gate.Entry) (*scenario.Spec, error) {
 
 // parseStoredSpec parses a scenario that was stored together with its overrides and the files that
 // it references.
-func parseStoredSpec(name, source string, set []string, files []scenario.File) (*scenario.Spec, error) {
-	changes, err := parseOverrides(set)
+func parseStoredSpec(name, source string, overrides []string, files []scenario.File) (*scenario.Spec, error) {
+	changes, err := parseOverrides(overrides)
 	if err != nil {
 		return nil, err
 	}
@@ -130,10 +130,10 @@ func parseStoredSpec(name, source string, set []string, files []scenario.File) (
 
 // mergeBaseline returns a copy of b with the entries added or replaced and the removed scenarios
 // dropped. The baseline b may be nil.
-func mergeBaseline(b *gate.Baseline, removed []string, entries []gate.Entry) *gate.Baseline {
+func mergeBaseline(b *gate.Baseline, removed []string, entries []gate.BaselineEntry) *gate.Baseline {
 	out := &gate.Baseline{}
 	if b != nil {
-		out.Scenarios = slices.DeleteFunc(slices.Clone(b.Scenarios), func(e gate.Entry) bool { return slices.Contains(removed, e.Name) })
+		out.Scenarios = slices.DeleteFunc(slices.Clone(b.Scenarios), func(e gate.BaselineEntry) bool { return slices.Contains(removed, e.Name) })
 	}
 	for _, e := range entries {
 		out = out.WithEntry(e)

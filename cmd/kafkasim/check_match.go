@@ -13,36 +13,38 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// A fileState describes the file of a baseline entry whose name no checked scenario has.
-type fileState uint8
+// A scenarioFileState describes what happened to the source file of a scenario in the baseline. It
+// is determined only if none of the scenarios being checked has that scenario's name.
+type scenarioFileState uint8
 
 const (
-	fileUnchecked     fileState = iota // the file exists, but the arguments do not include it
-	fileNotFound                       // the file and its folder are missing; the baseline may be from another directory
-	filePossiblyMoved                  // the file is missing, but the scenario may be in an unchecked file
-	fileDeleted                        // the file is missing, and all scenarios in its folder are checked
+	fileNotInArguments scenarioFileState = iota // the scenario file exists, but is not among the command's arguments
+	fileNotFound                                // the file and its folder are missing; the baseline may have been written in another directory
+	filePossiblyMoved                           // the file is missing, but the scenario may have moved to a file outside the arguments
+	fileDeleted                                 // the file is missing, and the arguments cover every scenario in its folder
 )
 
 // removedScenarios lists the baseline's scenarios that no longer exist under their stored name.
 type removedScenarios struct {
-	obsolete     []string              // names to drop when the baseline is updated
-	deleted      []string              // names of deleted scenarios that have no successor
-	notFound     []string              // names with no successor; possibly in another directory
-	deletedCases []gate.ScenarioReport // cases for deleted scenarios that had objectives
+	obsoleteNames          []string              // scenarios to remove when the baseline file is updated
+	deletedNames           []string              // scenarios that were deleted rather than renamed
+	notFoundNames          []string              // scenarios whose file was not found; it may be in another directory
+	deletedScenarioReports []gate.ScenarioReport // reports for deleted scenarios that had objectives
 }
 
-func (r *removedScenarios) addTo(report *gate.Report) {
-	report.Scenarios = append(report.Scenarios, r.deletedCases...)
-	if len(r.deleted) > 0 {
-		report.Notes = append(report.Notes, "in the baseline, and deleted or renamed since, so that nothing is compared with it: "+strings.Join(r.deleted, ", "))
+func (r *removedScenarios) addToReport(report *gate.Report) {
+	report.Scenarios = append(report.Scenarios, r.deletedScenarioReports...)
+	if len(r.deletedNames) > 0 {
+		report.Notes = append(report.Notes, "in the baseline, and deleted or renamed since, so that nothing is compared with it: "+strings.Join(r.deletedNames, ", "))
 	}
-	if len(r.notFound) > 0 {
-		report.Notes = append(report.Notes, "in the baseline, but not checked because the file was not found: "+strings.Join(r.notFound, ", "))
+	if len(r.notFoundNames) > 0 {
+		report.Notes = append(report.Notes, "in the baseline, but not checked because the file was not found: "+strings.Join(r.notFoundNames, ", "))
 	}
 }
 
-// matchBaseline pairs each candidate with its version in the baseline, and returns the baseline's
-// scenarios that have been removed or renamed. The args are the command's positional arguments.
+// matchBaseline pairs each scenario being checked with its earlier version in the baseline file. It
+// returns the baseline's scenarios that have been removed or renamed. The args are the command's
+// positional arguments.
 func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args []string, candidates []checkedScenario) (*removedScenarios, error) {
 	r := &removedScenarios{}
 	if baseline == nil {
@@ -53,12 +55,12 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		current[i] = gate.CurrentScenario{Source: filepath.ToSlash(candidates[i].text.name), Spec: candidates[i].spec}
 	}
 	var stored []gate.StoredScenario
-	states := map[string]fileState{} // for entries whose name matches no checked scenario
+	states := map[string]scenarioFileState{} // by scenario name; only for baseline entries that match no current scenario's name
 	for i := range baseline.Scenarios {
 		e := &baseline.Scenarios[i]
 		nameMatches := slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return c.Spec.Name == e.Name })
 		if !nameMatches {
-			if states[e.Name] = s.baselineFileState(e, o.baselinePath, args, current); states[e.Name] == fileUnchecked {
+			if states[e.Name] = s.baselineFileState(e, o.baselinePath, args, current); states[e.Name] == fileNotInArguments {
 				continue
 			}
 		}
@@ -66,31 +68,31 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		switch {
 		case err == nil:
 			stored = append(stored, gate.StoredScenario{Entry: e, Spec: spec})
-		case nameMatches && !o.updateBaseline: // an update replaces the entry
+		case nameMatches && !o.updateBaseline: // with --update-baseline, an unreadable entry is simply replaced
 			return nil, usageError(fmt.Errorf("%s: %s: %w", o.baselinePath, e.Name, err))
 		}
 	}
 	changes, deleted := gate.Match(stored, current)
-	hasSuccessor := assignChanges(candidates, changes)
+	hasSuccessor := attachBaselineChanges(candidates, changes)
 	for i := range baseline.Scenarios {
 		name := baseline.Scenarios[i].Name
-		r.add(name, states[name], hasSuccessor[name])
+		r.addScenario(name, states[name], hasSuccessor[name])
 	}
 	for _, removed := range deleted {
 		if c, fails := gate.ReportDeleted(removed); fails && states[removed.Entry.Name] == fileDeleted {
-			r.deletedCases = append(r.deletedCases, c)
+			r.deletedScenarioReports = append(r.deletedScenarioReports, c)
 		}
 	}
 	return r, nil
 }
 
-// assignChanges stores each change in its candidate, and returns the names of the baseline's scenarios
-// that have a successor.
-func assignChanges(candidates []checkedScenario, changes []*gate.Change) map[string]bool {
+// attachBaselineChanges stores changes[i], the difference from the baseline, in candidates[i]. It
+// returns the names of the baseline scenarios that some current scenario was matched with.
+func attachBaselineChanges(candidates []checkedScenario, changes []*gate.Change) map[string]bool {
 	hasSuccessor := map[string]bool{}
 	for i, c := range changes {
 		if c != nil {
-			candidates[i].change, candidates[i].baselineSpec = c, c.Spec
+			candidates[i].changeFromBaseline, candidates[i].baselineSpec = c, c.Spec
 			for _, name := range c.OriginScenarios {
 				hasSuccessor[name] = true
 			}
@@ -99,22 +101,23 @@ func assignChanges(candidates []checkedScenario, changes []*gate.Change) map[str
 	return hasSuccessor
 }
 
-func (r *removedScenarios) add(name string, state fileState, hasSuccessor bool) {
+func (r *removedScenarios) addScenario(name string, state scenarioFileState, hasSuccessor bool) {
 	switch {
-	case state == fileUnchecked:
+	case state == fileNotInArguments:
 	case hasSuccessor:
-		r.obsolete = append(r.obsolete, name)
+		r.obsoleteNames = append(r.obsoleteNames, name)
 	case state == fileNotFound:
-		r.notFound = append(r.notFound, name)
+		r.notFoundNames = append(r.notFoundNames, name)
 	default:
-		r.obsolete, r.deleted = append(r.obsolete, name), append(r.deleted, name)
+		r.obsoleteNames, r.deletedNames = append(r.obsoleteNames, name), append(r.deletedNames, name)
 	}
 }
 
-// baselineFileState determines what happened to the file of a baseline entry. The baseline may have
-// been written from another directory, so it also looks next to the baseline and relative to each
-// of the baseline's parent directories.
-func (s *session) baselineFileState(e *gate.Entry, baseline string, args []string, current []gate.CurrentScenario) fileState {
+// baselineFileState determines whether the scenario file of a baseline entry still exists, was
+// moved or was deleted. The baseline may have been written from another working directory, so the
+// scenario file is also looked up in the baseline's directory and relative to each parent
+// directory.
+func (s *session) baselineFileState(e *gate.BaselineEntry, baseline string, args []string, current []gate.CurrentScenario) scenarioFileState {
 	source := filepath.FromSlash(e.Source)
 	paths := []string{source}
 	for dir := absolutePath(filepath.Dir(baseline)); !filepath.IsAbs(source); dir = filepath.Dir(dir) {
@@ -126,24 +129,25 @@ func (s *session) baselineFileState(e *gate.Entry, baseline string, args []strin
 	found := slices.IndexFunc(paths, pathExists)
 	sibling := filepath.Join(filepath.Dir(baseline), filepath.Base(source))
 	switch {
-	case found >= 0 && isChecked(paths[found], args):
-		return fileDeleted // the file now holds another scenario, or none
+	case found >= 0 && isCoveredByArguments(paths[found], args):
+		return fileDeleted // the file exists but no longer contains this scenario
 	case found >= 0 || embedded:
-		return fileUnchecked
-	case pathExists(sibling) && !isChecked(sibling, args):
-		return fileUnchecked
-	case slices.ContainsFunc(paths, func(path string) bool { return isChecked(path, args) }):
+		return fileNotInArguments
+	case pathExists(sibling) && !isCoveredByArguments(sibling, args):
+		return fileNotInArguments
+	case slices.ContainsFunc(paths, func(path string) bool { return isCoveredByArguments(path, args) }):
 		return fileDeleted
 	case !pathExists(filepath.Dir(source)):
 		return fileNotFound
-	case s.isFolderChecked(filepath.Dir(source), current):
+	case s.areAllScenariosInFolderChecked(filepath.Dir(source), current):
 		return fileDeleted
 	}
 	return filePossiblyMoved
 }
 
-// isChecked reports whether a path is one of the arguments or lies in a folder that is one.
-func isChecked(path string, args []string) bool {
+// isCoveredByArguments reports whether path is one of the command's arguments, or is inside a
+// directory that is an argument.
+func isCoveredByArguments(path string, args []string) bool {
 	return slices.ContainsFunc(args, func(arg string) bool {
 		rel, err := filepath.Rel(absolutePath(arg), absolutePath(path))
 		dir := filepath.ToSlash(filepath.Dir(rel))
@@ -152,8 +156,10 @@ func isChecked(path string, args []string) bool {
 	})
 }
 
-// isFolderChecked reports whether a folder has scenarios and all of them are checked, as with a shell pattern.
-func (s *session) isFolderChecked(dir string, current []gate.CurrentScenario) bool {
+// areAllScenariosInFolderChecked reports whether dir contains scenario files and every one of them
+// is being checked. This is the case when a shell pattern such as dir/*.yaml supplied the
+// arguments.
+func (s *session) areAllScenariosInFolderChecked(dir string, current []gate.CurrentScenario) bool {
 	files, _, err := s.findScenarios([]string{dir}, "")
 	return err == nil && !slices.ContainsFunc(files, func(file string) bool {
 		return !slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return absolutePath(c.Source) == absolutePath(file) })

@@ -16,65 +16,66 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// familywiseAlpha is the accepted probability that any metric in the whole set of scenarios appears
-// to regress by chance.
+// familywiseAlpha is the family-wise significance level of `kafkasim check`: the accepted
+// probability of falsely reporting a regression in at least one metric of any checked scenario.
 const familywiseAlpha = 0.05
 
-// minPairedRuns is the minimum number of paired runs used to compare two versions of a scenario.
-// Fewer runs could not show a significant difference once the significance level is divided among
-// ten scenarios and twenty metrics.
+// minPairedRuns is the minimum number of runs used to compare two versions of a scenario with the
+// same random seeds. The significance level is divided among all comparisons. With ten scenarios
+// and twenty metrics, fewer runs could never show a significant difference.
 const minPairedRuns = 16
 
 // errMaxTimeExceeded reports that --max-time expired before a scenario's first run finished.
 var errMaxTimeExceeded = errors.New("time was up before the first run was done")
 
-// A checker evaluates the scenarios of one `kafkasim check` invocation.
-type checker struct {
+// A scenarioChecker evaluates the scenarios of one `kafkasim check` invocation.
+type scenarioChecker struct {
 	*session
-	opts                 *checkOptions
-	deadline             time.Time
-	alpha                float64
-	remainingEvaluations int // includes the current evaluation
-	remainingScenarios   int // scenarios after the current one
-	notes                []string
+	opts                     *checkOptions
+	deadline                 time.Time
+	significanceLevel        float64
+	remainingEvaluationCount int // evaluations left to run, including the current one
+	remainingScenarioCount   int // number of scenarios after the one being evaluated
+	reportNotes              []string
 }
 
-// evaluateScenario evaluates a scenario and returns its cases and its baseline entry. The entry is
-// empty if not all runs finished.
-func (ck *checker) evaluateScenario(ctx context.Context, b *checkedScenario) ([]gate.ScenarioReport, gate.Entry, error) {
+// evaluateScenario evaluates a scenario and returns its check reports and the entry to store in the
+// baseline file. The entry is empty if not all runs finished.
+func (ck *scenarioChecker) evaluateScenario(ctx context.Context, b *checkedScenario) ([]gate.ScenarioReport, gate.BaselineEntry, error) {
 	start := time.Now()
-	in := gate.Input{Source: b.text.name, Current: gate.ScenarioResult{Spec: b.spec}, Alpha: ck.alpha, FailOnVersionDrift: ck.opts.failOnVersionDrift}
+	in := gate.Input{Source: b.text.name, Current: gate.ScenarioResult{Spec: b.spec}, SignificanceLevel: ck.significanceLevel, FailOnVersionDrift: ck.opts.failOnVersionDrift}
 	if b.baselineSpec != nil {
-		in.Weakened, in.Strengthened, in.Notes, in.Scope = b.change.Weakened, b.change.Strengthened, b.change.Notes, b.change.Scope
-		in.Unchanged, in.BaselineFigures = gate.IsUnchanged(b.baselineSpec, b.spec), b.change.Entry.Figures
-		if ck.opts.faultSet != "standard" { // the standard faults replace the scenario's own
-			in.Weakened = slices.Concat(in.Weakened, b.change.UntestedFaults)
+		in.WeakenedGuarantees, in.StrengthenedGuarantees, in.Notes, in.Scope = b.changeFromBaseline.WeakenedGuarantees, b.changeFromBaseline.StrengthenedGuarantees, b.changeFromBaseline.Notes, b.changeFromBaseline.Scope
+		in.IsUnchanged, in.BaselineFigures = gate.IsUnchanged(b.baselineSpec, b.spec), b.changeFromBaseline.Entry.KeyFiguresByName
+		if ck.opts.faultSetName != "standard" { // --faults standard does not run the scenario's own faults
+			in.WeakenedGuarantees = slices.Concat(in.WeakenedGuarantees, b.changeFromBaseline.UntestedFaults)
 		}
 	}
 	if ck.opts.guaranteesOnly {
-		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, gate.Entry{}, nil
+		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, gate.BaselineEntry{}, nil
 	}
-	if ck.opts.faultSet == "standard" {
-		cases, err := ck.evaluateStandardFaults(ctx, b, &in)
-		return cases, gate.Entry{}, err
+	if ck.opts.faultSetName == "standard" {
+		reports, err := ck.evaluateStandardFaults(ctx, b, &in)
+		return reports, gate.BaselineEntry{}, err
 	}
-	if err := ck.simulatePair(ctx, b, &in); errors.Is(err, errMaxTimeExceeded) {
-		return []gate.ScenarioReport{gate.EvaluateTimedOut(&in)}, gate.Entry{}, nil
+	if err := ck.simulateCurrentAndBaseline(ctx, b, &in); errors.Is(err, errMaxTimeExceeded) {
+		return []gate.ScenarioReport{gate.EvaluateTimedOut(&in)}, gate.BaselineEntry{}, nil
 	} else if err != nil {
-		return nil, gate.Entry{}, err
+		return nil, gate.BaselineEntry{}, err
 	}
 	c, err := gate.Evaluate(&in)
 	c.ElapsedSeconds = time.Since(start).Seconds()
 	if in.Current.Set.Partial { // metrics from a partial set of runs are not reproducible
-		return []gate.ScenarioReport{c}, gate.Entry{}, err
+		return []gate.ScenarioReport{c}, gate.BaselineEntry{}, err
 	}
 	return []gate.ScenarioReport{c}, gate.NewEntry(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.CurrentFigures), err
 }
 
-// simulatePair simulates a scenario and stores the results in the input. If the baseline's version
-// differs, it is simulated with the same number of runs.
-func (ck *checker) simulatePair(ctx context.Context, b *checkedScenario, in *gate.Input) error {
-	paired := b.baselineSpec != nil && !in.Unchanged
+// simulateCurrentAndBaseline simulates a scenario and stores the results in the in parameter. If
+// the scenario's version in the baseline file differs, that version is also simulated, with the
+// same number of runs.
+func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *checkedScenario, in *gate.Input) error {
+	paired := b.baselineSpec != nil && !in.IsUnchanged
 	set, first, err := ck.simulateUntilConclusive(ctx, b.spec, paired)
 	if err != nil {
 		return err
@@ -83,7 +84,7 @@ func (ck *checker) simulatePair(ctx context.Context, b *checkedScenario, in *gat
 	if b.baselineSpec == nil {
 		return nil
 	}
-	aligned, renamed := b.change.Align(b.baselineSpec, b.spec)
+	aligned, renamed := b.changeFromBaseline.ApplyRenames(b.baselineSpec, b.spec)
 	before := set
 	if paired {
 		if before, err = ck.simulateBaseline(ctx, b, aligned, renamed, set.Replications); err != nil {
@@ -94,9 +95,10 @@ func (ck *checker) simulatePair(ctx context.Context, b *checkedScenario, in *gat
 	return nil
 }
 
-// simulateBaseline runs the baseline's scenario under the current names and with the current seed,
-// so that both versions share their random numbers.
-func (ck *checker) simulateBaseline(ctx context.Context, b *checkedScenario, aligned *scenario.Spec, renamed bool, runs int) (*result.Set, error) {
+// simulateBaseline simulates the baseline's version of a scenario with the current seed and the
+// current topic and client names. Random numbers are derived from the seed and these names, so both
+// versions get the same random numbers.
+func (ck *scenarioChecker) simulateBaseline(ctx context.Context, b *checkedScenario, aligned *scenario.Spec, renamed bool, runs int) (*result.Set, error) {
 	run := func(spec scenario.Spec) (*result.Set, error) {
 		spec.Seed, spec.Replications = b.spec.Seed, runs
 		return ck.simulateWithDeadline(ctx, &spec, b.spec.Name+" as it was", nil)
@@ -104,7 +106,8 @@ func (ck *checker) simulateBaseline(ctx context.Context, b *checkedScenario, ali
 	if !renamed || len(aligned.Alerts) == 0 {
 		return run(*aligned)
 	}
-	// The baseline's alert rules select series by the old names, so they need a run of their own.
+	// The baseline's alert rules select time series by the old topic and group names. Evaluate the
+	// rules in a separate simulation that keeps the old names.
 	original, err := run(*b.baselineSpec)
 	if err != nil {
 		return nil, err
@@ -118,20 +121,20 @@ func (ck *checker) simulateBaseline(ctx context.Context, b *checkedScenario, ali
 	return set, err
 }
 
-// withVerdicts returns a shallow copy of set with verdicts for the objectives of spec. The original
-// keeps its own verdicts.
+// withVerdicts returns a shallow copy of the simulation results in which the objectives of spec
+// have been evaluated. The verdicts in the original results are not changed.
 func withVerdicts(set *result.Set, spec *scenario.Spec) *result.Set {
 	clone := *set
 	objectives.Evaluate(&clone, spec)
 	return &clone
 }
 
-// simulateUntilConclusive doubles the number of runs until the verdicts are final or the scenario's
-// time budget is spent. It returns the final result as set, and the result for the scenario's
-// configured number of runs as first.
-func (ck *checker) simulateUntilConclusive(ctx context.Context, spec *scenario.Spec, paired bool) (set, first *result.Set, err error) {
+// simulateUntilConclusive doubles the number of runs until more runs cannot change the verdicts or
+// the scenario's time budget is spent. It returns two results: set covers all runs, and first
+// covers only the number of runs that the scenario configures.
+func (ck *scenarioChecker) simulateUntilConclusive(ctx context.Context, spec *scenario.Spec, paired bool) (set, first *result.Set, err error) {
 	start := time.Now()
-	deadline := start.Add(time.Until(ck.deadline) / time.Duration(ck.remainingEvaluations)) // share the remaining time equally
+	deadline := start.Add(time.Until(ck.deadline) / time.Duration(ck.remainingEvaluationCount)) // divide the remaining time equally among the remaining evaluations
 	nextRunCount := func(done *result.Set) int {
 		objectives.Evaluate(done, spec)
 		set = done
@@ -142,13 +145,14 @@ func (ck *checker) simulateUntilConclusive(ctx context.Context, spec *scenario.S
 		if enough := !paired || n >= minPairedRuns; enough && areVerdictsFinal(done.Objectives, n) {
 			return n
 		}
-		// Doubling the runs takes as long as the runs so far. In a paired comparison, the baseline
-		// then needs as long as all runs together, which triples the cost.
-		cost := time.Since(start)
+		// Estimate how long doubling the number of runs would take: as long as the runs so far. In
+		// a comparison with the baseline, the baseline version must then do the doubled number of
+		// runs too, so the total is three times the elapsed time.
+		extraTime := time.Since(start)
 		if paired {
-			cost *= 3
+			extraTime *= 3
 		}
-		if n >= minPairedRuns && time.Now().Add(cost).After(deadline) {
+		if n >= minPairedRuns && time.Now().Add(extraTime).After(deadline) {
 			return n
 		}
 		return 2 * n
@@ -163,8 +167,8 @@ func (ck *checker) simulateUntilConclusive(ctx context.Context, spec *scenario.S
 	return set, first, nil
 }
 
-// areVerdictsFinal reports whether no inconclusive objective could be decided with more than n
-// runs.
+// areVerdictsFinal reports whether the verdicts are final after n runs, that is, whether no
+// inconclusive objective needs more than n runs to be decided.
 func areVerdictsFinal(objectives []result.ObjectiveResult, n int) bool {
 	for i := range objectives {
 		if o := &objectives[i]; o.Verdict == result.Inconclusive && o.Needs > n {
@@ -177,7 +181,7 @@ func areVerdictsFinal(objectives []result.ObjectiveResult, n int) bool {
 // simulateWithDeadline simulates spec until it finishes or the checker's deadline passes. If
 // nextRunCount is not nil, it is called with the results so far and returns the total number of
 // runs wanted.
-func (ck *checker) simulateWithDeadline(ctx context.Context, spec *scenario.Spec, displayName string, nextRunCount func(*result.Set) int) (*result.Set, error) {
+func (ck *scenarioChecker) simulateWithDeadline(ctx context.Context, spec *scenario.Spec, displayName string, nextRunCount func(*result.Set) int) (*result.Set, error) {
 	if err := checkModelSupport([]*scenario.Spec{spec}, ck.opts.model); err != nil {
 		return nil, err
 	}
@@ -185,8 +189,8 @@ func (ck *checker) simulateWithDeadline(ctx context.Context, spec *scenario.Spec
 	defer cancel()
 	displayed := *spec
 	displayed.Name = displayName
-	options := kafkasim.Options{Plane: ck.opts.model, Workers: ck.opts.parallel}
-	set, err := ck.simulateForVerdicts(limited, spec, options, ck.newProgress(&displayed, ck.opts.quiet), func(o *models.Options) { o.NextReplicationCount = nextRunCount })
+	options := kafkasim.Options{Plane: ck.opts.model, Workers: ck.opts.parallelism}
+	set, err := ck.simulateForVerdicts(limited, spec, options, ck.newProgressDisplay(&displayed, ck.opts.quiet), func(o *models.Options) { o.DesiredRunCount = nextRunCount })
 	switch {
 	case ctx.Err() != nil:
 		return nil, &exitError{exitInterrupted, errors.New("interrupted")}

@@ -20,7 +20,7 @@ func TestCommandsPage(t *testing.T) {
 	if !found || !hasEnd {
 		t.Fatal("docs/commands.md has no place for commands")
 	}
-	want := before + begin + commandSections((&session{}).rootCommand()) + end + after
+	want := before + begin + commandReferenceMarkdown((&session{}).rootCommand()) + end + after
 	if os.Getenv("GOLDEN") == "update" {
 		writeFileUnder(t, repoRoot, "docs/commands.md", want)
 	} else if page != want {
@@ -28,7 +28,7 @@ func TestCommandsPage(t *testing.T) {
 	}
 }
 
-func commandSections(root *cobra.Command) string {
+func commandReferenceMarkdown(root *cobra.Command) string {
 	var list, out strings.Builder
 	for _, c := range root.Commands() {
 		if !c.IsAvailableCommand() || c.Name() == "help" {

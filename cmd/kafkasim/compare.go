@@ -22,19 +22,19 @@ import (
 // compareOptions holds the flags of `kafkasim compare`.
 type compareOptions struct {
 	overrides, overridesA, overridesB []string
-	seed                              *uint64 // nil means use the seed of A
-	replications                      int     // 0 means the larger count of A and B, at least minCompareRuns
+	seed                              *uint64 // nil means use the seed of the first input (A)
+	replications                      int     // 0 means the larger run count of the two inputs, at least minCompareRuns
 	model                             string
 	years                             yearsFlag
 	jsonPath                          string // "-" for stdout, "" for none
 	markdownPath                      string // "-" for stdout, "" for none
-	sweeps                            []string
+	varyFlagValues                    []string
 	metricGlobs                       []string
-	alpha                             float64
+	significanceLevel                 float64
 	regressionThreshold               string // --fail-on-regression in percent; "" if not set
-	quiet, byTenant                   bool
-	parallel                          int
-	realDay                           realDayOptions
+	quiet, shouldCompareTenants       bool
+	parallelism                       int
+	measuredDayOptions                measuredDayOptions
 }
 
 func (s *session) compareCommand() *cobra.Command {
@@ -68,52 +68,52 @@ func (s *session) compareCommand() *cobra.Command {
 			if cmd.Flags().Changed("replications") && o.replications < 1 {
 				return usageError(fmt.Errorf("--runs %d: at least 1 is needed", o.replications))
 			}
-			if o.byTenant {
+			if o.shouldCompareTenants {
 				return s.compareTenants(cmd.Context(), args, &o)
 			}
-			if len(o.sweeps) > 0 {
+			if len(o.varyFlagValues) > 0 {
 				return s.compareVariants(cmd.Context(), args, &o)
 			}
-			if len(args) == 1 && len(o.realDay.measuredFiles) == 0 && len(o.overridesA)+len(o.overridesB) > 0 { // compare the scenario with a modified copy
+			if len(args) == 1 && len(o.measuredDayOptions.measurementFiles) == 0 && len(o.overridesA)+len(o.overridesB) > 0 { // compare the scenario with a modified copy
 				args = append(args, args[0])
 			}
-			if err := o.realDay.validate(args, &o); err != nil {
+			if err := o.measuredDayOptions.validate(args, &o); err != nil {
 				return err
 			}
 			return runInterruptibly(cmd.Context(), func() error {
-				if len(o.realDay.measuredFiles) > 0 {
-					return s.compareWithRealDay(cmd.Context(), args[0], &o)
+				if len(o.measuredDayOptions.measurementFiles) > 0 {
+					return s.compareWithMeasuredDay(cmd.Context(), args[0], &o)
 				}
 				return s.compareResults(cmd.Context(), args, &o)
 			})
 		},
 	}
-	addSetFlag(cmd, &o.overrides)
+	addOverrideFlag(cmd, &o.overrides)
 	s.addAlertsFlag(cmd)
-	o.realDay.addFlags(cmd)
-	addVaryFlag(cmd, &o.sweeps)
+	o.measuredDayOptions.addFlags(cmd)
+	addVaryFlag(cmd, &o.varyFlagValues)
 	flags := cmd.Flags()
-	flags.BoolVar(&o.byTenant, "tenants", false, "instead of B, A without its quotas, and each of its tenants on a cluster of its own")
+	flags.BoolVar(&o.shouldCompareTenants, "tenants", false, "instead of B, A without its quotas, and each of its tenants on a cluster of its own")
 	flags.StringArrayVar(&o.overridesA, "set-a", nil, "as --set, of A alone, `PATH=VALUE`; repeatable")
 	flags.StringArrayVar(&o.overridesB, "set-b", nil, "as --set, of B alone, `PATH=VALUE`; repeatable")
 	flags.Uint64Var(&seed, "seed", 0, "the seed of both, a `NUMBER`, instead of A's")
 	flags.IntVar(&o.replications, "replications", 0, "how many runs of both, a `NUMBER`, instead of the greater one of theirs and at least 12")
 	flags.StringArrayVar(&o.metricGlobs, "metric", nil, "compare only metrics whose name with labels, or rows whose title, fits `GLOB`, in which * stands for anything; repeatable")
-	flags.Float64Var(&o.alpha, "alpha", 0.05, "the level of the tests, a `NUMBER`: how often a difference may be seen where there is none")
+	flags.Float64Var(&o.significanceLevel, "alpha", 0.05, "the level of the tests, a `NUMBER`: how often a difference may be seen where there is none")
 	flags.StringVar(&o.regressionThreshold, "fail-on-regression", "", "end with 99 if a metric that has a better side is worse in B, by more than `PERCENT` where that is given")
 	flags.Lookup("fail-on-regression").NoOptDefVal = "0"
 	flags.StringVar(&o.jsonPath, "json", "", "write the comparison as JSON to `FILE`, or to stdout if that is -")
 	flags.StringVar(&o.markdownPath, "markdown", "", "write the comparison as Markdown to `FILE`, or to stdout if that is -")
 	addSimulationFlags(cmd, &o.model, &o.quiet)
 	o.years.addFlags(cmd)
-	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
-	s.addFullFlag(cmd)
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
+	s.addFullOutputFlag(cmd)
 	return cmd
 }
 
 // validate checks the flags and returns the --fail-on-regression threshold in percent.
 func (o *compareOptions) validate(names []string) (percent float64, err error) {
-	if err := (&runOptions{model: o.model, parallel: o.parallel}).validate(1); err != nil {
+	if err := (&runOptions{model: o.model, parallelism: o.parallelism}).validate(1); err != nil {
 		return 0, err
 	}
 	switch {
@@ -121,8 +121,8 @@ func (o *compareOptions) validate(names []string) (percent float64, err error) {
 		return 0, usageError(errors.New("only one of A and B can be read from stdin"))
 	case o.jsonPath == "-" && o.markdownPath == "-":
 		return 0, usageError(errors.New("--json - and --markdown - cannot both have stdout"))
-	case !(o.alpha > 0 && o.alpha < 1):
-		return 0, usageError(fmt.Errorf("--alpha %v: a level lies between 0 and 1", o.alpha))
+	case !(o.significanceLevel > 0 && o.significanceLevel < 1):
+		return 0, usageError(fmt.Errorf("--alpha %v: a level lies between 0 and 1", o.significanceLevel))
 	case o.regressionThreshold == "":
 		return 0, nil
 	}
@@ -133,29 +133,29 @@ func (o *compareOptions) validate(names []string) (percent float64, err error) {
 	return percent, nil
 }
 
-// compareResults reads A and B, simulates whichever is a scenario, compares the results and writes
-// the comparison to every requested output.
+// compareResults reads the two inputs of `kafkasim compare` and simulates each input that is a
+// scenario. It then compares the results and writes the comparison to every requested output.
 func (s *session) compareResults(ctx context.Context, names []string, o *compareOptions) error {
 	percent, err := o.validate(names)
 	if err != nil {
 		return err
 	}
 	s.printAllTables = s.printAllTables || len(o.metricGlobs) > 0 // rows selected with --metric are always shown
-	sides, err := s.readSides(names, o)
+	sides, err := s.readComparisonInputs(names, o)
 	if err != nil {
 		return err
 	}
 	out, err := s.createCompareOutputs(o)
-	if err = errors.Join(err, o.realDay.report.createFile(s)); err != nil {
+	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
 	for i := range sides {
-		if err := s.simulateSide(ctx, &sides[i], o); err != nil {
+		if err := s.simulateComparisonInput(ctx, &sides[i], o); err != nil {
 			return err
 		}
 	}
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
-		Version: version, Alpha: o.alpha, MetricPatterns: o.metricGlobs, FailOnRegression: o.regressionThreshold != "", TolerancePercent: percent,
+		Version: version, Alpha: o.significanceLevel, MetricPatterns: o.metricGlobs, FailOnRegression: o.regressionThreshold != "", TolerancePercent: percent,
 	})
 	if errors.Is(err, compare.ErrNoMetric) {
 		return usageError(err)
@@ -164,48 +164,48 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		return err
 	}
 	if err := errors.Join(
-		o.realDay.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set) }),
+		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set) }),
 		s.writeComparison(o, out, comparisonWriters{
-			json:     c.WriteJSON,
-			markdown: func(w io.Writer) error { return render.WriteComparisonMarkdown(w, c) },
-			table:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteComparison(w, c, t) },
+			writeJSON:     c.WriteJSON,
+			writeMarkdown: func(w io.Writer) error { return render.WriteComparisonMarkdown(w, c) },
+			writeTable:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteComparison(w, c, t) },
 		}),
 	); err != nil {
 		return err
 	}
-	return silentExit(c.ExitCode())
+	return silentExitError(c.ExitCode())
 }
 
-// simulateSide simulates one side of a comparison and stores the result in it. It does nothing if
-// the side is a saved result.
-func (s *session) simulateSide(ctx context.Context, side *compareSide, o *compareOptions) error {
+// simulateComparisonInput simulates one of the inputs of a comparison and stores the result in
+// side. It does nothing if the input is a saved result.
+func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonInput, o *compareOptions) error {
 	if side.spec == nil {
 		return nil
 	}
 	displayed := *side.spec
 	displayed.Name = cmp.Or(side.progressLabel, displayed.Name)
-	p := s.newProgress(&displayed, o.quiet)
-	replayer := replay.Replayer{Spec: side.spec, Model: o.model, Cache: &s.incidentCache}
-	options := s.modelOptions(&runOptions{model: o.model, parallel: o.parallel}, p)
-	options.OnYearStudy = replayer.SetYearStudy
-	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options) // a comparison needs no verdicts
+	p := s.newProgressDisplay(&displayed, o.quiet)
+	replayer := replay.Replayer{Spec: side.spec, ModelName: o.model, IncidentCache: &s.incidentCache}
+	options := s.modelOptions(&runOptions{model: o.model, parallelism: o.parallelism}, p)
+	options.OnYearlyStudy = replayer.SetYearStudy
+	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options) // a comparison does not evaluate objectives
 	p.finish()
 	if err != nil {
 		return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", side.spec.Name, err))
 	}
 	side.Set = set
-	if o.realDay.report.path == "" || len(o.realDay.measuredFiles) > 0 || o.byTenant {
+	if o.measuredDayOptions.report.path == "" || len(o.measuredDayOptions.measurementFiles) > 0 || o.shouldCompareTenants {
 		return nil
 	}
-	replayer.Set = set
-	return wrapIfInterrupted(ctx, replayer.FindCause(ctx)) // the HTML report shows the root cause
+	replayer.Results = set
+	return wrapIfInterrupted(ctx, replayer.FindRootCause(ctx)) // the HTML report shows the root cause
 }
 
 // createCompareOutputs creates the files for --json and --markdown and returns them keyed by path.
 func (s *session) createCompareOutputs(o *compareOptions) (out map[string]*outputFile, err error) {
 	out = map[string]*outputFile{}
 	for _, path := range []string{o.jsonPath, o.markdownPath} {
-		if out[path], err = s.files.create(path); err != nil {
+		if out[path], err = s.files.createOutput(path); err != nil {
 			return out, err
 		}
 	}
@@ -214,27 +214,27 @@ func (s *session) createCompareOutputs(o *compareOptions) (out map[string]*outpu
 
 // comparisonWriters holds one function for each output format of a comparison.
 type comparisonWriters struct {
-	json, markdown func(io.Writer) error
-	table          func(io.Writer, render.TerminalOptions) error
+	writeJSON, writeMarkdown func(io.Writer) error
+	writeTable               func(io.Writer, render.TerminalOptions) error
 }
 
 // writeComparison writes the requested files and prints the table, unless another format was
-// directed to stdout. A failure to write one output does not prevent the others from being written.
+// directed to stdout. If one output fails, the remaining outputs are still written.
 func (s *session) writeComparison(o *compareOptions, out map[string]*outputFile, f comparisonWriters) error {
 	var writeErr error
 	printTable := true
 	for _, format := range []struct {
-		to    string
+		path  string
 		write func(io.Writer) error
-	}{{o.jsonPath, f.json}, {o.markdownPath, f.markdown}} {
-		if format.to == "" {
+	}{{o.jsonPath, f.writeJSON}, {o.markdownPath, f.writeMarkdown}} {
+		if format.path == "" {
 			continue
 		}
 		var text bytes.Buffer
 		if err := format.write(&text); err != nil {
 			return err
 		}
-		if f := out[format.to]; f != nil {
+		if f := out[format.path]; f != nil {
 			writeErr = errors.Join(writeErr, f.commit(text.Bytes()))
 			continue
 		}
@@ -246,7 +246,7 @@ func (s *session) writeComparison(o *compareOptions, out map[string]*outputFile,
 		return writeErr
 	}
 	var text bytes.Buffer
-	if err := f.table(&text, s.terminalOptions()); err != nil {
+	if err := f.writeTable(&text, s.terminalOptions()); err != nil {
 		return err
 	}
 	_, err := s.stdout.Write(text.Bytes())
@@ -257,7 +257,7 @@ func (s *session) writeComparison(o *compareOptions, out map[string]*outputFile,
 func checkModelSupport(specs []*scenario.Spec, model string) error {
 	for _, spec := range specs {
 		if _, err := models.ChooseModel(spec, model); err != nil {
-			return &exitError{exitInvalid, err}
+			return &exitError{exitInvalidInput, err}
 		}
 	}
 	return nil

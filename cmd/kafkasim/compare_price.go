@@ -5,11 +5,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// monthlyPrice returns the monthly cost of the scenario's cluster on AWS, or 0 if the cost cannot
+// monthlyClusterPrice returns the monthly cost of the scenario's cluster on AWS, or 0 if the cost cannot
 // be determined.
-func monthlyPrice(spec *scenario.Spec) float64 {
+func monthlyClusterPrice(spec *scenario.Spec) float64 {
 	o := defaultPlanOptions()
-	q, err := o.requestFromSpec(spec)
+	q, err := o.planRequestFromSpec(spec)
 	if err != nil {
 		return 0
 	}

@@ -14,21 +14,21 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// maxMeasuredBytes is the size limit for a file of measurements from a real cluster. A day of lag
+// maxMeasurementFileBytes is the size limit for a file of measurements from a real cluster. A day of lag
 // for 1,000 partitions, sampled every 15 s, is 116 MiB of JSON and takes 1 GB of memory to read.
-const maxMeasuredBytes = 128 << 20
+const maxMeasurementFileBytes = 128 << 20
 
-// realDayOptions holds the flags of `kafkasim compare` that compare a result with a day of
+// measuredDayOptions holds the flags of `kafkasim compare` that compare a result with a day of
 // measurements from a real cluster.
-type realDayOptions struct {
-	measuredFiles []string // values of --with
-	startTime     string   // time of day as hh:mm
-	report        reportFlag
+type measuredDayOptions struct {
+	measurementFiles []string // values of --with
+	startTime        string   // time of day as hh:mm
+	report           reportFlag
 }
 
-func (o *realDayOptions) addFlags(cmd *cobra.Command) {
+func (o *measuredDayOptions) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringArrayVar(&o.measuredFiles, "with", nil, "instead of B, a `FILE` of a real day: CSV with a time, records/s in, lag and members, or series of Prometheus; "+
+	flags.StringArrayVar(&o.measurementFiles, "with", nil, "instead of B, a `FILE` of a real day: CSV with a time, records/s in, lag and members, or series of Prometheus; "+
 		"as in lag=FILE where it does not say what it holds; repeatable")
 	flags.StringVar(&o.startTime, "starts", "", "with --with: the time of day, `HH:MM`, at which the simulated run begins, if its traffic does not say; also with a date, or a zone as in 14:30+02:00")
 	flags.StringVar(&o.report.path, "report", "", "write the comparison as one HTML page with figures to `FILE`")
@@ -36,8 +36,8 @@ func (o *realDayOptions) addFlags(cmd *cobra.Command) {
 
 // validate returns a usage error if --with or --starts conflicts with the arguments or the other
 // flags.
-func (o *realDayOptions) validate(names []string, other *compareOptions) error {
-	if len(o.measuredFiles) == 0 {
+func (o *measuredDayOptions) validate(names []string, other *compareOptions) error {
+	if len(o.measurementFiles) == 0 {
 		switch {
 		case len(names) < 2:
 			return usageError(errors.New("missing argument; usage: kafkasim compare A B [flags], A --with FILE for a real day, or A --vary PATH=VALUE,VALUE"))
@@ -58,44 +58,44 @@ func (o *realDayOptions) validate(names []string, other *compareOptions) error {
 	return nil
 }
 
-// compareWithRealDay compares a result with a day of measurements from a real cluster, and writes
+// compareWithMeasuredDay compares a result with a day of measurements from a real cluster, and writes
 // the comparison to every requested output. If name is a scenario, it is simulated first.
-func (s *session) compareWithRealDay(ctx context.Context, name string, o *compareOptions) error {
-	if err := (&runOptions{model: o.model, parallel: o.parallel}).validate(1); err != nil {
+func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *compareOptions) error {
+	if err := (&runOptions{model: o.model, parallelism: o.parallelism}).validate(1); err != nil {
 		return err
 	}
-	simulated, err := s.readSimulatedSide(name, o)
+	simulated, err := s.readSimulatedInput(name, o)
 	if err != nil {
 		return err
 	}
-	measured, err := s.readMeasured(o.realDay.measuredFiles, groupNames(&simulated))
+	measured, err := s.readMeasurementFiles(o.measuredDayOptions.measurementFiles, consumerGroupNames(&simulated))
 	if err != nil {
 		return err
 	}
 	out, err := s.createCompareOutputs(o)
-	if err = errors.Join(err, o.realDay.report.createFile(s)); err != nil {
+	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
-	if err := s.simulateSide(ctx, &simulated, o); err != nil {
+	if err := s.simulateComparisonInput(ctx, &simulated, o); err != nil {
 		return err
 	}
-	d, err := realday.Compare(simulated.Set, measured, o.realDay.startTime)
+	d, err := realday.Compare(simulated.Set, measured, o.measuredDayOptions.startTime)
 	if err != nil {
 		return usageError(err)
 	}
 	return errors.Join(
-		o.realDay.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteMeasuredDayHTML(w, d) }),
+		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteMeasuredDayHTML(w, d) }),
 		s.writeComparison(o, out, comparisonWriters{
-			markdown: func(w io.Writer) error { return render.WriteMeasuredDayMarkdown(w, d) },
-			table:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteMeasuredDay(w, d, t) },
+			writeMarkdown: func(w io.Writer) error { return render.WriteMeasuredDayMarkdown(w, d) },
+			writeTable:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteMeasuredDayComparison(w, d, t) },
 		}),
 	)
 }
 
-// readSimulatedSide reads the saved result or scenario to compare with real measurements. It
+// readSimulatedInput reads the saved result or scenario to compare with real measurements. It
 // applies --set, --seed and --runs to a scenario.
-func (s *session) readSimulatedSide(name string, o *compareOptions) (compareSide, error) {
-	simulated, err := s.readSide(name)
+func (s *session) readSimulatedInput(name string, o *compareOptions) (comparisonInput, error) {
+	simulated, err := s.readComparisonInput(name)
 	if err != nil || simulated.Set != nil {
 		return simulated, err
 	}
@@ -106,16 +106,17 @@ func (s *session) readSimulatedSide(name string, o *compareOptions) (compareSide
 	if o.replications > 0 {
 		simulated.Overrides = append(simulated.Overrides, fmt.Sprintf("replications=%d", o.replications))
 	}
-	sides := []compareSide{simulated}
-	specs, err := s.parseSides(sides)
+	sides := []comparisonInput{simulated}
+	specs, err := s.parseComparisonInputs(sides)
 	if err == nil {
 		err = checkModelSupport(specs, o.model)
 	}
 	return sides[0], err
 }
 
-// groupNames returns the names of the consumer groups in one side of a comparison.
-func groupNames(simulated *compareSide) []string {
+// consumerGroupNames returns the names of the consumer groups in a scenario or saved result that is
+// being compared.
+func consumerGroupNames(simulated *comparisonInput) []string {
 	var names []string
 	if simulated.Set != nil {
 		return realday.ConsumerGroups(simulated.Set)
@@ -126,18 +127,18 @@ func groupNames(simulated *compareSide) []string {
 	return names
 }
 
-// readMeasured reads the measurement files given with --with. Each argument is FILE, or KIND=FILE
+// readMeasurementFiles reads the measurement files given with --with. Each argument is FILE, or KIND=FILE
 // (such as lag=FILE) to specify what the file contains.
-func (s *session) readMeasured(args, groups []string) ([]realday.Measurements, error) {
+func (s *session) readMeasurementFiles(args, groups []string) ([]realday.Measurements, error) {
 	var all []realday.Measurements
 	for _, argument := range args {
-		kind, path := realday.CutKindPrefix(argument)
-		text, err := s.files.read(path, maxMeasuredBytes)
-		if exitCode(err) == exitInvalid {
+		kind, path := realday.CutQuantityPrefix(argument)
+		text, err := s.files.read(path, maxMeasurementFileBytes)
+		if exitCode(err) == exitInvalidInput {
 			return nil, usageError(fmt.Errorf("%w; save a value a minute, or only the columns for records in, lag and members", err))
 		}
 		if errors.Is(err, fs.ErrNotExist) && kind == 0 && strings.Contains(path, "=") {
-			return nil, usageError(fmt.Errorf("--with %s: what a file holds is said by %s", path, realday.KindPrefixes()))
+			return nil, usageError(fmt.Errorf("--with %s: what a file holds is said by %s", path, realday.DescribeQuantityPrefixes()))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("cannot read what was measured: %w", err)

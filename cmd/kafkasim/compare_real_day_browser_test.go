@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// TestRealDayComparisonRendersInBrowser renders the report of `compare --with` at desktop and phone
+// TestMeasuredDayComparisonRendersInBrowser renders the report of `compare --with` at desktop and phone
 // widths.
-func TestRealDayComparisonRendersInBrowser(t *testing.T) {
+func TestMeasuredDayComparisonRendersInBrowser(t *testing.T) {
 	chromium := requireChromium(t)
 	dir := t.TempDir()
 	scenario, measured, page := filepath.Join(dir, "run.yaml"), filepath.Join(dir, "measured.csv"), filepath.Join(dir, "real-day.html")

@@ -23,12 +23,12 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 		return err
 	}
 	all := spec.Tenants()
-	if n := len(all); n < 2 || n > maxVariants {
-		return usageError(fmt.Errorf("--tenants: %s has %d, and 2 to %d are compared; a tenant is topics with all who write and read them", spec.Name, n, maxVariants))
+	if n := len(all); n < 2 || n > maxScenarioVariants {
+		return usageError(fmt.Errorf("--tenants: %s has %d, and 2 to %d are compared; a tenant is topics with all who write and read them", spec.Name, n, maxScenarioVariants))
 	}
-	model, err := models.ChooseModel(spec, o.model) // one model for all variants: flow ignores queueing at brokers
+	model, err := models.ChooseModel(spec, o.model) // use one model for all variants, since only the batch model simulates queueing at brokers
 	if err != nil {
-		return &exitError{exitInvalid, err}
+		return &exitError{exitInvalidInput, err}
 	}
 	if o.model = model; model == "years" {
 		return usageError(errors.New("--tenants compares minutes or days; give the scenario a shorter duration"))
@@ -38,26 +38,26 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 		notes = append(notes, "A day does not count what waits for an overloaded broker; simulate the minutes around a burst with --plane batch.")
 	}
 	out, err := s.createCompareOutputs(o)
-	if err = errors.Join(err, o.realDay.report.createFile(s)); err != nil {
+	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
 	for i := range runs {
-		side := compareSide{spec: runs[i].Spec, progressLabel: fmt.Sprintf("%s (%d of %d)", runs[i].Layout, i+1, len(runs))}
-		if err := s.simulateSide(ctx, &side, o); err != nil {
+		side := comparisonInput{spec: runs[i].Spec, progressLabel: fmt.Sprintf("%s (%d of %d)", runs[i].Layout, i+1, len(runs))}
+		if err := s.simulateComparisonInput(ctx, &side, o); err != nil {
 			return err
 		}
 		runs[i].Set = side.Set
 		for _, b := range side.spec.Clusters[0].Brokers {
-			runs[i].MonthlyPrice += plan.MonthlyPrice(b.Hardware.PricePerHour)
+			runs[i].MonthlyPriceUSD += plan.MonthlyPrice(b.Hardware.PricePerHour)
 		}
 	}
 	t := tenants.NewTable(all, runs, notes)
 	return errors.Join(
-		o.realDay.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteTenantsHTML(w, t) }),
+		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteTenantsHTML(w, t) }),
 		s.writeComparison(o, out, comparisonWriters{
-			json:     t.WriteJSON,
-			markdown: func(w io.Writer) error { return render.WriteTenantsMarkdown(w, t) },
-			table:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteTenants(w, t, o) },
+			writeJSON:     t.WriteJSON,
+			writeMarkdown: func(w io.Writer) error { return render.WriteTenantsMarkdown(w, t) },
+			writeTable:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteTenantComparison(w, t, o) },
 		}),
 	)
 }
@@ -68,17 +68,17 @@ func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (sc
 	switch {
 	case len(names) > 1:
 		return scenarioText{}, nil, usageError(fmt.Errorf("unexpected argument %s: --tenants takes the place of B", names[1]))
-	case len(o.sweeps)+len(o.realDay.measuredFiles)+len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0 || o.regressionThreshold != "" || o.realDay.startTime != "" || o.years != 0:
+	case len(o.varyFlagValues)+len(o.measuredDayOptions.measurementFiles)+len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0 || o.regressionThreshold != "" || o.measuredDayOptions.startTime != "" || o.years != 0:
 		return scenarioText{}, nil, usageError(errors.New("--tenants does not go with --vary, --with, --starts, --years, --metric, --fail-on-regression, --set-a and --set-b"))
 	}
-	if err := o.validateVary(names); err != nil {
+	if err := o.validateVaryFlags(names); err != nil {
 		return scenarioText{}, nil, err
 	}
 	texts, err := s.readScenarioTexts(names, o.commonOverrides())
 	if err != nil {
 		return scenarioText{}, nil, err
 	}
-	specs, err := s.parseAll(texts, scenarioText.parse)
+	specs, err := s.parseScenarios(texts, scenarioText.parse)
 	switch {
 	case err != nil:
 		return scenarioText{}, nil, err
@@ -90,11 +90,11 @@ func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (sc
 
 // tenancyVariants returns the configurations to simulate (shared, shared with quotas, and one
 // dedicated cluster per tenant) and explanatory notes for the report.
-func tenancyVariants(base scenarioText, spec *scenario.Spec, all []scenario.Tenant) (runs []tenants.Run, notes []string) {
-	runs = []tenants.Run{{Layout: tenants.LayoutShared, Spec: spec.WithoutQuotas()}}
+func tenancyVariants(base scenarioText, spec *scenario.Spec, all []scenario.Tenant) (runs []tenants.ClusterRun, notes []string) {
+	runs = []tenants.ClusterRun{{Layout: tenants.LayoutShared, Spec: spec.WithoutQuotas()}}
 	notes = []string{"An island has the same machines and faults, and as many brokers as its tenant's peak takes with one of them lost."}
 	if spec.HasQuotas() {
-		runs = append(runs, tenants.Run{Layout: tenants.LayoutQuotas, Spec: spec})
+		runs = append(runs, tenants.ClusterRun{Layout: tenants.LayoutQuotas, Spec: spec})
 	} else {
 		notes = append(notes, "The scenario has no quotas; --set producers."+spec.Producers[0].Name+".config.producer_byte_rate=10MB/s gives a producer one.")
 	}
@@ -104,7 +104,7 @@ func tenancyVariants(base scenarioText, spec *scenario.Spec, all []scenario.Tena
 			dedicated = spec.WithOnlyTenant(&all[k])
 			notes = append(notes, fmt.Sprintf("The island of %s is as large as the shared cluster: %v.", all[k].Name, err))
 		}
-		runs = append(runs, tenants.Run{Layout: tenants.LayoutIslands, TenantIndex: k, Spec: dedicated})
+		runs = append(runs, tenants.ClusterRun{Layout: tenants.LayoutDedicatedClusters, TenantIndex: k, Spec: dedicated})
 	}
 	return runs, notes
 }
@@ -114,13 +114,13 @@ func tenancyVariants(base scenarioText, spec *scenario.Spec, all []scenario.Tena
 func dedicatedClusterSpec(base scenarioText, spec *scenario.Spec, t *scenario.Tenant) (*scenario.Spec, error) {
 	o, c := defaultPlanOptions(), &spec.Clusters[0]
 	o.failureToSurvive = "broker"
-	q, err := o.requestFromSpec(spec.WithOnlyTenant(t))
+	q, err := o.planRequestFromSpec(spec.WithOnlyTenant(t))
 	if err != nil {
 		return nil, err
 	}
-	q.Demand.SetZonesFrom(c)
+	q.Demand.SetZoneCountFromCluster(c)
 	hardware, replicas := c.Brokers[0].Hardware, 0
-	for _, i := range t.Topics {
+	for _, i := range t.TopicIndexes {
 		replicas += spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor
 	}
 	b, minBrokers := plan.CapacityOf(hardware), max(q.Demand.MinBrokers, min(len(c.InitialBrokers()), c.Config.OffsetsReplicationFactor))

@@ -19,45 +19,46 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// maxVariants is the maximum number of variants in one comparison. A longer table would be
-// unreadable.
-const maxVariants = 60
+// maxScenarioVariants is the maximum number of scenario variants that --vary or --tenants may
+// compare. A longer table would be unreadable.
+const maxScenarioVariants = 60
 
 // maxProgressLabelLen is the maximum length in bytes of a variant's label in a progress line.
 const maxProgressLabelLen = 50
 
-// A variant is the scenario with one value chosen for each key of --vary.
-type variant struct {
-	values    []string // one per key, as the user typed them
-	overrides []string // the resulting PATH=VALUE overrides
-	label     string   // the KEY=VALUE pairs, as the user typed them
-	spec      *scenario.Spec
+// A scenarioVariant is a version of a scenario in which each key of --vary is set to one of its
+// listed values.
+type scenarioVariant struct {
+	variedValues []string // one value per --vary key, as the user typed it
+	overrides    []string // PATH=VALUE overrides that produce this variant
+	label        string   // the KEY=VALUE pairs, as the user typed them
+	spec         *scenario.Spec
 }
 
 func addVaryFlag(cmd *cobra.Command, vary *[]string) {
 	cmd.Flags().StringArrayVar(vary, "vary", nil, "instead of B, several values for a key of A, `PATH=VALUE,VALUE,…`; twice: each with each")
 }
 
-// validateVary returns a usage error if an argument or flag conflicts with --vary.
-func (o *compareOptions) validateVary(names []string) error {
+// validateVaryFlags returns a usage error if an argument or flag conflicts with --vary.
+func (o *compareOptions) validateVaryFlags(names []string) error {
 	switch {
 	case len(names) > 1:
 		return usageError(fmt.Errorf("unexpected argument %s: --vary takes the place of B", names[1]))
-	case len(o.realDay.measuredFiles) > 0 || o.realDay.startTime != "":
+	case len(o.measuredDayOptions.measurementFiles) > 0 || o.measuredDayOptions.startTime != "":
 		return usageError(errors.New("--with and --starts compare a result with a real day, and not with --vary"))
 	case o.regressionThreshold != "" || len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0:
 		return usageError(errors.New("--metric, --fail-on-regression, --set-a and --set-b are for A and B, and not for --vary"))
 	case o.jsonPath == "-" && o.markdownPath == "-":
 		return usageError(errors.New("--json - and --markdown - cannot both have stdout"))
 	}
-	return (&runOptions{model: o.model, parallel: o.parallel}).validate(1)
+	return (&runOptions{model: o.model, parallelism: o.parallelism}).validate(1)
 }
 
-// expandVariants parses the --vary flags and returns their keys and the Cartesian product of their
+// expandVaryFlags parses the --vary flags and returns their keys and the Cartesian product of their
 // values. The last key varies fastest.
-func expandVariants(sweeps []string) (keys []string, out []variant, err error) {
-	out = []variant{{}}
-	for _, text := range sweeps {
+func expandVaryFlags(varyFlagValues []string) (keys []string, out []scenarioVariant, err error) {
+	out = []scenarioVariant{{}}
+	for _, text := range varyFlagValues {
 		key, list, found := strings.Cut(text, "=")
 		key = strings.TrimSpace(key)
 		if !found || key == "" {
@@ -72,18 +73,18 @@ func expandVariants(sweeps []string) (keys []string, out []variant, err error) {
 			return nil, nil, usageError(fmt.Errorf("--vary %s: %w", key, err))
 		case slices.Contains(keys, key):
 			return nil, nil, usageError(fmt.Errorf("--vary %s: it is given twice; write all its values into one", key))
-		case len(out)*len(values) > maxVariants:
-			return nil, nil, usageError(fmt.Errorf("--vary %s: these are %d runs; a table has at most %d", key, len(out)*len(values), maxVariants))
+		case len(out)*len(values) > maxScenarioVariants:
+			return nil, nil, usageError(fmt.Errorf("--vary %s: these are %d runs; a table has at most %d", key, len(out)*len(values), maxScenarioVariants))
 		}
 		keys = append(keys, key)
 		before := out
 		out = nil
 		for _, t := range before {
 			for _, value := range values {
-				out = append(out, variant{
-					values:    append(slices.Clip(t.values), value),
-					overrides: append(slices.Clip(t.overrides), key+"="+value),
-					label:     strings.TrimSpace(t.label + " " + key + "=" + value),
+				out = append(out, scenarioVariant{
+					variedValues: append(slices.Clip(t.variedValues), value),
+					overrides:    append(slices.Clip(t.overrides), key+"="+value),
+					label:        strings.TrimSpace(t.label + " " + key + "=" + value),
 				})
 			}
 		}
@@ -97,35 +98,35 @@ func expandVariants(sweeps []string) (keys []string, out []variant, err error) {
 // compareVariants simulates a scenario with every combination of the --vary values and writes the
 // table to every requested output.
 func (s *session) compareVariants(ctx context.Context, names []string, o *compareOptions) error {
-	if err := o.validateVary(names); err != nil {
+	if err := o.validateVaryFlags(names); err != nil {
 		return err
 	}
-	keys, variants, err := expandVariants(o.sweeps)
+	keys, variants, err := expandVaryFlags(o.varyFlagValues)
 	if err != nil {
 		return err
 	}
-	input, err := s.readSide(names[0])
+	input, err := s.readComparisonInput(names[0])
 	switch {
 	case err != nil:
 		return err
 	case input.Set != nil:
 		return usageError(fmt.Errorf("%s is a result, in which nothing can be varied; give its scenario", names[0]))
 	}
-	set := o.commonOverrides()
-	notes, err := adaptAutoscalerKinds(input.text, set, keys, variants)
+	commonOverrides := o.commonOverrides()
+	notes, err := addAutoscalerSwitchOverrides(input.text, commonOverrides, keys, variants)
 	if err != nil {
 		return err
 	}
-	if err := s.parseVariants(input.text, set, variants, o); err != nil {
+	if err := s.parseVariants(input.text, commonOverrides, variants, o); err != nil {
 		return err
 	}
 	out, err := s.createCompareOutputs(o)
-	if err = errors.Join(err, o.realDay.report.createFile(s)); err != nil {
+	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
 	values := make([][]string, len(variants))
 	for i := range variants {
-		values[i] = variants[i].values
+		values[i] = variants[i].variedValues
 	}
 	runs, interrupted, err := s.runVariants(ctx, variants, vary.RunNames(keys, values), o)
 	if err != nil {
@@ -133,11 +134,11 @@ func (s *session) compareVariants(ctx context.Context, names []string, o *compar
 	}
 	t := vary.NewTable(keys, runs, notes)
 	return errors.Join(
-		o.realDay.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteSweepHTML(w, t) }),
+		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteSweepHTML(w, t) }),
 		s.writeComparison(o, out, comparisonWriters{
-			json:     t.WriteJSON,
-			markdown: func(w io.Writer) error { return render.WriteSweepMarkdown(w, t) },
-			table:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteSweep(w, t, o) },
+			writeJSON:     t.WriteJSON,
+			writeMarkdown: func(w io.Writer) error { return render.WriteSweepMarkdown(w, t) },
+			writeTable:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteParameterSweep(w, t, o) },
 		}),
 		interrupted,
 	)
@@ -145,28 +146,28 @@ func (s *session) compareVariants(ctx context.Context, names []string, o *compar
 
 // commonOverrides returns the PATH=VALUE overrides that result from --set, --seed and --runs.
 func (o *compareOptions) commonOverrides() []string {
-	set := slices.Clone(o.overrides)
+	overrides := slices.Clone(o.overrides)
 	if o.seed != nil {
-		set = append(set, "seed="+strconv.FormatUint(*o.seed, 10))
+		overrides = append(overrides, "seed="+strconv.FormatUint(*o.seed, 10))
 	}
 	if o.replications > 0 {
-		set = append(set, "replications="+strconv.Itoa(o.replications))
+		overrides = append(overrides, "replications="+strconv.Itoa(o.replications))
 	}
-	return set
+	return overrides
 }
 
 // runVariants simulates and evaluates the variants in order, showing their labels in the progress
 // output. After an interrupt it returns the finished variants, provided that there are at least two
 // to compare.
-func (s *session) runVariants(ctx context.Context, variants []variant, labels []string, o *compareOptions) (runs []vary.Run, interrupted, err error) {
-	runs = make([]vary.Run, 0, len(variants))
+func (s *session) runVariants(ctx context.Context, variants []scenarioVariant, labels []string, o *compareOptions) (runs []vary.OptionRun, interrupted, err error) {
+	runs = make([]vary.OptionRun, 0, len(variants))
 	for i := range variants {
 		if len(variants[i].label) <= maxProgressLabelLen {
 			labels[i] = variants[i].label
 		}
 		spec, displayed := variants[i].spec, *variants[i].spec
 		displayed.Name = fmt.Sprintf("%s (%d of %d)", labels[i], i+1, len(variants))
-		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: o.model, Workers: o.parallel}, s.newProgress(&displayed, o.quiet), nil)
+		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: o.model, Workers: o.parallelism}, s.newProgressDisplay(&displayed, o.quiet), nil)
 		if err != nil {
 			if ctx.Err() == nil || len(runs) < 2 {
 				return nil, nil, wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
@@ -174,16 +175,17 @@ func (s *session) runVariants(ctx context.Context, variants []variant, labels []
 			interrupted = &exitError{exitInterrupted, fmt.Errorf("interrupted; these are the first %d of %d", len(runs), len(variants))}
 			break
 		}
-		runs = append(runs, vary.Run{Values: variants[i].values, Spec: spec, Set: set, MonthlyPrice: monthlyPrice(spec)})
+		runs = append(runs, vary.OptionRun{VariedValues: variants[i].variedValues, Spec: spec, Set: set, MonthlyPriceUSD: monthlyClusterPrice(spec)})
 	}
 	return runs, interrupted, nil
 }
 
-// adaptAutoscalerKinds adds the required overrides to each variant that switches to another kind of
-// autoscaler, and returns notes that describe them. It does nothing if the base scenario is
-// invalid, because the settings that both kinds share are taken from it.
-func adaptAutoscalerKinds(base scenarioText, set, keys []string, variants []variant) (notes []string, err error) {
-	if base.overrides, err = parseOverrides(set); err != nil {
+// addAutoscalerSwitchOverrides finds the variants that switch to another kind of autoscaler, and
+// adds the overrides that the new autoscaler requires. It returns notes that describe these
+// overrides. Settings common to the old and new autoscaler are copied from the base scenario, so it
+// does nothing if the base scenario is invalid.
+func addAutoscalerSwitchOverrides(base scenarioText, commonOverrides, keys []string, variants []scenarioVariant) (notes []string, err error) {
+	if base.overrides, err = parseOverrides(commonOverrides); err != nil {
 		return nil, err
 	}
 	spec, problems := parse.Scenario(base.name, base.source, parse.Options{Overrides: base.overrides, ReadFile: base.readFile})
@@ -192,9 +194,9 @@ func adaptAutoscalerKinds(base scenarioText, set, keys []string, variants []vari
 	}
 	for i := range variants {
 		t := &variants[i]
-		var first, rest []string // replace the autoscaler before modifying it
+		var first, rest []string // overrides that replace the autoscaler must precede those that modify it
 		for k, key := range keys {
-			changes, note := vary.AutoscalerOverrides(spec, key, t.values[k])
+			changes, note := vary.AutoscalerOverrides(spec, key, t.variedValues[k])
 			if first = append(first, changes...); len(changes) == 0 {
 				rest = append(rest, t.overrides[k])
 			}
@@ -209,11 +211,11 @@ func adaptAutoscalerKinds(base scenarioText, set, keys []string, variants []vari
 
 // parseVariants parses the scenario once per variant. A problem common to all variants is printed
 // once; other problems are printed with the variant's values.
-func (s *session) parseVariants(base scenarioText, set []string, variants []variant, o *compareOptions) error {
+func (s *session) parseVariants(base scenarioText, commonOverrides []string, variants []scenarioVariant, o *compareOptions) error {
 	messages := make([]string, len(variants))
 	anyInvalid := false
 	for i := range variants {
-		changes, err := parseOverrides(append(slices.Clip(set), variants[i].overrides...))
+		changes, err := parseOverrides(append(slices.Clip(commonOverrides), variants[i].overrides...))
 		if err != nil {
 			return err
 		}
@@ -221,7 +223,7 @@ func (s *session) parseVariants(base scenarioText, set []string, variants []vari
 		spec, problems := base.parse()
 		messages[i] = parse.RenderProblems(base.source, problems)
 		if len(problems) == 0 {
-			err := o.years.applyTo(&spec)
+			err := o.years.applyToSpec(&spec)
 			if err == nil {
 				_, err = models.ChooseModel(spec, o.model)
 			}
@@ -236,12 +238,12 @@ func (s *session) parseVariants(base scenarioText, set []string, variants []vari
 	}
 	if len(slices.Compact(slices.Clone(messages))) == 1 {
 		s.logf("%s", strings.TrimRight(messages[0], "\n"))
-		return silentExit(exitInvalid)
+		return silentExitError(exitInvalidInput)
 	}
 	for i := range variants {
 		if messages[i] != "" {
 			s.logf("with %s:\n%s", variants[i].label, strings.TrimRight(messages[i], "\n"))
 		}
 	}
-	return silentExit(exitInvalid)
+	return silentExitError(exitInvalidInput)
 }

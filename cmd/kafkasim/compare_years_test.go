@@ -24,8 +24,8 @@ producers: [{name: p, topic: t, instances: 2, rate: 20 MB/s, record_size: 1 KiB,
 consumers: [{group: g, topics: [t], members: 3, processing: {time: 0.1 ms}}]
 `
 
-// fakeYearlySimulator returns canned yearly results: acks=all has higher latency and loses less,
-// and with three replicas no loss is observed.
+// fakeYearlySimulator returns canned results of the yearly model. With acks=all, latency is higher
+// and fewer records are lost; with acks=all and three replicas, no loss is observed.
 func fakeYearlySimulator(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 	set := emptyPartialResult(spec, spec.Replications)
 	set.Partial, set.Plane, set.About = false, "years", result.NewAbout(spec)
@@ -52,9 +52,9 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 		t.Fatal(err)
 	}
 	args := []string{"compare", file, "--years", "1", "--vary", "producers.p.config.acks=1,all", "--vary", "topics.t.replication_factor=2,3", "--quiet", "--report", page}
-	got := execute(fakeYearlySimulator, append(args, "--json", table)...)
-	if got.code != exitOK {
-		t.Fatalf("exit code %d: %s", got.code, got.stderr)
+	got := executeCommand(fakeYearlySimulator, append(args, "--json", table)...)
+	if got.exitCode != exitOK {
+		t.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
 	var decoded vary.Table
 	if err := json.Unmarshal([]byte(mustReadFile(t, table)), &decoded); err != nil {
@@ -63,7 +63,7 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 	cell := func(row int, name string) float64 {
 		for i := range decoded.Columns {
 			if decoded.Columns[i].Name == name {
-				return float64(decoded.Rows[row].Figures[i])
+				return float64(decoded.Rows[row].ColumnValues[i])
 			}
 		}
 		t.Fatalf("there is no %s in %+v", name, decoded.Columns)
@@ -96,7 +96,7 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 func TestThreeReplicasAreRecommendedOverTwo(t *testing.T) {
 	effort.SkipUnlessLong(t, "TestRecommendationWeighsDrawbacksAndObjectives in reports/compare/vary")
 	t.Parallel()
-	got := execute(models.Simulate, "compare", filepath.Join("testdata", "orders-over-a-year.yaml"), "--years", "1", "--quiet",
+	got := executeCommand(models.Simulate, "compare", filepath.Join("testdata", "orders-over-a-year.yaml"), "--years", "1", "--quiet",
 		"--vary", "producers.checkout.config.acks=1,all", "--vary", "topics.orders.replication_factor=2,3")
 	text := strings.Join(strings.Fields(got.stdout), " ")
 	for _, want := range []string{

@@ -10,13 +10,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// registerCompletions sets up shell completion for flag values, and for embedded scenario names and
-// files in each command that accepts them.
+// registerCompletions sets up shell completion for flag values. For commands that take a scenario,
+// it also completes embedded scenario names and file names.
 func (s *session) registerCompletions(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		for _, flag := range []string{"set", "set-a", "set-b"} {
 			if c.Flags().Lookup(flag) != nil {
-				registerFlagCompletion(c, flag, s.completePaths)
+				registerFlagCompletion(c, flag, s.completeOverridePaths)
 			}
 		}
 		if c.Flags().Lookup("metric") != nil {
@@ -49,9 +49,9 @@ func registerFlagCompletion(cmd *cobra.Command, name string, complete cobra.Comp
 	}
 }
 
-// completePaths completes --set with the key paths of the scenario named earlier on the command
+// completeOverridePaths completes --set with the key paths of the scenario named earlier on the command
 // line.
-func (s *session) completePaths(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+func (s *session) completeOverridePaths(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	if len(args) == 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

@@ -38,7 +38,7 @@ func (b codeBlock) validationProblem(t *testing.T, dir, fullScenario string) str
 		if !json.Valid([]byte(b.text)) {
 			return "this is no JSON"
 		}
-	case "go": // the examples are compiled and run as tests
+	case "go": // Go examples must appear in example_test.go, which compiles and runs them
 		unindented := strings.NewReplacer("\t", "").Replace
 		if !strings.Contains(unindented(mustReadFile(t, repoRoot+"/example_test.go")), unindented(b.text)) {
 			return "this code is not in example_test.go"
@@ -58,7 +58,7 @@ func (b codeBlock) validationProblem(t *testing.T, dir, fullScenario string) str
 			return "" // the YAML is for another tool, not a scenario
 		}
 		writeFileUnder(t, dir, "part.yaml", completeScenarioFragment(b.text, keys, fullScenario))
-		if got := execute(nil, "validate", filepath.Join(dir, "part.yaml")); got.code != exitOK {
+		if got := executeCommand(nil, "validate", filepath.Join(dir, "part.yaml")); got.exitCode != exitOK {
 			return got.stderr + got.stdout
 		}
 	default:
@@ -67,9 +67,10 @@ func (b codeBlock) validationProblem(t *testing.T, dir, fullScenario string) str
 	return ""
 }
 
-// completeScenarioFragment turns a fragment from the docs into a full scenario by taking the
-// missing keys from fullScenario. A fragment with its own topics gets no producers or consumers
-// from it. A top-level rate is wrapped in a producer, and an autoscaler in a consumer group.
+// completeScenarioFragment turns a YAML fragment from the docs into a full scenario by taking the
+// missing keys from fullScenario. If the fragment defines its own topics, the producers and
+// consumers of fullScenario are not added. A top-level rate is wrapped in a producer, and an
+// autoscaler in a consumer group.
 func completeScenarioFragment(fragment string, keys map[string]any, fullScenario string) string {
 	for key, owner := range map[string]string{
 		"rate":       "producers:\n  - name: app\n    topic: events\n    record_size: 1 KiB\n",
@@ -117,7 +118,7 @@ func TestDocsLinksResolve(t *testing.T) {
 			}
 		}
 		for _, file := range regexp.MustCompile("`((?:\\.ci|cmd|docs|harness|internal|models|reports|scenarios|sim)/[\\w./-]+)`").FindAllStringSubmatch(p.text, -1) {
-			if _, err := os.Stat(filepath.Join(repoRoot, file[1])); err != nil && p.name != kafkaRulesDoc { // that page names files in Kafka's repository
+			if _, err := os.Stat(filepath.Join(repoRoot, file[1])); err != nil && p.name != kafkaRulesDoc { // docs/kafka.md names files in Apache Kafka's repository
 				t.Errorf("%s names %s: %v", p.name, file[1], err)
 			}
 		}
@@ -139,7 +140,7 @@ func TestCitedKafkaRuleSectionsExist(t *testing.T) {
 			}
 			for _, citation := range regexp.MustCompile(`kafka\.md ([0A-K])(\.\d+)?`).FindAllStringSubmatch(mustReadFile(t, filepath.Join(repoRoot, folder, path)), -1) {
 				heading := "\n## " + citation[1] + ". "
-				if strings.Contains("0ABCK", citation[1]) && citation[2] != "" { // the other sections have numbered lists instead of subheadings
+				if strings.Contains("0ABCK", citation[1]) && citation[2] != "" { // only sections 0, A, B, C and K of docs/kafka.md have numbered subheadings
 					heading = "\n### " + citation[1] + citation[2] + " "
 				}
 				if cited++; !strings.Contains(text, heading) {

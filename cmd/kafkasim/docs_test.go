@@ -22,24 +22,24 @@ import (
 )
 
 // TestDocs runs each command in README.md and docs/ in a shell, page by page and in order, in a
-// directory that mimics a clone. It compares the output with what the page shows.
+// directory that mimics a clone of the repository. It compares the output with what the page shows.
 //
-// A page must show a command's complete output, unless the text before the output says "among
-// others". Text that no command prints must appear in a file that a command wrote, or in the page's
-// own directory.
+// A page must show a command's complete output, unless the preceding prose contains the words
+// "among others". An output block that no command prints must match a file that a command wrote, or
+// a file in the directory named after the page.
 func TestDocs(t *testing.T) {
 	t.Parallel()
 	var allCommands []string
 	for _, p := range readDocPages(t) {
 		for _, b := range p.blocks {
-			for _, c := range append(b.commands(), b.workflowSteps()...) {
+			for _, c := range append(b.shellCommands(), b.workflowSteps()...) {
 				allCommands = append(allCommands, c.text)
 			}
 		}
 		t.Run(p.name, func(t *testing.T) {
 			effort.SkipIfShort(t)
 			t.Parallel()
-			for _, problem := range p.runAndCheck(t, os.Getenv("GOLDEN") == "update") {
+			for _, problem := range p.runCommandsAndCheckOutput(t, os.Getenv("GOLDEN") == "update") {
 				t.Error(problem)
 			}
 		})
@@ -67,7 +67,7 @@ func TestDocsCheckerDetectsBrokenPages(t *testing.T) {
 		{"```yaml\n# .github/workflows/a.yaml\njobs: {a: {steps: [{uses: actions/checkout@v7}, {run: ls kafkasim/go.mod}]}}\n```", "ends with 2"},
 		{"```yaml\n# .github/workflows/a.yaml\njobs: {a: {steps: [{uses: actions/checkout@v7, with: {repository: a/kafkasim, path: kafkasim}}]}}\n```", "nobody says"},
 	} {
-		got := strings.Join(parseDocPage("docs/page.md", c.text+"\n").runAndCheck(t, false), "\n")
+		got := strings.Join(parseDocPage("docs/page.md", c.text+"\n").runCommandsAndCheckOutput(t, false), "\n")
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("of\n%s\nis said %q, want %q", c.text, got, c.want)
 		}
@@ -79,10 +79,10 @@ func TestDocsCheckerDetectsBrokenPages(t *testing.T) {
 type docCommand struct {
 	text           string
 	line           int  // line number in the page
-	isWorkflowStep bool // a workflow step stops at the first error
+	isWorkflowStep bool // a CI workflow step, which stops at the first failing command
 	isOutputShown  bool // the page shows the command's output
 
-	stdout, stderr, code string
+	stdout, stderr, exitCode string
 }
 
 // A commandStub replaces documented commands that a test cannot run. An empty replacement skips the
@@ -110,9 +110,9 @@ func commandStubs() []commandStub {
 	}
 }
 
-// runAndCheck runs the commands of a page and returns the differences from what the page shows. If
+// runCommandsAndCheckOutput runs the commands of a page and returns the differences from what the page shows. If
 // update is set, it rewrites outdated output in the page.
-func (p docPage) runAndCheck(t *testing.T, update bool) []string {
+func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 	t.Helper()
 	placeholder := regexp.MustCompile(`<[A-Za-z][^<>()|&;]*>|…|\$\{\{`)
 	var problems []string
@@ -121,9 +121,9 @@ func (p docPage) runAndCheck(t *testing.T, update bool) []string {
 	}
 	installed := strings.Contains(p.text, "[installed](install.md)") || p.name == "docs/install.md"
 	var all []*docCommand
-	last := make([]*docCommand, len(p.blocks)) // the most recent command at each block
+	last := make([]*docCommand, len(p.blocks)) // for each code block, the last command in or before it
 	for i, b := range p.blocks {
-		for _, c := range append(b.commands(), b.workflowSteps()...) {
+		for _, c := range append(b.shellCommands(), b.workflowSteps()...) {
 			for _, s := range commandStubs() {
 				if regexp.MustCompile(s.pattern).MatchString(c.text) {
 					c.text = s.replacement
@@ -145,11 +145,11 @@ func (p docPage) runAndCheck(t *testing.T, update bool) []string {
 	dir := p.newWorkDir(t)
 	runInShell(t, dir, all)
 	for _, c := range all {
-		// A failed objective (99) is a valid outcome, and so is one that a few runs leave
-		// inconclusive (98).
-		isVerdict := regexp.MustCompile(`kafkasim (run|verify) `).MatchString(c.text) && (c.code == "99" || c.code == "98")
-		if c.code != "0" && !isVerdict {
-			addProblem(c.line, "%s\nends with %s: %s%s", c.text, cmp.Or(c.code, "the shell"), c.stderr, c.stdout)
+		// Exit codes 99 (an objective failed) and 98 (too few runs to decide an objective) are
+		// valid outcomes for a documented command.
+		isVerdict := regexp.MustCompile(`kafkasim (run|verify) `).MatchString(c.text) && (c.exitCode == "99" || c.exitCode == "98")
+		if c.exitCode != "0" && !isVerdict {
+			addProblem(c.line, "%s\nends with %s: %s%s", c.text, cmp.Or(c.exitCode, "the shell"), c.stderr, c.stdout)
 		}
 	}
 	return append(problems, p.compareOutputs(t, dir, last, update)...)
@@ -157,7 +157,7 @@ func (p docPage) runAndCheck(t *testing.T, update bool) []string {
 
 // isOutputBlock reports whether block i shows program output rather than commands or a file.
 func (p docPage) isOutputBlock(i int) bool {
-	return p.blocks[i].language == "" && p.blocks[i].commands() == nil
+	return p.blocks[i].language == "" && p.blocks[i].shellCommands() == nil
 }
 
 // compareOutputs compares the output blocks of a page with what its commands printed or wrote to
@@ -214,7 +214,7 @@ func readRegularFiles(t *testing.T, folders ...string) []string {
 	t.Helper()
 	var all []string
 	for _, folder := range folders {
-		entries, _ := os.ReadDir(folder) // most pages have no directory of their own
+		entries, _ := os.ReadDir(folder) // most doc pages have no directory of example files
 		for _, e := range entries {
 			if e.Type().IsRegular() {
 				all = append(all, mustReadFile(t, filepath.Join(folder, e.Name())))
@@ -224,8 +224,9 @@ func readRegularFiles(t *testing.T, folders ...string) []string {
 	return all
 }
 
-// newWorkDir returns a temporary directory that mimics a clone's root. It also holds the user's own
-// cluster files (testdata/docs/reader.txtar) and the files that the page shows.
+// newWorkDir returns a temporary directory that mimics the root of a repository clone. It also
+// holds the configuration files that a reader of the docs is assumed to have
+// (testdata/docs/reader.txtar), and the files that the page shows.
 func (p docPage) newWorkDir(t *testing.T) string {
 	t.Helper()
 	dir, clone := t.TempDir(), mustAbs(t, repoRoot)
@@ -270,8 +271,9 @@ func mustAbs(t *testing.T, path string) string {
 // runInShell runs the commands in order in one bash process and stores their output and exit codes.
 func runInShell(t *testing.T, dir string, commands []*docCommand) {
 	t.Helper()
-	// Disable programs that could act outside the directory; a commandStub must replace them. Unset
-	// make's variables, because a nested make prints its directory, which a user would not see.
+	// Disable programs that could have effects outside the test directory; commands that use them
+	// need a commandStub. Also unset make's environment variables. Otherwise a nested make would
+	// print its working directory, which a user would not see.
 	script := "unset MAKELEVEL MAKEFLAGS MFLAGS\nfor program in curl docker git podman; do eval \"$program() { echo 'no test runs $program'; return 1; }\"; done\n"
 	out := t.TempDir()
 	for i, c := range commands {
@@ -296,14 +298,14 @@ func runInShell(t *testing.T, dir string, commands []*docCommand) {
 			text, _ := os.ReadFile(fmt.Sprintf("%s/%d.%s", out, i, suffix)) // the file is missing if the shell exited early
 			return string(text)
 		}
-		c.stdout, c.stderr, c.code = read("stdout"), read("stderr"), read("code")
+		c.stdout, c.stderr, c.exitCode = read("stdout"), read("stderr"), read("code")
 	}
 }
 
-// docsMain is the kafkasim entry point for commands from the docs. If the page does not show the
-// output (KAFKASIM_BRIEF), it uses few runs and skips the flow and yearly models: the command then
-// reads its files and writes an empty result.
-func docsMain() {
+// mainForDocCommands is the kafkasim entry point for commands from the docs. KAFKASIM_BRIEF is set
+// if the page does not show the command's output. In that case the command uses few runs, and the
+// flow and yearly models return an empty result instead of simulating.
+func mainForDocCommands() {
 	few := map[string]string{"run": "--runs=2", "compare": "--runs=2", "verify": "--runs=40", "check": "--set=replications=2"}
 	if os.Getenv("KAFKASIM_BRIEF") == "" || len(os.Args) < 2 {
 		main()
@@ -311,7 +313,7 @@ func docsMain() {
 	if few[os.Args[1]] != "" && !slices.Contains(os.Args, "--runs") {
 		os.Args = append(os.Args, few[os.Args[1]])
 	}
-	p := program{simulatePart: simulatePartWithMemoryLimit, checkMeasurable: checkMeasurable, getenv: os.Getenv}
+	p := program{simulateRunRange: simulateRunRangeWithMemoryLimit, checkMeasurable: checkMeasurable, getenv: os.Getenv}
 	p.simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		if plane, err := models.ChooseModel(spec, o.Plane); err == nil && plane != "batch" {
 			return &result.Set{Header: result.Header{Version: version, Origin: result.Simulated, Plane: plane, Scenario: spec.Name}, Replications: spec.Replications}, nil

@@ -47,7 +47,7 @@ func extractScripts(node any) []string {
 		for _, item := range node {
 			switch item.Key {
 			case "run", "entry":
-				all = append(all, exportStatements(keys["env"])+fmt.Sprint(item.Value))
+				all = append(all, shellExportStatements(keys["env"])+fmt.Sprint(item.Value))
 			case "script":
 				all = append(all, stringList(item.Value)...)
 			default:
@@ -61,8 +61,8 @@ func extractScripts(node any) []string {
 	return all
 }
 
-// exportStatements returns shell statements that export the variables in a workflow step's env.
-func exportStatements(env any) string {
+// shellExportStatements returns shell statements that export the variables in a workflow step's env.
+func shellExportStatements(env any) string {
 	var out strings.Builder
 	if env, ok := env.(yaml.MapSlice); ok {
 		for _, item := range env {

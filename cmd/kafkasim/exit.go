@@ -4,17 +4,17 @@ import "errors"
 
 // Exit codes. Scripts depend on them.
 const (
-	exitOK           = 0   // success; no objective failed
-	exitRuntimeError = 1   // an I/O or internal error occurred
-	exitUsage        = 2   // invalid flags or arguments
-	exitInconclusive = 98  // an objective is inconclusive or has no data
-	exitFailed       = 99  // an objective failed
-	exitInvalid      = 104 // the scenario is invalid
-	exitInterrupted  = 130 // the program was interrupted by a signal
+	exitOK              = 0   // success; no objective failed
+	exitRuntimeError    = 1   // an I/O or internal error occurred
+	exitUsage           = 2   // invalid flags or arguments
+	exitInconclusive    = 98  // an objective is inconclusive or has no data
+	exitObjectiveFailed = 99  // an objective failed
+	exitInvalidInput    = 104 // the scenario is invalid
+	exitInterrupted     = 130 // the program was interrupted by a signal
 )
 
-// An exitError is an error that carries a process exit code. Its message is empty if everything has
-// already been reported.
+// An exitError is an error that carries a process exit code. Its message is empty if the problem
+// has already been printed.
 type exitError struct {
 	code int
 	err  error // nil if there is no message to print
@@ -39,9 +39,9 @@ func usageError(err error) error {
 	return &exitError{exitUsage, err}
 }
 
-// silentExit returns an error that makes the program exit with code and print no message. It
+// silentExitError returns an error that makes the program exit with code and print no message. It
 // returns nil for exitOK.
-func silentExit(code int) error {
+func silentExitError(code int) error {
 	if code == exitOK {
 		return nil
 	}

@@ -18,23 +18,23 @@ import (
 // replayOptions holds the flags of `kafkasim run` that replay one replication in detail: --trace,
 // --explain and --run.
 type replayOptions struct {
-	tracePath   string // "" if no trace is requested
-	explain     string // what to explain; "" if --explain is not set
-	replication int    // 1-based; 0 selects the first run in which the event occurred
+	tracePath        string // "" if no trace is requested
+	metricsToExplain string // value of --explain; "" if the flag is not set
+	runNumber        int    // 1-based; 0 selects the first run that shows the loss, stall or lag to explain
 }
 
 // addFlags registers --trace, --explain and --run on cmd.
 func (o *replayOptions) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&o.tracePath, "trace", "", "write what happens in one run to `FILE`, for ui.perfetto.dev or chrome://tracing")
-	flags.StringVar(&o.explain, "explain", "", "explain step by step how the first record was lost or duplicated, the longest stall, lag, and autoscalers;\n"+
+	flags.StringVar(&o.metricsToExplain, "explain", "", "explain step by step how the first record was lost or duplicated, the longest stall, lag, and autoscalers;\n"+
 		"`WHAT` names what, as in --explain=lost.buffer or --explain=all")
-	flags.Lookup("explain").NoOptDefVal = replay.WorstMetrics
-	flags.IntVar(&o.replication, "replication", 0, "look into this one with --trace and --explain, a `NUMBER` from 1, instead of the first in which it happened")
+	flags.Lookup("explain").NoOptDefVal = replay.SelectWorstMetrics
+	flags.IntVar(&o.runNumber, "replication", 0, "look into this one with --trace and --explain, a `NUMBER` from 1, instead of the first in which it happened")
 }
 
 // isRequested reports whether --trace or --explain was given.
-func (o *replayOptions) isRequested() bool { return o.tracePath != "" || o.explain != "" }
+func (o *replayOptions) isRequested() bool { return o.tracePath != "" || o.metricsToExplain != "" }
 
 // validate returns a usage error if the replay flags conflict with each other, the scenario names
 // or --json.
@@ -42,33 +42,33 @@ func (o *replayOptions) validate(names []string, jsonPath string) error {
 	switch {
 	case o.tracePath != "" && len(names) > 1:
 		return usageError(errors.New("--trace holds one run of one scenario; run them one at a time"))
-	case o.explain != "" && jsonPath == "-":
+	case o.metricsToExplain != "" && jsonPath == "-":
 		return usageError(errors.New("--json - leaves no room for --explain on stdout; write the JSON to a file"))
 	case o.tracePath == "-":
 		return usageError(errors.New("--trace - : a trace goes to a file, as in --trace run.trace.json"))
-	case o.replication != 0 && !o.isRequested():
+	case o.runNumber != 0 && !o.isRequested():
 		return usageError(errors.New("--run says which one --trace or --explain looks into; neither is asked for"))
-	case o.replication < 0:
-		return usageError(fmt.Errorf("--run %d: they are counted from 1", o.replication))
+	case o.runNumber < 0:
+		return usageError(fmt.Errorf("--run %d: they are counted from 1", o.runNumber))
 	}
 	for _, name := range names {
-		topicErr := replay.Request{Metrics: name}.Validate()
-		if _, statErr := os.Stat(name); topicErr == nil && statErr != nil && o.explain == replay.WorstMetrics {
+		topicErr := replay.ExplainRequest{MetricNames: name}.Validate()
+		if _, statErr := os.Stat(name); topicErr == nil && statErr != nil && o.metricsToExplain == replay.SelectWorstMetrics {
 			return usageError(fmt.Errorf("%s is what --explain can tell of, and no scenario; write --explain=%s", name, name))
 		}
 	}
-	return usageError(o.request().Validate())
+	return usageError(o.replayRequest().Validate())
 }
 
-func (o *replayOptions) request() replay.Request {
-	return replay.Request{Metrics: o.explain, Run: o.replication}
+func (o *replayOptions) replayRequest() replay.ExplainRequest {
+	return replay.ExplainRequest{MetricNames: o.metricsToExplain, RunNumber: o.runNumber}
 }
 
 // explainAndTrace prints the explanation for --explain, and writes the trace for --trace if file is
 // not nil.
 func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer, o *runOptions, file *outputFile) error {
-	if o.replay.explain != "" {
-		text, err := replayer.Explain(ctx, o.replay.request(), s.outputWidth())
+	if o.replay.metricsToExplain != "" {
+		text, err := replayer.Explain(ctx, o.replay.replayRequest(), s.outputWidth())
 		if err != nil {
 			return err
 		}
@@ -79,7 +79,7 @@ func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer
 	if file == nil {
 		return nil
 	}
-	events, err := replayer.EventLog(ctx, o.replay.request())
+	events, err := replayer.EventLog(ctx, o.replay.replayRequest())
 	if err != nil || events == nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (s *session) writeTrace(eventLog *eventlog.Log, file *outputFile, quiet boo
 		return err
 	}
 	if !quiet {
-		s.logf("trace of run %d: %s events, %s in %s; open it at ui.perfetto.dev", eventLog.Replication+1,
+		s.logf("trace of run %d: %s events, %s in %s; open it at ui.perfetto.dev", eventLog.RunIndex+1,
 			result.FormatNumber(float64(events)), result.FormatQuantity(float64(text.Len()), "bytes"), file.name)
 		if eventLog.Incomplete {
 			s.logf("the run had more events than were written down: the trace lacks the traffic of its end")

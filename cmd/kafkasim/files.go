@@ -17,21 +17,22 @@ import (
 // shut down.
 var errInterrupted = errors.New("interrupted before the file was written")
 
-// A fileManager handles all access to the user's files, which a linter rule enforces. It ensures
-// that an output never overwrites an input or another output of the same command. Files are written
-// atomically: first to a temporary file in the same directory, which is then renamed.
+// A fileManager performs all reads and writes of the user's files; a linter rule forbids direct
+// file access elsewhere. It ensures that an output never overwrites an input or another output of
+// the same command. Files are written atomically: first to a temporary file in the same directory,
+// which is then renamed.
 type fileManager struct {
-	logf           func(format string, args ...any)
-	appendOnlyPath string // a file shared with other programs; appended to, never replaced
-	mutex          sync.Mutex
-	pending        map[*outputFile]bool
-	closed         bool // no more files may be created or committed
-	protected      []protectedFile
-	streams        []*os.File // stdout and stderr
-	isPartial      bool       // the outputs hold an incomplete result
-	// skipSync is set after an interrupt, when the user is waiting for the program to exit. The
-	// operating system flushes the files shortly afterwards; a power failure before then may lose
-	// one.
+	logf             func(format string, args ...any)
+	appendOnlyPath   string // a file shared with other programs; appended to, never replaced
+	mutex            sync.Mutex
+	uncommittedFiles map[*outputFile]bool
+	closed           bool // no more files may be created or committed
+	protectedFiles   []protectedFile
+	stdStreams       []*os.File // stdout and stderr
+	isResultPartial  bool       // the outputs hold an incomplete result
+	// skipSync disables fsync after an interrupt, when the user is waiting for the program to exit.
+	// The operating system flushes the files shortly afterwards; a power failure before then may
+	// lose a file.
 	skipSync bool
 }
 
@@ -44,32 +45,32 @@ type protectedFile struct {
 
 // Reasons why an output may not overwrite a file. Each follows the file name in an error message.
 const (
-	reasonInput  = "is read by this command, and would be overwritten; write to another file"
-	reasonOutput = "is named for two outputs of this command; give each a file of its own"
+	fileIsInputMessage  = "is read by this command, and would be overwritten; write to another file"
+	fileIsOutputMessage = "is named for two outputs of this command; give each a file of its own"
 )
 
-// protect records a file that no output of this command may overwrite. It ignores devices and
+// protectFromOverwrite records a file that no output of this command may overwrite. It ignores devices and
 // pipes, which cannot be replaced.
-func (m *fileManager) protect(info fs.FileInfo, err error, reason string) {
+func (m *fileManager) protectFromOverwrite(info fs.FileInfo, err error, reason string) {
 	if err != nil || !info.Mode().IsRegular() {
 		return
 	}
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	m.protected = append(m.protected, protectedFile{info, reason})
+	m.protectedFiles = append(m.protectedFiles, protectedFile{info, reason})
 }
 
 // protectStdStreams protects the files to which the shell has redirected stdin, stdout and stderr.
 func (m *fileManager) protectStdStreams(stdin, stdout, stderr any) {
 	if f, isFile := stdin.(*os.File); isFile {
 		info, err := f.Stat()
-		m.protect(info, err, reasonInput)
+		m.protectFromOverwrite(info, err, fileIsInputMessage)
 	}
 	for _, stream := range []any{stdout, stderr} {
 		if f, isFile := stream.(*os.File); isFile {
 			info, err := f.Stat()
-			m.protect(info, err, reasonOutput)
-			m.streams = append(m.streams, f)
+			m.protectFromOverwrite(info, err, fileIsOutputMessage)
+			m.stdStreams = append(m.stdStreams, f)
 		}
 	}
 }
@@ -82,7 +83,7 @@ func (m *fileManager) read(path string, maxBytes int64) ([]byte, error) {
 	}
 	defer func() { _ = f.Close() }() // read-only, so a close error is harmless
 	info, err := f.Stat()
-	m.protect(info, err, reasonInput)
+	m.protectFromOverwrite(info, err, fileIsInputMessage)
 	if err == nil && info.Size() > maxBytes {
 		return nil, fileTooLargeError(fmt.Sprintf("%s has %d MiB", path, 1+(info.Size()-1)>>20), maxBytes)
 	}
@@ -116,7 +117,7 @@ func readAtMost(maxBytes int64, name string, r io.Reader) ([]byte, error) {
 }
 
 func fileTooLargeError(prefix string, maxBytes int64) error {
-	return &exitError{exitInvalid, fmt.Errorf("%s, and such a file may have at most %d MiB", prefix, maxBytes>>20)}
+	return &exitError{exitInvalidInput, fmt.Errorf("%s, and such a file may have at most %d MiB", prefix, maxBytes>>20)}
 }
 
 // disableSync makes later commits skip fsync, so that the program can exit quickly.
@@ -133,27 +134,27 @@ func (m *fileManager) shouldSync() bool {
 	return !m.skipSync
 }
 
-// setPartial sets whether files committed from now on hold an incomplete result. Such a file never
+// setResultPartial sets whether files committed from now on hold an incomplete result. Such a file never
 // replaces a non-empty file; it is saved next to it under a ".partial" name.
-func (m *fileManager) setPartial(partial bool) {
+func (m *fileManager) setResultPartial(partial bool) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	m.isPartial = partial
+	m.isResultPartial = partial
 }
 
 // An outputFile is a file that is being written and has not been committed yet.
 type outputFile struct {
-	manager     *fileManager
-	name        string // the name shown in messages
-	target      string // the final path, with symlinks resolved
-	handle      *os.File
-	inPlace     bool // no temporary file: a device, a pipe or an append-only file
-	isStdStream bool // stdout or stderr, which must stay open
+	manager          *fileManager
+	name             string // the name shown in messages
+	targetPath       string // the final path, with symlinks resolved
+	handle           *os.File
+	isWrittenInPlace bool // true for a device, pipe or append-only file, which needs no temporary file
+	isStdStream      bool // stdout or stderr, which must stay open
 }
 
-// create opens an output file for path. Call it before a long simulation, so that an unwritable
+// createOutput opens an output file for path. Call it before a long simulation, so that an unwritable
 // path is reported early. It returns nil if path is empty or "-" (stdout).
-func (m *fileManager) create(path string) (*outputFile, error) {
+func (m *fileManager) createOutput(path string) (*outputFile, error) {
 	if path == "" || path == "-" {
 		return nil, nil //nolint:nilnil // there is none
 	}
@@ -167,17 +168,17 @@ func (m *fileManager) create(path string) (*outputFile, error) {
 		return nil, err
 	}
 	f.manager, f.name = m, path
-	if m.pending == nil {
-		m.pending = map[*outputFile]bool{}
+	if m.uncommittedFiles == nil {
+		m.uncommittedFiles = map[*outputFile]bool{}
 	}
-	m.pending[f] = true
+	m.uncommittedFiles[f] = true
 	return f, nil
 }
 
 // checkReplaceable returns a usage error if target is a file that this command has read or written.
 func (m *fileManager) checkReplaceable(name, target string) error {
 	info, err := os.Stat(target)
-	for _, t := range m.protected {
+	for _, t := range m.protectedFiles {
 		if err == nil && os.SameFile(t.info, info) {
 			return usageError(fmt.Errorf("%s %s", name, t.reason))
 		}
@@ -190,7 +191,7 @@ func (m *fileManager) checkReplaceable(name, target string) error {
 func (m *fileManager) openOutput(path string) (*outputFile, error) {
 	if path == m.appendOnlyPath {
 		opened, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666)
-		return &outputFile{handle: opened, inPlace: true}, wrapWriteError(err)
+		return &outputFile{handle: opened, isWrittenInPlace: true}, wrapWriteError(err)
 	}
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -210,9 +211,9 @@ func (m *fileManager) openOutput(path string) (*outputFile, error) {
 		return nil, wrapWriteError(fmt.Errorf("%s is a directory", path))
 	}
 	if strings.HasPrefix(path, "/dev/") { // such as /dev/stdout, which may point to a regular file
-		for _, stream := range m.streams {
+		for _, stream := range m.stdStreams {
 			if to, err := stream.Stat(); err == nil && os.SameFile(to, info) {
-				return &outputFile{handle: stream, inPlace: true, isStdStream: true}, nil
+				return &outputFile{handle: stream, isWrittenInPlace: true, isStdStream: true}, nil
 			}
 		}
 	}
@@ -226,7 +227,7 @@ func (m *fileManager) openOutput(path string) (*outputFile, error) {
 		return nil, wrapWriteError(err)
 	}
 	if !info.Mode().IsRegular() {
-		return &outputFile{handle: existing, inPlace: true}, nil
+		return &outputFile{handle: existing, isWrittenInPlace: true}, nil
 	}
 	// Preserve a symlink by replacing the file that it points to.
 	target, err := filepath.EvalSymlinks(path)
@@ -251,9 +252,9 @@ func wrapWriteError(err error) error {
 	return fmt.Errorf("cannot write: %w", err)
 }
 
-// createTemp creates a temporary file with an unused name next to target. It detects two outputs
-// with the same target, however the paths are spelled, because the first output already holds the
-// temporary name.
+// createTemp creates a temporary file with an unused name next to target. It returns an error if
+// another output has the same target, even under a differently spelled path. It detects this
+// because both outputs would use the same temporary file name.
 func (m *fileManager) createTemp(name, target string) (*outputFile, error) {
 	dir, base := filepath.Split(target)
 	for attempt := 0; ; attempt++ {
@@ -261,9 +262,9 @@ func (m *fileManager) createTemp(name, target string) (*outputFile, error) {
 		created, err := os.OpenFile(tempPath, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) // the umask reduces the mode
 		switch path := (*fs.PathError)(nil); {
 		case err == nil:
-			return &outputFile{target: target, handle: created}, nil
-		case errors.Is(err, fs.ErrExist) && m.isPending(tempPath):
-			return nil, usageError(fmt.Errorf("%s %s", name, reasonOutput))
+			return &outputFile{targetPath: target, handle: created}, nil
+		case errors.Is(err, fs.ErrExist) && m.isUncommittedOutput(tempPath):
+			return nil, usageError(fmt.Errorf("%s %s", name, fileIsOutputMessage))
 		case errors.Is(err, fs.ErrExist) && attempt < 100: // left behind by a killed process
 		case errors.As(err, &path):
 			return nil, wrapWriteError(&fs.PathError{Op: "create", Path: target, Err: path.Err}) // hide the temporary name
@@ -273,13 +274,13 @@ func (m *fileManager) createTemp(name, target string) (*outputFile, error) {
 	}
 }
 
-// isPending reports whether an uncommitted output is being written to path.
-func (m *fileManager) isPending(path string) bool {
+// isUncommittedOutput reports whether an uncommitted output is being written to path.
+func (m *fileManager) isUncommittedOutput(path string) bool {
 	info, err := os.Stat(path)
 	if err != nil {
 		return false
 	}
-	for f := range m.pending {
+	for f := range m.uncommittedFiles {
 		if pendingInfo, err := f.handle.Stat(); err == nil && os.SameFile(pendingInfo, info) {
 			return true
 		}
@@ -302,7 +303,7 @@ func (f *outputFile) commitWith(write func(w io.Writer) error) error {
 		return nil
 	}
 	err := write(f.handle)
-	if err == nil && f.manager.shouldSync() && !f.inPlace {
+	if err == nil && f.manager.shouldSync() && !f.isWrittenInPlace {
 		err = f.handle.Sync()
 	}
 	f.manager.mutex.Lock()
@@ -310,11 +311,11 @@ func (f *outputFile) commitWith(write func(w io.Writer) error) error {
 	if f.manager.closed {
 		return errInterrupted
 	}
-	delete(f.manager.pending, f)
+	delete(f.manager.uncommittedFiles, f)
 	if !f.isStdStream {
 		err = errors.Join(err, f.handle.Close())
 	}
-	if err == nil && !f.inPlace {
+	if err == nil && !f.isWrittenInPlace {
 		err = f.moveIntoPlace()
 	}
 	if err == nil {
@@ -331,21 +332,21 @@ func (f *outputFile) commitWith(write func(w io.Writer) error) error {
 // instead if the target is a non-empty file.
 func (f *outputFile) moveIntoPlace() error {
 	originalName := f.name
-	if info, err := os.Stat(f.target); err == nil && info.Size() > 0 && f.manager.isPartial {
-		f.name, f.target = partialName(f.name), partialName(f.target)
+	if info, err := os.Stat(f.targetPath); err == nil && info.Size() > 0 && f.manager.isResultPartial {
+		f.name, f.targetPath = partialResultPath(f.name), partialResultPath(f.targetPath)
 	}
-	if err := f.manager.checkReplaceable(f.name, f.target); err != nil { // the target may have been read after create
+	if err := f.manager.checkReplaceable(f.name, f.targetPath); err != nil { // the command may have read the target as an input since the output was created
 		return err
 	}
-	err := os.Rename(f.handle.Name(), f.target)
+	err := os.Rename(f.handle.Name(), f.targetPath)
 	if errors.Is(err, syscall.EBUSY) { // a file bind-mounted into a container cannot be replaced
 		err = f.overwriteTarget()
 	}
 	if err != nil {
 		return err
 	}
-	if info, err := os.Stat(f.target); err == nil {
-		f.manager.protected = append(f.manager.protected, protectedFile{info, reasonOutput})
+	if info, err := os.Stat(f.targetPath); err == nil {
+		f.manager.protectedFiles = append(f.manager.protectedFiles, protectedFile{info, fileIsOutputMessage})
 	}
 	if f.name != originalName {
 		f.manager.logf("%s stays as it was; what is done so far is in %s", originalName, f.name)
@@ -358,14 +359,14 @@ func (f *outputFile) moveIntoPlace() error {
 func (f *outputFile) overwriteTarget() error {
 	text, err := os.ReadFile(f.handle.Name())
 	if err == nil {
-		err = os.WriteFile(f.target, text, 0o666)
+		err = os.WriteFile(f.targetPath, text, 0o666)
 	}
 	return errors.Join(err, os.Remove(f.handle.Name()))
 }
 
-// partialName returns the path for an incomplete version of path, such as result.partial.json for
+// partialResultPath returns the path for an incomplete version of path, such as result.partial.json for
 // result.json.
-func partialName(path string) string {
+func partialResultPath(path string) string {
 	ext := filepath.Ext(path)
 	return strings.TrimSuffix(path, ext) + ".partial" + ext
 }
@@ -377,7 +378,7 @@ func (f *outputFile) abort() {
 		return
 	}
 	_ = f.handle.Close()
-	if !f.inPlace {
+	if !f.isWrittenInPlace {
 		_ = os.Remove(f.handle.Name())
 	}
 }
@@ -387,10 +388,10 @@ func (m *fileManager) abortAll() {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	m.closed = true
-	for f := range m.pending {
+	for f := range m.uncommittedFiles {
 		f.abort()
 	}
-	m.pending = nil
+	m.uncommittedFiles = nil
 }
 
 // staleLockTimeout is the age at which a lock file is considered abandoned. The holder of a lock
@@ -400,13 +401,13 @@ const staleLockTimeout = 10 * time.Second
 // withLock calls work while holding a lock file for f, so that a read-modify-write of the file
 // cannot race with another kafkasim process.
 func (f *outputFile) withLock(work func() error) error {
-	dir, base := filepath.Split(f.target)
+	dir, base := filepath.Split(f.targetPath)
 	name := filepath.Join(dir, "."+base+".lock")
 	var lockedAt time.Time // modification time of the other process's lock file
 	for since := time.Now(); ; time.Sleep(10 * time.Millisecond) {
 		lock, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err == nil {
-			return f.manager.holdLockFile(&outputFile{manager: f.manager, target: name, handle: lock}, work)
+			return f.manager.holdLockFile(&outputFile{manager: f.manager, targetPath: name, handle: lock}, work)
 		}
 		info, statErr := os.Stat(name)
 		switch {
@@ -430,12 +431,12 @@ func (m *fileManager) holdLockFile(f *outputFile, work func() error) error {
 		m.mutex.Unlock()
 		return errInterrupted
 	}
-	m.pending[f] = true
+	m.uncommittedFiles[f] = true
 	m.mutex.Unlock()
 	defer func() {
 		m.mutex.Lock()
 		defer m.mutex.Unlock()
-		delete(m.pending, f)
+		delete(m.uncommittedFiles, f)
 		f.abort()
 	}()
 	return work()

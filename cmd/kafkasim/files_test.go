@@ -44,7 +44,7 @@ func TestOutputFileIsReplacedAtomically(t *testing.T) {
 		t.Fatal(err)
 	}
 	var manager fileManager
-	f, err := manager.create(path)
+	f, err := manager.createOutput(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestAbortAllRemovesUncommittedFiles(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	var manager fileManager
-	f, err := manager.create(filepath.Join(dir, "result.json"))
+	f, err := manager.createOutput(filepath.Join(dir, "result.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,7 @@ func TestAbortAllRemovesUncommittedFiles(t *testing.T) {
 	if err := f.commit([]byte("new")); !errors.Is(err, errInterrupted) {
 		t.Errorf("commit after an interrupt: %v", err)
 	}
-	if _, err := manager.create(filepath.Join(dir, "other.json")); !errors.Is(err, errInterrupted) {
+	if _, err := manager.createOutput(filepath.Join(dir, "other.json")); !errors.Is(err, errInterrupted) {
 		t.Errorf("create after an interrupt: %v", err)
 	}
 	if got := listDir(t, dir); len(got) != 0 {
@@ -117,7 +117,7 @@ func checkSymlinkPreserved(t *testing.T, old string) {
 		t.Skip("no symbolic links here")
 	}
 	var manager fileManager
-	f, err := manager.create(link)
+	f, err := manager.createOutput(link)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -138,7 +138,7 @@ func TestFullDiskFailsWithoutReplacingDevice(t *testing.T) {
 		t.Skip("no /dev/full here")
 	}
 	var manager fileManager
-	f, err := manager.create("/dev/full")
+	f, err := manager.createOutput("/dev/full")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,7 +159,7 @@ func TestInputFileIsNeverOverwritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	var manager fileManager
-	f, err := manager.create(path)
+	f, err := manager.createOutput(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -169,7 +169,7 @@ func TestInputFileIsNeverOverwritten(t *testing.T) {
 	if err := f.commit([]byte("page")); exitCode(err) != exitUsage {
 		t.Errorf("writing over what was read ends with %v", err)
 	}
-	if _, err := manager.create(path); exitCode(err) != exitUsage {
+	if _, err := manager.createOutput(path); exitCode(err) != exitUsage {
 		t.Errorf("beginning to do so ends with %v", err)
 	}
 	if got := mustReadFile(t, path); got != "mine" {
@@ -185,7 +185,7 @@ func TestUnwritablePathFailsOnCreate(t *testing.T) {
 	dir := t.TempDir()
 	var manager fileManager
 	for _, path := range []string{dir, filepath.Join(dir, "missing", "result.json")} {
-		if _, err := manager.create(path); err == nil {
+		if _, err := manager.createOutput(path); err == nil {
 			t.Errorf("create(%s) found nothing wrong", path)
 		}
 	}
@@ -196,14 +196,14 @@ func TestUnwritablePathFailsOnCreate(t *testing.T) {
 
 // Windows editors and shells start files with a byte order mark, or write UTF-16.
 func TestResultWithByteOrderMarkIsRead(t *testing.T) {
-	got := execute(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+	got := executeCommand(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		return emptyPartialResult(spec, 2), nil
 	}, "run", "leader-crash-acks-1", "--json", "-", "--quiet")
 	path := filepath.Join(t.TempDir(), "result.json")
 	if err := os.WriteFile(path, []byte("\ufeff"+got.stdout), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := execute(nil, "report", path); got.code != exitOK || !strings.Contains(got.stdout, "leader-crash-acks-1") {
-		t.Errorf("exit code %d: %s%s", got.code, got.stdout, got.stderr)
+	if got := executeCommand(nil, "report", path); got.exitCode != exitOK || !strings.Contains(got.stdout, "leader-crash-acks-1") {
+		t.Errorf("exit code %d: %s%s", got.exitCode, got.stdout, got.stderr)
 	}
 }

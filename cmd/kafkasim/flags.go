@@ -16,8 +16,8 @@ func addSimulationFlags(cmd *cobra.Command, model *string, quiet *bool) {
 	cmd.Flags().BoolVar(quiet, "quiet", false, "print the result and errors, and no progress")
 }
 
-// normalizeFlagName maps --replications and --replication to --runs and --run. The help shows the
-// short names, but scripts may use the statistical terms.
+// normalizeFlagName maps --replications and --replication to --runs and --run. The help shows only
+// the short names, but the long names are accepted as aliases.
 func normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	switch name {
 	case "replications":
@@ -28,14 +28,14 @@ func normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	return pflag.NormalizedName(name)
 }
 
-// addFullFlag registers --full, which every subcommand that prints a result has.
-func (s *session) addFullFlag(cmd *cobra.Command) {
+// addFullOutputFlag registers --full, which every subcommand that prints a result has.
+func (s *session) addFullOutputFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&s.printAllTables, "full", false, "print all tables below what happened and the verdicts")
 }
 
 // terminalOptions returns the width, color and verbosity for printing a result.
 func (s *session) terminalOptions() render.TerminalOptions {
-	return render.TerminalOptions{Width: s.outputWidth(), Colour: s.shouldUseColour(), Full: s.printAllTables, Footer: "All numbers: --full."}
+	return render.TerminalOptions{Width: s.outputWidth(), Colour: s.shouldUseColour(), ShowAllTables: s.printAllTables, Footer: "All numbers: --full."}
 }
 
 // rewriteFlagError replaces pflag's message for an invalid flag value with one that describes the

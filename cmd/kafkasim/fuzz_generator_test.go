@@ -13,19 +13,19 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A scenarioGenerator writes a random scenario, determined by a seed: of any size, with any keys,
-// unusual setting values and all kinds of faults. It tries one entry at a time and keeps those that
-// leave the scenario valid.
+// A scenarioGenerator writes a random scenario that is determined by a seed. The scenario may have
+// any size, unusual setting values and any kind of fault. The generator adds one YAML entry at a
+// time and keeps the entry only if the scenario stays valid.
 type scenarioGenerator struct {
 	rng.Stream
 	text strings.Builder
 
-	timeScale          string // "seconds", "a day" or "years"
-	brokers, racks     int
-	clusters           []string // nil for a single unnamed cluster
-	topics, partitions []string
-	producers, groups  []string
-	knownSettings      map[string][][]string // by config section; each entry is {reference row, name, default}
+	timeScale                     string // "seconds", "a day" or "years"
+	brokerCount, rackCount        int
+	clusters                      []string // nil for a single unnamed cluster
+	topics, partitionNames        []string
+	producers, consumerGroupNames []string
+	settingsBySection             map[string][][]string // by config section; each setting is {row of the docs table, name, default value}
 }
 
 // generatorInputFiles returns the CSV files that generated scenarios may reference.
@@ -38,25 +38,25 @@ func generatorInputFiles() []scenario.File {
 
 // generateScenario returns the YAML of the random scenario for seed.
 func generateScenario(seed uint64) string {
-	g := &scenarioGenerator{Stream: rng.New(seed, "anyone", "scenario"), knownSettings: referenceSettings()}
-	g.timeScale = g.pick("seconds", "seconds", "seconds", "seconds", "a day", "a day", "years")
+	g := &scenarioGenerator{Stream: rng.New(seed, "anyone", "scenario"), settingsBySection: documentedKafkaSettings()}
+	g.timeScale = g.pickString("seconds", "seconds", "seconds", "seconds", "a day", "a day", "years")
 	g.writeLine("scenario: anyone-%d", seed)
 	g.writeLine("duration: %s", g.pickByTimeScale([]string{"1 ms", "800 ms", "20 s", "30 s", "1 min", "90 s", "5 min", "5 min"},
 		[]string{"1 h", "12 h", "24 h", "24 h"}, []string{"365 d", "8760 h"}))
-	g.maybeWriteLine(0.4, "drain: %s", g.pick("0 s", "1 s", "60 s", "10 min", "1 h", "7 d"))
+	g.maybeWriteLine(0.4, "drain: %s", g.pickString("0 s", "1 s", "60 s", "10 min", "1 h", "7 d"))
 	g.writeLine("replications: %s", g.pickByTimeScale([]string{"1", "2", "2", "5"}, []string{"1", "2"}, []string{"1", "2"}))
 	g.maybeWriteLine(0.2, "seed: %d", g.Uint64())
 	g.writeTopology()
-	if warmup := "warmup: " + g.pick("1 ms", "5 s", "10 min") + "\n"; g.withProbability(0.2) && g.isValid(g.text.String()+warmup) {
+	if warmup := "warmup: " + g.pickString("1 ms", "5 s", "10 min") + "\n"; g.withProbability(0.2) && g.isValid(g.text.String()+warmup) {
 		g.text.WriteString(warmup)
 	}
 	faults := 7
-	if g.timeScale == "years" { // the yearly model also simulates every pair of faults
+	if g.timeScale == "years" { // use fewer faults, because the yearly model also simulates every pair of faults
 		faults = 3
 	}
-	g.writeList("faults", g.IntN(faults), g.anyFault)
+	g.writeList("faults", g.IntN(faults), g.randomFault)
 	g.writeList("objectives", g.IntN(3), func(int) string {
-		return g.pick("records.lost.acked == 0", "max(lag.time) < 1 min", "p99(produce.latency) < 50 ms", "durability.acked.nines >= 5",
+		return g.pickString("records.lost.acked == 0", "max(lag.time) < 1 min", "p99(produce.latency) < 50 ms", "durability.acked.nines >= 5",
 			"P(records.lost.acked > 0) <= 1 %", "max(produce.stall) < 10 s", "lag.drain < 5 min")
 	})
 	return g.text.String()
@@ -68,16 +68,18 @@ func (g *scenarioGenerator) writeLine(format string, args ...any) {
 
 func (g *scenarioGenerator) withProbability(p float64) bool { return g.Float64() < p }
 
-func (g *scenarioGenerator) pick(choices ...string) string { return choices[g.IntN(len(choices))] }
+func (g *scenarioGenerator) pickString(choices ...string) string {
+	return choices[g.IntN(len(choices))]
+}
 
 func (g *scenarioGenerator) pickByTimeScale(seconds, day, years []string) string {
 	switch g.timeScale {
 	case "seconds":
-		return g.pick(seconds...)
+		return g.pickString(seconds...)
 	case "a day":
-		return g.pick(day...)
+		return g.pickString(day...)
 	}
-	return g.pick(years...)
+	return g.pickString(years...)
 }
 
 // maybeWriteLine writes a line with probability p.
@@ -89,7 +91,7 @@ func (g *scenarioGenerator) maybeWriteLine(p float64, format string, args ...any
 
 // writeTopology writes the scenario's clusters, topics, producers and consumers.
 func (g *scenarioGenerator) writeTopology() {
-	g.brokers, g.racks = g.pickInt(1, 3, 3, 3, 6, 6, 12, 30), g.pickInt(1, 2, 3, 3)
+	g.brokerCount, g.rackCount = g.pickInt(1, 3, 3, 3, 6, 6, 12, 30), g.pickInt(1, 2, 3, 3)
 	if g.withProbability(0.15) {
 		g.clusters = []string{"main", "other"}
 		g.writeLine("clusters:")
@@ -104,7 +106,7 @@ func (g *scenarioGenerator) writeTopology() {
 		g.writeTopic(i)
 	}
 	g.writeList("producers", g.IntN(4), g.randomProducer)
-	g.writeList("consumers", g.IntN(4), g.randomGroup)
+	g.writeList("consumers", g.IntN(4), g.randomConsumerGroup)
 }
 
 func (g *scenarioGenerator) pickInt(choices ...int) int { return choices[g.IntN(len(choices))] }
@@ -124,23 +126,23 @@ func (g *scenarioGenerator) writeList(key string, n int, entry func(i int) strin
 	}
 }
 
-// maxGeneratedEvents limits the size of a generated batch model scenario to a few seconds of CPU
-// time. Larger ones are expected to be slow.
+// maxGeneratedEvents limits the number of simulation events in a generated batch model scenario, so
+// that it takes at most a few seconds of CPU time.
 const maxGeneratedEvents = 3e6
 
 // isValid reports whether text is a scenario that a model can run and that is not too large for a
 // test.
 func (g *scenarioGenerator) isValid(text string) bool {
 	spec, problems := parse.Scenario("anyone.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(generatorInputFiles())})
-	if len(problems) > 0 || len(runnabilityProblems(spec)) > 0 {
+	if len(problems) > 0 || len(problemsPreventingRun(spec)) > 0 {
 		return false
 	}
 	model, _ := models.ChooseModel(spec, "auto") // cannot fail: the scenario is runnable
 	return model != "batch" || batch.EstimateEvents(spec)*float64(spec.Replications) < maxGeneratedEvents
 }
 
-// referenceSettings returns the Kafka settings listed in the scenario reference, by config section.
-func referenceSettings() map[string][][]string {
+// documentedKafkaSettings returns the Kafka settings listed in the scenario reference, by config section.
+func documentedKafkaSettings() map[string][][]string {
 	known := map[string][][]string{}
 	row := regexp.MustCompile("(?m)^\\| `([a-z.]+)` \\| (?:`([^`]*)`|never)? \\|")
 	for _, section := range []string{"cluster.config", "topics.config", "producers.config", "consumers.config"} {
@@ -155,17 +157,17 @@ func referenceSettings() map[string][][]string {
 
 func (g *scenarioGenerator) randomCluster() string {
 	keys := []string{
-		fmt.Sprintf("brokers: %d", g.brokers), fmt.Sprintf("racks: %d", min(g.racks, g.brokers)),
-		"hardware: " + g.pick("container", "m5.large-gp2", "m5.large-gp3", "i3en.2xlarge", "d2.xlarge-2016", "m7g.xlarge"),
+		fmt.Sprintf("brokers: %d", g.brokerCount), fmt.Sprintf("racks: %d", min(g.rackCount, g.brokerCount)),
+		"hardware: " + g.pickString("container", "m5.large-gp2", "m5.large-gp3", "i3en.2xlarge", "d2.xlarge-2016", "m7g.xlarge"),
 	}
 	if g.withProbability(0.7) {
-		keys = append(keys, "controllers: "+g.pick("0", "1", "3", "3", "5"))
+		keys = append(keys, "controllers: "+g.pickString("0", "1", "3", "3", "5"))
 	}
 	if g.withProbability(0.5) {
-		keys = append(keys, `kafka: "`+g.pick("4.0", "4.1", "4.2", "4.3")+`"`)
+		keys = append(keys, `kafka: "`+g.pickString("4.0", "4.1", "4.2", "4.3")+`"`)
 	}
 	if g.withProbability(0.3) {
-		keys = append(keys, "features: {eligible_leader_replicas: "+g.pick("true", "false")+"}")
+		keys = append(keys, "features: {eligible_leader_replicas: "+g.pickString("true", "false")+"}")
 	}
 	entries := strings.Join(keys, ", ")
 	return "{" + entries + g.randomConfig("cluster.config", func(config string) string {
@@ -173,16 +175,17 @@ func (g *scenarioGenerator) randomCluster() string {
 	}) + "}"
 }
 
-// randomConfig returns a YAML config entry with a few Kafka settings of the given section at
-// unusual values, or "". It keeps only settings for which the scenario built by embed is valid.
+// randomConfig returns a YAML config entry that sets a few Kafka settings of the given section to
+// unusual values, or "". The embed function builds a whole scenario around the entry; a setting is
+// kept only if that scenario is valid.
 func (g *scenarioGenerator) randomConfig(section string, embed func(config string) string) string {
 	if g.withProbability(0.4) {
 		return ""
 	}
-	known, kept := g.knownSettings[section], ""
+	known, kept := g.settingsBySection[section], ""
 	for range 1 + g.IntN(6) {
 		setting := known[g.IntN(len(known))]
-		extended := setting[1] + ": " + g.unusualValue(setting[2])
+		extended := setting[1] + ": " + g.unusualSettingValue(setting[2])
 		if kept != "" {
 			extended = kept + ", " + extended
 		}
@@ -196,17 +199,17 @@ func (g *scenarioGenerator) randomConfig(section string, embed func(config strin
 	return ", config: {" + kept + "}"
 }
 
-// unusualValue returns a random value for a setting that has the given default.
-func (g *scenarioGenerator) unusualValue(defaultValue string) string {
+// unusualSettingValue returns a random value for a setting that has the given default.
+func (g *scenarioGenerator) unusualSettingValue(defaultValue string) string {
 	switch defaultValue {
 	case "true", "false":
-		return g.pick("true", "false")
+		return g.pickString("true", "false")
 	case "all":
-		return g.pick("0", "1", "all")
+		return g.pickString("0", "1", "all")
 	case "none":
-		return g.pick("lz4", "zstd", "gzip")
+		return g.pickString("lz4", "zstd", "gzip")
 	case "latest":
-		return g.pick("earliest", "none")
+		return g.pickString("earliest", "none")
 	case "read_uncommitted":
 		return "read_committed"
 	}
@@ -215,42 +218,42 @@ func (g *scenarioGenerator) unusualValue(defaultValue string) string {
 		return "x"
 	}
 	if g.timeScale != "seconds" { // extreme values would make long scenarios take hours
-		return g.pick(fmt.Sprint(n/2), fmt.Sprint(2*n))
+		return g.pickString(fmt.Sprint(n/2), fmt.Sprint(2*n))
 	}
-	return g.pick("0", "1", "2", fmt.Sprint(n/10), fmt.Sprint(n/2), fmt.Sprint(2*n), fmt.Sprint(10*n), "2147483647")
+	return g.pickString("0", "1", "2", fmt.Sprint(n/10), fmt.Sprint(n/2), fmt.Sprint(2*n), fmt.Sprint(10*n), "2147483647")
 }
 
 func (g *scenarioGenerator) writeTopic(i int) {
 	name := fmt.Sprintf("t%d", i)
-	partitions, replicationFactor := g.pickInt(1, 3, 6, 12, 12, 60, 300), min(g.brokers, g.pickInt(1, 2, 3, 3, 3, 3, 4))
+	partitions, replicationFactor := g.pickInt(1, 3, 6, 12, 12, 60, 300), min(g.brokerCount, g.pickInt(1, 2, 3, 3, 3, 3, 4))
 	entry := fmt.Sprintf("name: %s, partitions: %d, replication_factor: %d", name, partitions, replicationFactor)
 	if len(g.clusters) > 0 {
 		entry += ", cluster: " + g.clusters[i%len(g.clusters)]
 	}
 	before := g.text.String()
 	g.writeLine("  - {%s%s}", entry, g.randomConfig("topics.config", func(config string) string { return before + "  - {" + entry + config + "}\n" }))
-	g.topics, g.partitions = append(g.topics, name), append(g.partitions, fmt.Sprintf("%s-%d", name, g.IntN(partitions)))
+	g.topics, g.partitionNames = append(g.topics, name), append(g.partitionNames, fmt.Sprintf("%s-%d", name, g.IntN(partitions)))
 }
 
 func (g *scenarioGenerator) randomProducer(i int) string {
 	name := fmt.Sprintf("p%d", i)
-	entry := fmt.Sprintf("name: %s, topic: %s, rate: %s, record_size: %s", name, g.pick(g.topics...), g.randomRate(), g.pick("1 B", "100 B", "1 KiB", "1 KiB", "20 KiB", "{mean: 1 KiB, p99: 8 KiB}"))
+	entry := fmt.Sprintf("name: %s, topic: %s, rate: %s, record_size: %s", name, g.pickString(g.topics...), g.randomRate(), g.pickString("1 B", "100 B", "1 KiB", "1 KiB", "20 KiB", "{mean: 1 KiB, p99: 8 KiB}"))
 	if g.withProbability(0.5) {
-		entry += ", instances: " + g.pick("1", "3", "20", "200")
+		entry += ", instances: " + g.pickString("1", "3", "20", "200")
 	}
 	if g.withProbability(0.3) {
 		entry += ", arrivals: even"
 	}
 	if g.withProbability(0.4) {
-		entry += ", keys: {count: " + g.pick("1", "100", "10000", "1000000000") + ", skew: " + g.pick("0", "0.9", "1", "3", "10") + "}"
+		entry += ", keys: {count: " + g.pickString("1", "100", "10000", "1000000000") + ", skew: " + g.pickString("0", "0.9", "1", "3", "10") + "}"
 	} else if g.withProbability(0.3) {
-		entry += ", partitioner: " + g.pick("avoid_under_replicated", "avoid_unavailable")
+		entry += ", partitioner: " + g.pickString("avoid_under_replicated", "avoid_unavailable")
 	}
 	if g.withProbability(0.3) {
 		entry += ", client: franz-go"
 	}
 	if len(g.clusters) > 0 && g.withProbability(0.4) {
-		entry += ", standby: {topic: " + g.pick(g.topics...) + ", after: " + g.pick("0 s", "30 s") + ", back: " + g.pick("0 s", "10 min") + "}"
+		entry += ", standby: {topic: " + g.pickString(g.topics...) + ", after: " + g.pickString("0 s", "30 s") + ", back: " + g.pickString("0 s", "10 min") + "}"
 	}
 	g.producers = append(g.producers, name)
 	return g.entryWithConfig("producers", entry)
@@ -267,57 +270,57 @@ func (g *scenarioGenerator) randomRate() string {
 	peak := g.pickByTimeScale([]string{"1/s", "50/s", "200/s", "1000/s", "5000/s", "1 MB/s"}, []string{"10/s", "2000/s", "2000/s", "100k/s", "50 MB/s"}, []string{"10/s", "1000/s"})
 	switch g.IntN(8) {
 	case 0:
-		return "{shape: diurnal, peak: " + peak + ", peak_to_trough: 5, period: " + g.pick("1 s", "1 min", "24 h") + ", weekend: " + g.pick("0", "0.5", "2") + "}"
+		return "{shape: diurnal, peak: " + peak + ", peak_to_trough: 5, period: " + g.pickString("1 s", "1 min", "24 h") + ", weekend: " + g.pickString("0", "0.5", "2") + "}"
 	case 1:
 		return "{shape: steps, steps: [{at: 0 s, rate: " + peak + "}, {at: 10 s, rate: 0/s}, {at: 15 s, rate: " + peak + "}]}"
 	case 2:
 		return "{shape: trace, points: [{at: 0 s, rate: 0/s}, {at: 30 s, rate: " + peak + "}, {at: 2 h, rate: 5/s}]}"
 	case 3:
-		return "{shape: constant, rate: " + peak + ", bursts: [{at: 5 s, factor: " + g.pick("0", "3", "20") + ", rise: 1 s, hold: 4 s, decay: 1 s}]}"
+		return "{shape: constant, rate: " + peak + ", bursts: [{at: 5 s, factor: " + g.pickString("0", "3", "20") + ", rise: 1 s, hold: 4 s, decay: 1 s}]}"
 	case 4:
 		return "{shape: trace, file: traffic.csv}"
 	}
 	return peak
 }
 
-func (g *scenarioGenerator) randomGroup(i int) string {
+func (g *scenarioGenerator) randomConsumerGroup(i int) string {
 	name := fmt.Sprintf("g%d", i)
-	topics := g.pick(g.topics...)
-	if other := g.pick(g.topics...); other != topics && g.withProbability(0.4) {
+	topics := g.pickString(g.topics...)
+	if other := g.pickString(g.topics...); other != topics && g.withProbability(0.4) {
 		topics += ", " + other
 	}
 	entry := fmt.Sprintf("group: %s, topics: [%s], processing: {time: %s, distribution: %s, threads: %s}", name, topics,
-		g.pickByTimeScale([]string{"0 s", "0.01 ms", "0.5 ms", "2 ms", "100 ms"}, []string{"0 s", "0.01 ms", "0.5 ms", "2 ms"}, []string{"0 s", "0.5 ms"}), g.pick("fixed", "exponential"), g.pick("1", "1", "8"))
+		g.pickByTimeScale([]string{"0 s", "0.01 ms", "0.5 ms", "2 ms", "100 ms"}, []string{"0 s", "0.01 ms", "0.5 ms", "2 ms"}, []string{"0 s", "0.5 ms"}), g.pickString("fixed", "exponential"), g.pickString("1", "1", "8"))
 	if g.withProbability(0.35) {
 		entry += ", autoscaler: " + g.randomAutoscaler()
 	} else {
-		entry += ", members: " + g.pick("1", "3", "3", "12", "100")
+		entry += ", members: " + g.pickString("1", "3", "3", "12", "100")
 	}
 	for _, key := range []string{
-		"protocol: " + g.pick("eager", "cooperative"), "client: franz-go", "startup: " + g.pick("0 s", "2 s", "5 min"),
-		"commit: " + g.pick("after_each_poll", "before_processing"),
+		"protocol: " + g.pickString("eager", "cooperative"), "client: franz-go", "startup: " + g.pickString("0 s", "2 s", "5 min"),
+		"commit: " + g.pickString("after_each_poll", "before_processing"),
 	} {
 		if g.withProbability(0.4) {
 			entry += ", " + key
 		}
 	}
 	if g.withProbability(0.1) {
-		entry += ", forward: " + g.pick(g.topics...)
+		entry += ", forward: " + g.pickString(g.topics...)
 	}
 	if g.withProbability(0.1) {
-		entry += ", state: {size: " + g.pick("1 MB", "20 GB") + "}"
+		entry += ", state: {size: " + g.pickString("1 MB", "20 GB") + "}"
 	}
-	g.groups = append(g.groups, name)
+	g.consumerGroupNames = append(g.consumerGroupNames, name)
 	return g.entryWithConfig("consumers", entry)
 }
 
 func (g *scenarioGenerator) randomAutoscaler() string {
-	rules := g.pick("kind: fixed, min: 2", "kind: keda", "kind: keda, lag_threshold: 1000, min: 1",
+	rules := g.pickString("kind: fixed, min: 2", "kind: keda", "kind: keda, lag_threshold: 1000, min: 1",
 		"kind: threshold, metric: lag, scale_up_above: 100, scale_down_below: 5", "kind: threshold, metric: cpu, scale_up_above: 80 %, scale_down_below: 20 %, cooldown: 0 s",
 		"kind: target_tracking, metric: records_per_second, target: 500/s", "kind: hpa, metric: cpu, target: 70 %",
 		"kind: clutch", "kind: clutch_rps", "kind: flink", "kind: schedule, steps: [{at: 0 h, members: 2}, {at: 6 h, members: 9}]")
 	if strings.Contains(rules, "schedule") {
 		return "{" + rules + "}"
 	}
-	return "{" + rules + ", max: " + g.pick("3", "12", "60") + ", interval: " + g.pickByTimeScale([]string{"1 s", "15 s"}, []string{"15 s", "1 min"}, []string{"5 min"}) + "}"
+	return "{" + rules + ", max: " + g.pickString("3", "12", "60") + ", interval: " + g.pickByTimeScale([]string{"1 s", "15 s"}, []string{"15 s", "1 min"}, []string{"5 min"}) + "}"
 }

@@ -19,9 +19,9 @@ func TestValidateAndRunAcceptTheSameScenarios(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			text := generateScenario(seed)
-			_, validated := runInSubprocess(t, generatorInputFiles(), text, "validate", scenarioFile)
-			output, err := runInSubprocess(t, generatorInputFiles(), text, "run", scenarioFile, "--quiet", "--json", "out.json")
-			if rejected := errors.Is(err, errRejected); rejected != errors.Is(validated, errRejected) || err != nil && !rejected {
+			_, validated := runInSubprocess(t, generatorInputFiles(), text, "validate", generatedScenarioFile)
+			output, err := runInSubprocess(t, generatorInputFiles(), text, "run", generatedScenarioFile, "--quiet", "--json", "out.json")
+			if rejected := errors.Is(err, errScenarioRejected); rejected != errors.Is(validated, errScenarioRejected) || err != nil && !rejected {
 				t.Errorf("validate: %v; run: %v\n%s\n%s", validated, err, text, output)
 			}
 		})

@@ -26,31 +26,31 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const scenarioFile = "generated.yaml"
+const generatedScenarioFile = "generated.yaml"
 
-// TestGeneratedPairs runs every pair of features and faults through each model, with run, compare,
-// check and plan --cluster. `make test` runs the first rows of each covering array, and `make long`
-// runs all of them. To repeat one row:
+// TestGeneratedPairs generates scenarios that together cover every pair of features and faults. It
+// passes them to run, compare and check with each model, and to plan --cluster. `make test` runs
+// only the first scenarios, and `make long` runs all of them. To repeat one scenario:
 //
 //	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v
 func TestGeneratedPairs(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	for name, sample := range map[string]int{"batch": 6, "flow": 4, "years": 1, "plan": 6} {
+	for name, rowLimit := range map[string]int{"batch": 6, "flow": 4, "years": 1, "plan": 6} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tester, row := newScenarioTester(t, name), 0
-			for s := range tester.catalog.Pairwise(tester.target) {
-				if s.Rejection != nil {
+			for s := range tester.featureCatalog.PairwiseScenarios(tester.generatorTarget) {
+				if s.RejectionError != nil {
 					tester.checkRejected(t, s)
 					continue
 				}
-				commands := tester.commands(row)
-				if name == "years" && row%8 != 0 { // compare repeats the simulation of run, which takes 9 s per row
+				commands := tester.commandLines(row)
+				if name == "years" && row%8 != 0 { // mostly skip `compare`, which repeats the 9 s simulation that `run` does
 					commands = commands[:2]
 				}
 				t.Run(fmt.Sprint(row), func(t *testing.T) { tester.checkAccepted(t, s, commands) })
-				if row++; row == sample && !effort.ByTestMode(false, false, true) {
+				if row++; row == rowLimit && !effort.ByTestMode(false, false, true) {
 					break
 				}
 			}
@@ -66,79 +66,79 @@ func TestGeneratedScenarios(t *testing.T) {
 		tester := newScenarioTester(t, model)
 		for seed := range count {
 			t.Run(fmt.Sprintf("%s/%d", model, seed), func(t *testing.T) {
-				tester.checkAccepted(t, tester.catalog.Random(tester.target, uint64(seed)), tester.commands(seed)[:1])
+				tester.checkAccepted(t, tester.featureCatalog.RandomScenario(tester.generatorTarget, uint64(seed)), tester.commandLines(seed)[:1])
 			})
 		}
 	}
 }
 
 // A scenarioTester runs generated scenarios with one model, or with plan --cluster. Each tester
-// generates its own scenarios, so that a feature that it rejects does not hide the other features
-// of a scenario.
+// generates its own scenarios. Otherwise a single feature that its model rejects would leave the
+// other features of the same scenario untested.
 type scenarioTester struct {
-	name         string // a value of --plane, or "plan"
-	catalog      *generate.Catalog
-	target       generate.Target
-	shrunkErrors sync.Map // keyed by error message, so that each failure is shrunk once
+	modelName         string // the model to test (a value of --plane), or "plan" for `kafkasim plan --cluster`
+	featureCatalog    *generate.FeatureCatalog
+	generatorTarget   generate.TestTarget
+	minimizedFailures sync.Map // keyed by error message, so that each distinct failure is minimized only once
 }
 
 func newScenarioTester(t *testing.T, name string) *scenarioTester {
 	t.Helper()
-	catalog, err := generate.NewCatalog()
+	catalog, err := generate.NewFeatureCatalog()
 	if err != nil {
 		t.Fatal(err)
 	}
-	target := generate.Target{Model: name, Accepts: func(spec *scenario.Spec) error {
+	target := generate.TestTarget{Model: name, CheckSupported: func(spec *scenario.Spec) error {
 		_, err := models.ChooseModel(spec, name)
 		return cmp.Or(err, alerts.CheckSupported(spec, name))
 	}}
 	if name == "plan" {
-		target = generate.Target{Model: "batch", Accepts: func(spec *scenario.Spec) error {
+		target = generate.TestTarget{Model: "batch", CheckSupported: func(spec *scenario.Spec) error {
 			if problems := spec.BlockingProblems(); len(problems) > 0 {
 				return errors.New(problems[0].Message)
 			}
 			var err error
-			if len(spec.Producers) > 0 { // without producers, plan assumes a load
+			if len(spec.Producers) > 0 { // without producers, `kafkasim plan` assumes a default write rate
 				err = new(plan.Demand).SetLoadFromScenario(spec)
 			}
 			return cmp.Or(err, checkSameHardware(&spec.Clusters[0]))
 		}}
 	}
-	return &scenarioTester{name: name, catalog: catalog, target: target}
+	return &scenarioTester{modelName: name, featureCatalog: catalog, generatorTarget: target}
 }
 
-// commands returns the command lines to run on a scenario. HTML reports take longer to render than
+// commandLines returns the command lines to run on a scenario. HTML reports take longer to render than
 // most scenarios take to simulate, so only every eighth scenario gets one.
-func (s *scenarioTester) commands(row int) [][]string {
+func (s *scenarioTester) commandLines(row int) [][]string {
 	outputs := []string{"--quiet", "--json", "out.json"}
 	if row%8 == 0 {
 		outputs = append(outputs, "--report", "out.html")
 	}
-	if s.name == "plan" {
-		return [][]string{append([]string{"plan", "--cluster", scenarioFile}, outputs...)}
+	if s.modelName == "plan" {
+		return [][]string{append([]string{"plan", "--cluster", generatedScenarioFile}, outputs...)}
 	}
 	return [][]string{
-		append([]string{"run", scenarioFile, "--plane", s.name, "--full", "--explain"}, outputs...),
-		{"check", scenarioFile, "--plane", s.name, "--quiet", "--max-time", "1s", "--summary", "out.md"},
-		append([]string{"compare", scenarioFile, "--plane", s.name, "--runs", "2", "--set-b", "drain=45 s"}, outputs...),
+		append([]string{"run", generatedScenarioFile, "--plane", s.modelName, "--full", "--explain"}, outputs...),
+		{"check", generatedScenarioFile, "--plane", s.modelName, "--quiet", "--max-time", "1s", "--summary", "out.md"},
+		append([]string{"compare", generatedScenarioFile, "--plane", s.modelName, "--runs", "2", "--set-b", "drain=45 s"}, outputs...),
 	}
 }
 
 // checkRejected checks that each command rejects an unsupported scenario and names the reason.
 func (s *scenarioTester) checkRejected(t *testing.T, scenario generate.Scenario) {
 	t.Helper()
-	dir := writeScenario(t, s.catalog.Files, scenario.Text)
-	reason := regexp.MustCompile(`^(generated.yaml[:\d]*|scenario generated:) `).ReplaceAllString(scenario.Rejection.Error(), "")
-	for _, args := range s.commands(1) {
+	dir := writeScenario(t, s.featureCatalog.Files, scenario.Text)
+	reason := regexp.MustCompile(`^(generated.yaml[:\d]*|scenario generated:) `).ReplaceAllString(scenario.RejectionError.Error(), "")
+	for _, args := range s.commandLines(1) {
 		for i, arg := range args {
-			if arg == scenarioFile || strings.HasPrefix(arg, "out.") {
+			if arg == generatedScenarioFile || strings.HasPrefix(arg, "out.") {
 				args[i] = filepath.Join(dir, arg)
 			}
 		}
 		var output strings.Builder
 		code := run(t.Context(), args, strings.NewReader(""), io.Discard, &output)
-		if code != exitInvalid && code != exitUsage || !strings.Contains(strings.Join(strings.Fields(output.String()), " "), reason) {
-			t.Errorf("%s of %v: exit code %d, want a rejection with the reason %q:\n%s", args[0], scenario.Features, code, reason, &output)
+		if code != exitInvalidInput && code != exitUsage || !strings.Contains(strings.Join(strings.Fields(output.String()), " "), reason) {
+			t.Errorf("%s of %v: exit code %d, want a rejection with the reason %q:\n%s", args[0], scenario.FeatureNames, code, reason, &output)
 		}
 	}
 }
@@ -150,17 +150,17 @@ func (s *scenarioTester) checkAccepted(t *testing.T, scenario generate.Scenario,
 	t.Parallel()
 	t.Log(scenario.Text)
 	for _, args := range commands {
-		output, err := runInSubprocess(t, s.catalog.Files, scenario.Text, args...)
+		output, err := runInSubprocess(t, s.featureCatalog.Files, scenario.Text, args...)
 		if err == nil {
 			continue
 		}
 		text := ""
-		if _, seen := s.shrunkErrors.LoadOrStore(err.Error(), true); !seen && !errors.Is(err, errResourceLimit) && effort.ByTestMode(false, false, true) {
-			text = "Shrunk:\n" + shrink.YAML(scenario.Text, func(smaller string) bool {
-				if s.catalog.Check(s.target, smaller) != nil {
+		if _, seen := s.minimizedFailures.LoadOrStore(err.Error(), true); !seen && !errors.Is(err, errResourceLimit) && effort.ByTestMode(false, false, true) {
+			text = "Shrunk:\n" + shrink.MinimizeYAML(scenario.Text, func(smaller string) bool {
+				if s.featureCatalog.CheckScenario(s.generatorTarget, smaller) != nil {
 					return false
 				}
-				_, again := runInSubprocess(t, s.catalog.Files, smaller, args...)
+				_, again := runInSubprocess(t, s.featureCatalog.Files, smaller, args...)
 				return again != nil && again.Error() == err.Error()
 			})
 		}
@@ -171,7 +171,7 @@ func (s *scenarioTester) checkAccepted(t *testing.T, scenario generate.Scenario,
 func writeScenario(t *testing.T, files []scenario.File, text string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	for _, f := range append(slices.Clone(files), scenario.File{Name: scenarioFile, Text: text}) {
+	for _, f := range append(slices.Clone(files), scenario.File{Name: generatedScenarioFile, Text: text}) {
 		if err := os.WriteFile(filepath.Join(dir, f.Name), []byte(f.Text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -179,15 +179,15 @@ func writeScenario(t *testing.T, files []scenario.File, text string) (dir string
 	return dir
 }
 
-const statusFile = "status.txt"
+const processStatusFile = "status.txt"
 
-// mainWithPeakMemory runs the program like main, and then saves the process's peak memory in
-// statusFile. The peak that a parent gets from wait4 is of no use here, because it starts at the
-// size of the parent.
+// mainWithPeakMemory runs the program like main, and then saves the process's peak memory use in
+// processStatusFile. The parent process cannot use the peak that wait4 reports, because that value
+// starts at the parent's own memory size.
 func mainWithPeakMemory() {
 	code := run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	if status, err := os.ReadFile("/proc/self/status"); err == nil {
-		if err := os.WriteFile(statusFile, status, 0o600); err != nil {
+		if err := os.WriteFile(processStatusFile, status, 0o600); err != nil {
 			panic(err)
 		}
 	}
@@ -195,8 +195,8 @@ func mainWithPeakMemory() {
 }
 
 var (
-	errResourceLimit = errors.New("over the limit of 1 GB and 2 minutes of CPU time")
-	errRejected      = errors.New("the scenario is rejected")
+	errResourceLimit    = errors.New("over the limit of 1 GB and 2 minutes of CPU time")
+	errScenarioRejected = errors.New("the scenario is rejected")
 )
 
 // runInSubprocess runs a kafkasim command on a scenario in a separate process. It returns an error
@@ -211,23 +211,23 @@ func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...s
 	printed, _ := cmd.CombinedOutput()         // the exit code is checked below
 	output = string(printed)
 	state := cmd.ProcessState
-	status, _ := os.ReadFile(filepath.Join(cmd.Dir, statusFile)) // missing after a crash, and without /proc
+	status, _ := os.ReadFile(filepath.Join(cmd.Dir, processStatusFile)) // missing after a crash, and without /proc
 	var peak int64
 	if _, rest, found := strings.Cut(string(status), "VmHWM:"); found {
 		peak, _ = strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
 		peak <<= 10 // convert KiB to bytes
 	}
 	t.Logf("%s: exit code %d, %.2f s, %d MB", args[0], state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds(), peak/1e6)
-	// Nine repeated digits indicate a rounding error, except in a durability such as 99.99999999989
-	// %.
+	// Detect badly formatted numbers in the output. Nine consecutive zeros or nines in a fraction
+	// indicate a floating-point rounding error, except in a durability such as 99.99999999989%.
 	misprint := regexp.MustCompile(`\bNaN\b|[+-]Inf\b|%!\w\(|\.\d*0{9}|\b(\d|[0-8]\d|9[0-8]|\d{3,})\.\d*9{9}|\b1 (members|brokers|partitions|consumers|pods)\b`)
 	written, readErr := os.ReadFile(filepath.Join(cmd.Dir, "out.json"))
 	switch code := state.ExitCode(); {
 	case peak > 1e9 || !state.Exited():
 		return output, errResourceLimit
-	case code == exitInvalid:
-		return output, errRejected
-	case code != exitOK && code != exitFailed && code != exitInconclusive:
+	case code == exitInvalidInput:
+		return output, errScenarioRejected
+	case code != exitOK && code != exitObjectiveFailed && code != exitInconclusive:
 		return output, fmt.Errorf("exit code %d%s", code, regexp.MustCompile(` \(\S+\.go:\d+\)`).FindString(output))
 	case misprint.MatchString(output):
 		return output, fmt.Errorf("the output contains %q", misprint.FindString(output))

@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// groupHelpCommands lists the named commands first in the help, because new users need them most.
+// arrangeCommandsInHelp lists the named commands first in the help, because new users need them most.
 // It also installs the usage template, which ends with the exit codes.
-func groupHelpCommands(root *cobra.Command, first ...string) {
+func arrangeCommandsInHelp(root *cobra.Command, first ...string) {
 	root.AddGroup(&cobra.Group{ID: "first", Title: "To begin with:"}, &cobra.Group{ID: "more", Title: "More:"})
 	for _, c := range root.Commands() {
 		c.GroupID = "more"

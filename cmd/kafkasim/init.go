@@ -87,7 +87,7 @@ func checkNotExists(path string) error {
 
 // writeNewScenario writes a scenario to a new file and prints how to run it.
 func (s *session) writeNewScenario(path string, text []byte) error {
-	f, err := s.files.create(path)
+	f, err := s.files.createOutput(path)
 	if err != nil {
 		return err
 	}

@@ -23,10 +23,10 @@ import (
 // fromClusterFlags holds the flags of `kafkasim init --from-cluster`: which live cluster to
 // describe and how to measure its traffic.
 type fromClusterFlags struct {
-	address           string
-	commandConfigPath string        // client.properties file; "" for an unauthenticated connection
-	sampleInterval    time.Duration // time between two samples of the log end offsets; 0 takes one sample
-	timeout           time.Duration // for all requests, in addition to sampleInterval
+	brokerAddress        string
+	commandConfigPath    string        // client.properties file; "" for an unauthenticated connection
+	offsetSampleInterval time.Duration // time between two samples of the log end offsets; 0 takes one sample
+	timeout              time.Duration // time limit for all requests to the cluster, on top of offsetSampleInterval
 
 	prometheusURL       string // source of the cluster's metric history; "" for none
 	prometheusLoginPath string // file with a bearer token or NAME:PASSWORD
@@ -36,9 +36,9 @@ type fromClusterFlags struct {
 }
 
 func (f *fromClusterFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.address, "from-cluster", "", "describe the cluster that the broker at `HOST:PORT` belongs to")
+	cmd.Flags().StringVar(&f.brokerAddress, "from-cluster", "", "describe the cluster that the broker at `HOST:PORT` belongs to")
 	cmd.Flags().StringVar(&f.commandConfigPath, "command-config", "", "log in as Kafka's own tools do with this `FILE`: TLS, SASL")
-	cmd.Flags().DurationVar(&f.sampleInterval, "look", 0, "take rates from two looks at the ends of the logs, this long apart, as in 10s")
+	cmd.Flags().DurationVar(&f.offsetSampleInterval, "look", 0, "take rates from two looks at the ends of the logs, this long apart, as in 10s")
 	cmd.Flags().StringVar(&f.prometheusURL, "prometheus", "", "take rates, lag and members from the Prometheus at `URL`, into a table beside the scenario")
 	cmd.Flags().StringVar(&f.prometheusLoginPath, "prometheus-login", "", "log in to Prometheus with what `FILE` has: a bearer token, or NAME:PASSWORD")
 	cmd.Flags().StringVar(&f.prometheusTenant, "prometheus-tenant", "", "send this tenant `ID` in the X-Scope-OrgID header, as Mimir and Cortex require")
@@ -56,16 +56,16 @@ func (f *fromClusterFlags) isRequested(cmd *cobra.Command) bool {
 
 // validate returns an error if a flag is out of range or lacks a flag that it depends on.
 func (f *fromClusterFlags) validate() error {
-	if f.address == "" {
+	if f.brokerAddress == "" {
 		return errors.New("--command-config, --look, --prometheus and --timeout belong to --from-cluster HOST:PORT")
 	}
-	host, port, err := net.SplitHostPort(f.address)
+	host, port, err := net.SplitHostPort(f.brokerAddress)
 	number, portErr := strconv.Atoi(port)
 	switch {
 	case err != nil || host == "" || portErr != nil || number < 1 || number > 65535:
-		return fmt.Errorf("--from-cluster %q is no address of a broker; write HOST:PORT, as in localhost:9092", f.address)
-	case f.sampleInterval < 0 || f.sampleInterval > 24*time.Hour:
-		return fmt.Errorf("--look %v is out of range; it must be from 0s to 24h", f.sampleInterval)
+		return fmt.Errorf("--from-cluster %q is no address of a broker; write HOST:PORT, as in localhost:9092", f.brokerAddress)
+	case f.offsetSampleInterval < 0 || f.offsetSampleInterval > 24*time.Hour:
+		return fmt.Errorf("--look %v is out of range; it must be from 0s to 24h", f.offsetSampleInterval)
 	case f.timeout <= 0:
 		return fmt.Errorf("--timeout %v is out of range; it must be more than 0s", f.timeout)
 	case f.prometheusURL == "" && f.prometheusLoginPath+f.prometheusTenant+f.prometheusLabels+f.lookback != "":
@@ -74,9 +74,9 @@ func (f *fromClusterFlags) validate() error {
 	return nil
 }
 
-// readLogin reads the TLS and SASL settings from a client.properties file. An empty path means a
+// readClientCredentials reads the TLS and SASL settings from a client.properties file. An empty path means a
 // plaintext connection without authentication.
-func (s *session) readLogin(config string) (login.Login, error) {
+func (s *session) readClientCredentials(config string) (login.Login, error) {
 	if config == "" {
 		return login.Login{}, nil
 	}
@@ -84,9 +84,9 @@ func (s *session) readLogin(config string) (login.Login, error) {
 	if err != nil {
 		return login.Login{}, usageError(fmt.Errorf("cannot read the login: %w", err))
 	}
-	credentials, err := login.Read(config, text, func(path string) ([]byte, error) { return s.files.read(path, maxInputBytes) })
+	credentials, err := login.ParseClientProperties(config, text, func(path string) ([]byte, error) { return s.files.read(path, maxInputBytes) })
 	if err != nil {
-		return login.Login{}, &exitError{exitInvalid, err}
+		return login.Login{}, &exitError{exitInvalidInput, err}
 	}
 	return credentials, nil
 }
@@ -97,20 +97,20 @@ func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFla
 	if err := flags.validate(); err != nil {
 		return nil, usageError(err)
 	}
-	history, err := s.newHistoryQuery(flags, target)
+	history, err := s.newMetricHistoryQuery(flags, target)
 	if err != nil {
 		return nil, err
 	}
-	credentials, err := s.readLogin(flags.commandConfigPath)
+	credentials, err := s.readClientCredentials(flags.commandConfigPath)
 	if err != nil {
 		return nil, err
 	}
-	limited, stop := context.WithTimeout(ctx, flags.timeout+flags.sampleInterval)
+	limited, stop := context.WithTimeout(ctx, flags.timeout+flags.offsetSampleInterval)
 	defer stop()
-	if flags.sampleInterval > 0 {
-		s.logf("looking at %s for %v", flags.address, flags.sampleInterval)
+	if flags.offsetSampleInterval > 0 {
+		s.logf("looking at %s for %v", flags.brokerAddress, flags.offsetSampleInterval)
 	}
-	cluster, err := describe.Fetch(limited, flags.address, credentials, flags.sampleInterval)
+	cluster, err := describe.Fetch(limited, flags.brokerAddress, credentials, flags.offsetSampleInterval)
 	if err == nil && history != nil {
 		cluster.HistoryFile = filepath.Base(history.csvPath)
 		err = cluster.FetchHistory(limited, history.prometheus, flags.prometheusLabels, history.lookback)
@@ -121,41 +121,41 @@ func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFla
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range cluster.Unavailable {
+	for _, text := range cluster.FetchProblems {
 		s.logf("unknown: %s", text)
 	}
-	for _, text := range cluster.Warnings {
+	for _, text := range cluster.HistoryWarnings {
 		s.logf("warning: %s", text)
 	}
-	text, err := cluster.Scenario()
+	text, err := cluster.ScenarioYAML()
 	if err != nil || history == nil {
 		return text, err
 	}
-	f, err := s.files.create(history.csvPath)
+	f, err := s.files.createOutput(history.csvPath)
 	if err != nil {
 		return nil, err
 	}
 	return text, f.commit(cluster.HistoryCSV())
 }
 
-// A historyQuery describes the metric history to fetch from Prometheus and the CSV file to store it
-// in.
-type historyQuery struct {
+// A metricHistoryQuery describes the metric history to fetch from Prometheus and the CSV file to
+// store it in.
+type metricHistoryQuery struct {
 	prometheus *monitor.Prometheus
 	lookback   time.Duration
 	csvPath    string
 }
 
-// newHistoryQuery validates the Prometheus flags and builds the query. It returns nil if
+// newMetricHistoryQuery validates the Prometheus flags and builds the query. It returns nil if
 // --prometheus was not given.
-func (s *session) newHistoryQuery(flags *fromClusterFlags, target string) (*historyQuery, error) {
+func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) (*metricHistoryQuery, error) {
 	if flags.prometheusURL == "" {
 		return nil, nil //nolint:nilnil // nobody is asked
 	}
 	if target == "" {
 		return nil, usageError(errors.New("--prometheus writes a table beside the scenario; name the scenario's file"))
 	}
-	p := &historyQuery{csvPath: strings.TrimSuffix(target, filepath.Ext(target)) + ".measured.csv"}
+	p := &metricHistoryQuery{csvPath: strings.TrimSuffix(target, filepath.Ext(target)) + ".measured.csv"}
 	if err := checkNotExists(p.csvPath); err != nil {
 		return nil, err
 	}

@@ -17,8 +17,9 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// TestInitFromCluster checks that init describes a live cluster as a scenario. Unknown rates are
-// marked fill-in, and --look measures them so that no marks remain.
+// TestInitFromCluster checks that `kafkasim init` describes a live cluster as a scenario. Unknown
+// producer rates are written as the placeholder "fill-in". With --look the rates are measured, so
+// no placeholder remains.
 func TestInitFromCluster(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.SeedTopics(2, "events"))
 	if err != nil {
@@ -28,8 +29,8 @@ func TestInitFromCluster(t *testing.T) {
 	address := cluster.ListenAddrs()[0]
 
 	path := filepath.Join(t.TempDir(), "found.yaml")
-	got := execute(nil, "init", "--from-cluster", address, path)
-	if got.code != exitOK || got.stdout != "" || !strings.Contains(got.stderr, "fill in what it marks") {
+	got := executeCommand(nil, "init", "--from-cluster", address, path)
+	if got.exitCode != exitOK || got.stdout != "" || !strings.Contains(got.stderr, "fill in what it marks") {
 		t.Fatalf("%+v", got)
 	}
 	text, err := os.ReadFile(path)
@@ -39,15 +40,15 @@ func TestInitFromCluster(t *testing.T) {
 	if !strings.Contains(string(text), "name: events") || !strings.Contains(string(text), "rate: fill-in") {
 		t.Errorf("the file is\n%s", text)
 	}
-	if got := execute(nil, "validate", path); got.code != exitInvalid || !strings.Contains(got.stdout, `rate: "fill-in" is not a rate`) {
+	if got := executeCommand(nil, "validate", path); got.exitCode != exitInvalidInput || !strings.Contains(got.stdout, `rate: "fill-in" is not a rate`) {
 		t.Errorf("%+v", got)
 	}
-	if got := execute(nil, "validate", path, "--set", "producers.events.rate=100/s"); got.code != exitOK {
+	if got := executeCommand(nil, "validate", path, "--set", "producers.events.rate=100/s"); got.exitCode != exitOK {
 		t.Errorf("filled in it is not valid: %+v", got)
 	}
 
-	got = execute(nil, "init", "--from-cluster", address, "--look", "50ms")
-	if got.code != exitOK || !strings.Contains(got.stdout, "# Nobody wrote to events") || strings.Contains(got.stdout, "fill-in") {
+	got = executeCommand(nil, "init", "--from-cluster", address, "--look", "50ms")
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, "# Nobody wrote to events") || strings.Contains(got.stdout, "fill-in") {
 		t.Errorf("%+v", got)
 	}
 }
@@ -62,8 +63,8 @@ func TestInterruptedInitWritesNoFile(t *testing.T) {
 	t.Cleanup(cluster.Close)
 	path := filepath.Join(t.TempDir(), "found.yaml")
 	time.AfterFunc(500*time.Millisecond, func() { sendInterrupt(t) })
-	got := execute(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--look", "1h", path)
-	if got.code != exitInterrupted || !strings.Contains(got.stderr, "interrupted before the cluster was described; nothing is written") {
+	got := executeCommand(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--look", "1h", path)
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "interrupted before the cluster was described; nothing is written") {
 		t.Errorf("%+v", got)
 	}
 	if _, err := os.Lstat(path); !os.IsNotExist(err) {
@@ -87,7 +88,7 @@ func startFakePrometheus(t *testing.T, token string) (address string) {
 		for at := from; at <= to; at += step {
 			value := 200
 			if from == to {
-				value = 1 // a query for a single instant counts series
+				value = 1 // kafkasim uses single-instant queries to count series, so report one series
 			}
 			values = append(values, fmt.Sprintf(`[%d, "%d"]`, at, value))
 		}
@@ -101,8 +102,10 @@ func startFakePrometheus(t *testing.T, token string) (address string) {
 	return server.URL
 }
 
-// TestInitReportsPartialResponses also checks that the tenant reaches the server.
-func TestInitReportsPartialResponses(t *testing.T) {
+// TestInitWarnsAboutPartialPrometheusResponses checks that `kafkasim init` passes on Prometheus's
+// warnings about incomplete data. It also checks that the --prometheus-tenant value is sent to the
+// server.
+func TestInitWarnsAboutPartialPrometheusResponses(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
 	if err != nil {
 		t.Fatal(err)
@@ -118,8 +121,8 @@ func TestInitReportsPartialResponses(t *testing.T) {
 	}))
 	t.Cleanup(server.Close)
 	path := filepath.Join(t.TempDir(), "mine.yaml")
-	got := execute(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", server.URL, "--prometheus-tenant", "team-a", path)
-	if got.code != exitOK || strings.Count(got.stderr, "warning: Prometheus returned a warning: a store did not answer") != 1 {
+	got := executeCommand(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", server.URL, "--prometheus-tenant", "team-a", path)
+	if got.exitCode != exitOK || strings.Count(got.stderr, "warning: Prometheus returned a warning: a store did not answer") != 1 {
 		t.Fatalf("%+v", got)
 	}
 	if text, err := os.ReadFile(path); err != nil || !strings.Contains(string(text), "# Warning: Prometheus returned a partial response") {
@@ -141,24 +144,24 @@ func TestInitFromPrometheus(t *testing.T) {
 		t.Fatal(err)
 	}
 	args := []string{"init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", startFakePrometheus(t, "hunter2"), path}
-	if got := execute(nil, args...); got.code != exitRuntimeError || !strings.Contains(got.stderr, "refuses the login (401); --prometheus-login names a file") {
+	if got := executeCommand(nil, args...); got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "refuses the login (401); --prometheus-login names a file") {
 		t.Errorf("without a token: %+v", got)
 	}
 	args = append(args, "--prometheus-login", token)
-	if got := execute(nil, args...); got.code != exitOK || !strings.Contains(got.stderr, "runs it") || strings.Contains(got.stderr, "hunter2") {
+	if got := executeCommand(nil, args...); got.exitCode != exitOK || !strings.Contains(got.stderr, "runs it") || strings.Contains(got.stderr, "hunter2") {
 		t.Fatalf("%+v", got)
 	}
-	got := execute(models.Simulate, "run", path, "--quiet", "--runs", "2", "--json", "-")
-	if got.code != exitOK || !strings.Contains(got.stdout, `"plane": "flow"`) || strings.Contains(got.stdout, "hunter2") {
+	got := executeCommand(models.Simulate, "run", path, "--quiet", "--runs", "2", "--json", "-")
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, `"plane": "flow"`) || strings.Contains(got.stdout, "hunter2") {
 		t.Errorf("%+v", got)
 	}
-	if got := execute(models.Simulate, "compare", path, "--with", measured, "--runs", "2", "--quiet"); got.code != exitOK || !strings.Contains(got.stdout, "Records in, all together: the same.") {
+	if got := executeCommand(models.Simulate, "compare", path, "--with", measured, "--runs", "2", "--quiet"); got.exitCode != exitOK || !strings.Contains(got.stdout, "Records in, all together: the same.") {
 		t.Errorf("%+v", got)
 	}
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
-	if got := execute(nil, args...); got.code != exitUsage || !strings.Contains(got.stderr, "mine.measured.csv exists already, and is left as it is") {
+	if got := executeCommand(nil, args...); got.exitCode != exitUsage || !strings.Contains(got.stderr, "mine.measured.csv exists already, and is left as it is") {
 		t.Errorf("where there is a table: %+v", got)
 	}
 }

@@ -32,7 +32,7 @@ func (s *session) scenarioFromConfigFile(configPath, target string) ([]byte, err
 	for i := range problems { // omit positions: they refer to a scenario that was never written
 		messages[i] = problems[i].Message
 	}
-	return nil, &exitError{exitInvalid, errors.New("no scenario comes of that:\n" + strings.Join(slices.Compact(messages), "\n"))}
+	return nil, &exitError{exitInvalidInput, errors.New("no scenario comes of that:\n" + strings.Join(slices.Compact(messages), "\n"))}
 }
 
 // pathRelativeToScenario returns path relative to the directory of the scenario file target, or an

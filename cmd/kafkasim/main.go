@@ -12,8 +12,8 @@ import (
 )
 
 func main() {
-	// Make fatal runtime errors, such as running out of memory, end the process with SIGABRT. Go's
-	// default exit code, 2, means a usage error here.
+	// Make fatal runtime errors, such as running out of memory, end the process with SIGABRT. By
+	// default Go would exit with code 2, which kafkasim reserves for usage errors.
 	debug.SetTraceback("crash")
 	os.Exit(run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
@@ -21,6 +21,6 @@ func main() {
 // run executes the command line in args with the real dependencies and returns the exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	return program{
-		simulate: withMemoryLimit(models.Simulate), simulatePart: simulatePartWithMemoryLimit, measure: measureKafka, checkMeasurable: checkMeasurable, measureHealthy: measureHealthy, getenv: os.Getenv,
+		simulate: withMemoryLimit(models.Simulate), simulateRunRange: simulateRunRangeWithMemoryLimit, measureOnRealKafka: measureKafka, checkMeasurable: checkMeasurable, measureHealthyCluster: measureHealthy, getenv: os.Getenv,
 	}.run(ctx, args, stdin, stdout, stderr)
 }

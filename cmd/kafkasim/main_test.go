@@ -12,7 +12,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"kafkasim": docsMain, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory})
+	testscript.Main(m, map[string]func(){"kafkasim": mainForDocCommands, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory})
 }
 
 // TestScripts runs the shell-like test scripts in testdata/*.txtar.

@@ -14,19 +14,19 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A measureFunc runs a scenario on real Kafka. The production implementation is measureKafka.
-type measureFunc func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error)
+// A measureKafkaFunc runs a scenario on real Kafka. The production implementation is measureKafka.
+type measureKafkaFunc func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error)
 
 // realKafkaOptions holds the options shared by all commands that run real Kafka.
 type realKafkaOptions struct {
 	image              string // container image; "" for the default
 	repetitions        int
-	maxRetries         int // extra repetitions allowed to replace disturbed ones
+	maxRetries         int // how many repetitions may be rerun because of outside interference on the host
 	seed               uint64
 	includeJavaClients bool      // also calibrate Java clients, if the image has them
 	artifactDir        string    // directory for raw observations; "" to discard them
-	log                io.Writer // receives one line per step
-	engineLog          io.Writer // receives container engine messages; nil means use log
+	progressLog        io.Writer // receives progress messages, one line for each stage of the measurement
+	engineLog          io.Writer // receives container engine messages; nil means use progressLog
 }
 
 // measureOptions holds the flags of `kafkasim measure`.
@@ -62,7 +62,7 @@ func (s *session) measureCommand() *cobra.Command {
 			return s.measureScenario(cmd.Context(), args[0], o)
 		},
 	}
-	addSetFlag(cmd, &o.overrides)
+	addOverrideFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed of arrivals and keys, a `NUMBER`, instead of the scenario's")
 	flags.IntVar(&o.repetitions, "repetitions", 3, "how often it is run, a `NUMBER`")
@@ -71,7 +71,7 @@ func (s *session) measureCommand() *cobra.Command {
 	o.report.addFlags(cmd)
 	flags.StringVar(&o.artifactDir, "keep", "", "keep journals, metadata logs and the brokers' and controllers' logs in `DIRECTORY`")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	s.addFullFlag(cmd)
+	s.addFullOutputFlag(cmd)
 	return cmd
 }
 
@@ -86,18 +86,18 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 		return err
 	}
 	spec := specs[0]
-	file, err := s.files.create(o.jsonPath)
+	file, err := s.files.createOutput(o.jsonPath)
 	if err != nil {
 		return err
 	}
 	if err := o.report.createFile(s); err != nil {
 		return err
 	}
-	kafka := realKafkaOptions{image: o.image, repetitions: o.repetitions, seed: spec.Seed, artifactDir: o.artifactDir, log: s.stderr}
+	kafka := realKafkaOptions{image: o.image, repetitions: o.repetitions, seed: spec.Seed, artifactDir: o.artifactDir, progressLog: s.stderr}
 	if o.quiet {
-		kafka.log = io.Discard
+		kafka.progressLog = io.Discard
 	}
-	set, runError := s.measure(ctx, spec, kafka)
+	set, runError := s.measureOnRealKafka(ctx, spec, kafka)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if set == nil || set.Replications == 0 {
 		if interrupted {
@@ -106,7 +106,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 		return runError
 	}
 	objectives.Evaluate(set, spec)
-	s.files.setPartial(set.Partial)
+	s.files.setResultPartial(set.Partial)
 	err = errors.Join(s.writeResult(set, o.jsonPath, file), o.report.write(s, o.quiet, htmlWriter(set)))
 	switch {
 	case err != nil:
@@ -116,5 +116,5 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	case runError != nil:
 		return runError
 	}
-	return silentExit(objectives.ExitCode(set.Objectives))
+	return silentExitError(objectives.ExitCode(set.Objectives))
 }

@@ -24,24 +24,25 @@ func withMemoryLimit(simulate models.Simulator) models.Simulator {
 	}
 }
 
-// simulatePartWithMemoryLimit calls models.SimulatePart with the parallelism limited to what fits
+// simulateRunRangeWithMemoryLimit calls models.SimulateRunRange with the parallelism limited to what fits
 // in memory.
-func simulatePartWithMemoryLimit(ctx context.Context, spec *scenario.Spec, options models.Options, span part.Span) (*part.Recorder, error) {
+func simulateRunRangeWithMemoryLimit(ctx context.Context, spec *scenario.Spec, options models.Options, runRange part.RunRange) (*part.Recorder, error) {
 	options.Workers = workerCount(spec, options)
-	return models.SimulatePart(ctx, spec, options, span)
+	return models.SimulateRunRange(ctx, spec, options, runRange)
 }
 
 func workerCount(spec *scenario.Spec, options models.Options) int {
 	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model != "batch" {
-		return options.Workers // the flow and yearly models store no individual records
+		return options.Workers // the flow and yearly models need little memory: they store no individual records
 	}
-	return workersThatFit(options.Workers, batch.EstimateMemory(spec), freeMemory(os.ReadFile))
+	return workersThatFitInMemory(options.Workers, batch.EstimateMemory(spec), freeMemory(os.ReadFile))
 }
 
-// workersThatFit returns how many replications fit in free memory at once, between 1 and requested.
-// It allows four times the estimate per run, because Go's heap may double between collections and
-// the estimate may be half the true size. A quarter of the memory is left to other processes.
-func workersThatFit(requested int, bytesPerRun, free unit.Bytes) int {
+// workersThatFitInMemory returns how many replications fit in free memory at once, between 1 and
+// requested. It reserves four times bytesPerRun for each, because Go's heap may double between
+// collections and bytesPerRun may underestimate the true size by half. A quarter of the memory is
+// left to other processes.
+func workersThatFitInMemory(requested int, bytesPerRun, free unit.Bytes) int {
 	return max(1, min(requested, int(free/4*3/(4*bytesPerRun))))
 }
 

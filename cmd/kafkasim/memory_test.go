@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// TestLowMemoryLimitsParallelism checks that four times the estimated memory of all concurrent runs
-// fits in three quarters of the free memory.
+// TestLowMemoryLimitsParallelism checks that the number of concurrent runs is reduced when memory
+// is short. Each run reserves four times its estimated memory, and all runs together may use three
+// quarters of the free memory.
 func TestLowMemoryLimitsParallelism(t *testing.T) {
 	t.Parallel()
 	const gib = unit.Bytes(1 << 30)
@@ -24,7 +25,7 @@ func TestLowMemoryLimitsParallelism(t *testing.T) {
 		{requested: 8, bytesPerRun: gib, free: 0, want: 1},
 		{requested: 64, bytesPerRun: gib, free: math.MaxInt64, want: 64},
 	} {
-		if got := workersThatFit(c.requested, c.bytesPerRun, c.free); got != c.want {
+		if got := workersThatFitInMemory(c.requested, c.bytesPerRun, c.free); got != c.want {
 			t.Errorf("%d replications of %d bytes with %d free: %d at a time, want %d", c.requested, c.bytesPerRun, c.free, got, c.want)
 		}
 	}

@@ -36,21 +36,21 @@ func (s *session) mergeCommand() *cobra.Command {
 	o.metrics.addFlags(cmd)
 	o.report.addFlags(cmd)
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	s.addFullFlag(cmd)
+	s.addFullOutputFlag(cmd)
 	return cmd
 }
 
-// runMerge merges the part files into one result and reports it in the same formats as `kafkasim
-// run`.
+// runMerge merges the partial results written by `kafkasim run --part` into one result, and reports
+// it in the same formats as `kafkasim run`.
 func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) error {
 	if err := o.metrics.validate(1); err != nil {
 		return err
 	}
-	parts, err := s.readParts(names)
+	parts, err := s.readPartialResults(names)
 	if err != nil {
 		return err
 	}
-	spec, err := specFromParts(&parts[0].Run)
+	spec, err := specFromPartialResults(&parts[0].Run)
 	if err != nil {
 		return err
 	}
@@ -63,22 +63,23 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 		return err
 	}
 	objectives.Evaluate(set, spec)
-	replayer := replay.Replayer{Spec: spec, Set: set, Model: set.Plane, Cache: &s.incidentCache}
-	// Parts written by an earlier kafkasim version may not replay identically. They are still
-	// merged, but without a root cause.
-	if err := replayer.FindCause(ctx); err != nil && !errors.Is(err, replay.ErrFingerprintMismatch) {
+	replayer := replay.Replayer{Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache}
+	// A run from a partial result that an earlier kafkasim version wrote may not replay
+	// identically. In that case the results are still merged, but no root cause is reported.
+	if err := replayer.FindRootCause(ctx); err != nil && !errors.Is(err, replay.ErrFingerprintMismatch) {
 		return err
 	}
 	if err := s.writeRunOutputs(set, o, out); err != nil {
 		return err
 	}
-	return silentExit(objectives.ExitCode(set.Objectives))
+	return silentExitError(objectives.ExitCode(set.Objectives))
 }
 
-// readParts reads all parts of a run and returns them in order, or reports all their problems at
-// once. An unreadable part is also reported as missing, with the command that recreates it.
-func (s *session) readParts(names []string) ([]*part.Part, error) {
-	var parts []*part.Part
+// readPartialResults reads the files written by `kafkasim run --part` and returns them in run
+// order, or reports all their problems at once. The runs of an unreadable file are also reported as
+// missing, with the command that recreates the file.
+func (s *session) readPartialResults(names []string) ([]*part.PartialResult, error) {
+	var parts []*part.PartialResult
 	var problems []error
 	for _, name := range names {
 		text, err := s.readResult(name)
@@ -97,9 +98,9 @@ func (s *session) readParts(names []string) ([]*part.Part, error) {
 	return sorted, errors.Join(append(problems, err)...)
 }
 
-// specFromParts parses the scenario stored in the part files, which is needed to evaluate its
-// objectives.
-func specFromParts(run *part.Run) (*scenario.Spec, error) {
+// specFromPartialResults parses the scenario stored in the files written by `kafkasim run --part`.
+// The scenario is needed to evaluate the objectives on the merged result.
+func specFromPartialResults(run *part.Run) (*scenario.Spec, error) {
 	about := &run.Header.About
 	spec, err := parseStoredSpec(run.Header.Scenario, about.Text, about.Overrides, run.Files)
 	if err != nil {

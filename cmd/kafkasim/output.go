@@ -9,13 +9,13 @@ import (
 	"syscall"
 )
 
-// A stickyErrorWriter records the first error of the underlying writer and writes nothing
-// afterwards, so that lost output is always detected.
+// A stickyErrorWriter remembers the first error of the underlying writer and writes nothing
+// afterwards. The program checks this error before it exits, so a failed write is never missed.
 type stickyErrorWriter struct {
 	dest         io.Writer
 	mutex        sync.Mutex
 	err          error
-	readerClosed bool // the pipe or terminal has been closed
+	isDestClosed bool // the pipe or terminal has been closed
 }
 
 // Write writes p, or returns the first error that occurred earlier. If the pipe has been closed (as
@@ -24,14 +24,14 @@ func (w *stickyErrorWriter) Write(p []byte) (int, error) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	switch {
-	case w.readerClosed:
+	case w.isDestClosed:
 		return len(p), nil
 	case w.err != nil:
 		return 0, w.err
 	}
 	n, err := w.dest.Write(p)
 	if errors.Is(err, syscall.EPIPE) || errors.Is(err, syscall.EIO) && isDevice(w.dest) {
-		w.readerClosed = true
+		w.isDestClosed = true
 		return len(p), nil
 	}
 	w.err = err
@@ -58,7 +58,7 @@ func (w *stickyErrorWriter) firstError() error {
 
 // writeFile atomically writes the file at path with the output of content.
 func (s *session) writeFile(path string, content func(io.Writer) error) error {
-	f, err := s.files.create(path)
+	f, err := s.files.createOutput(path)
 	if err != nil {
 		return err
 	}

@@ -50,9 +50,9 @@ func setUpInputFiles(t *testing.T) map[string]string {
 		"result.json":   {"run", "small.yaml", "--quiet", "--json", "-"},
 		"baseline.yaml": {"check", "small.yaml", "--quiet", "--update-baseline", "--baseline", "baseline.yaml"},
 	} {
-		got := execute(simulateEmptyResult, args...)
-		if got.code != exitOK {
-			t.Fatalf("%s: exit code %d: %s", args, got.code, got.stderr)
+		got := executeCommand(simulateEmptyResult, args...)
+		if got.exitCode != exitOK {
+			t.Fatalf("%s: exit code %d: %s", args, got.exitCode, got.stderr)
 		}
 		if all[name] = got.stdout; args[0] == "check" {
 			all[name] = mustReadFile(t, name)
@@ -146,9 +146,9 @@ func TestPartialResultDoesNotOverwriteCompleteResult(t *testing.T) {
 		return emptyPartialResult(spec, 2), ctx.Err()
 	}
 	chdirToTempDirWith(t, map[string]string{"result.json": "whole", "page.html": "whole", "empty": ""})
-	got := execute(simulateUntilInterrupt, "run", "leader-crash-acks-1", "--json", "result.json", "--report", "page.html", "--metrics", "empty")
-	if got.code != exitInterrupted {
-		t.Errorf("exit code %d", got.code)
+	got := executeCommand(simulateUntilInterrupt, "run", "leader-crash-acks-1", "--json", "result.json", "--report", "page.html", "--metrics", "empty")
+	if got.exitCode != exitInterrupted {
+		t.Errorf("exit code %d", got.exitCode)
 	}
 	for _, want := range []string{
 		"result.json stays as it was; what is done so far is in result.partial.json", "report: page.partial.html",
@@ -181,13 +181,13 @@ func TestConcurrentBaselineUpdatesKeepAllEntries(t *testing.T) {
 	var done sync.WaitGroup
 	for _, name := range all {
 		done.Go(func() {
-			got := execute(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+			got := executeCommand(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 				barrier.Done()
 				barrier.Wait() // wait until all checks have read the baseline
 				return simulateEmptyResult(ctx, spec, o)
 			}, "check", name+".yaml", "--baseline", "baseline.yaml", "--update-baseline", "--quiet")
-			if got.code != exitOK {
-				t.Errorf("exit code %d: %s", got.code, got.stderr)
+			if got.exitCode != exitOK {
+				t.Errorf("exit code %d: %s", got.exitCode, got.stderr)
 			}
 		})
 	}

@@ -14,19 +14,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestInterruptedPartMustBeRerun checks that an interrupted part file is marked as partial, and
-// that merge rejects it and prints the command to rerun it.
-func TestInterruptedPartMustBeRerun(t *testing.T) {
+// TestMergeRejectsInterruptedPartialResult interrupts `kafkasim run --part` and checks that its
+// output file is marked as incomplete. `kafkasim merge` must reject the file and print the command
+// to rerun it.
+func TestMergeRejectsInterruptedPartialResult(t *testing.T) {
 	effort.SkipIfShort(t)
 	path := filepath.Join(t.TempDir(), "part.json")
-	p := program{getenv: func(string) string { return "" }, simulatePart: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.Span) (*part.Recorder, error) {
+	p := program{getenv: func(string) string { return "" }, simulateRunRange: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.RunRange) (*part.Recorder, error) {
 		o.Progress = func(done, _ int) {
 			if done == 2 {
 				sendInterrupt(t)
 				<-ctx.Done()
 			}
 		}
-		return models.SimulatePart(ctx, spec, o, span)
+		return models.SimulateRunRange(ctx, spec, o, span)
 	}}
 	var stdout, stderr strings.Builder
 	args := []string{"run", "leader-crash-acks-1", "--replications", "40", "--part", "1..20", "--json", path, "--parallel", "1"}
@@ -36,17 +37,17 @@ func TestInterruptedPartMustBeRerun(t *testing.T) {
 	if !strings.Contains(stderr.String(), "has to be run again") || !strings.Contains(mustReadFile(t, path), `"partial": true`) {
 		t.Errorf("neither stderr nor the file may hide that it is partial:\n%s", stderr.String())
 	}
-	got := execute(nil, "merge", path)
+	got := executeCommand(nil, "merge", path)
 	want := regexp.MustCompile(`part.json was interrupted after [2-9] of 20 runs; run it again:\n  ` +
 		`kafkasim run leader-crash-acks-1 --set replications=40 --part 1..20 --json `)
-	if got.code != exitRuntimeError || got.stdout != "" || !want.MatchString(got.stderr) {
-		t.Errorf("exit code %d, want %d; stderr:\n%s", got.code, exitRuntimeError, got.stderr)
+	if got.exitCode != exitRuntimeError || got.stdout != "" || !want.MatchString(got.stderr) {
+		t.Errorf("exit code %d, want %d; stderr:\n%s", got.exitCode, exitRuntimeError, got.stderr)
 	}
 }
 
-// A corrupt part file must fail the whole merge, because a changed byte could alter any number in
-// the result.
-func TestMergeRejectsCorruptPart(t *testing.T) {
+// A corrupt file from `kafkasim run --part` must fail the whole merge, because a changed byte could
+// alter any number in the result.
+func TestMergeRejectsCorruptPartialResult(t *testing.T) {
 	intact := mustReadFile(t, "testdata/part-1.json")
 	data := strings.Index(intact, `"data": "`) + len(`"data": "`)
 	for name, c := range map[string]struct{ text, want string }{
@@ -61,8 +62,8 @@ func TestMergeRejectsCorruptPart(t *testing.T) {
 		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got := execute(nil, "merge", path); got.code != exitRuntimeError || got.stdout != "" || !strings.Contains(got.stderr, c.want) {
-			t.Errorf("%s: exit code %d; stderr:\n%s", name, got.code, got.stderr)
+		if got := executeCommand(nil, "merge", path); got.exitCode != exitRuntimeError || got.stdout != "" || !strings.Contains(got.stderr, c.want) {
+			t.Errorf("%s: exit code %d; stderr:\n%s", name, got.exitCode, got.stderr)
 		}
 	}
 }

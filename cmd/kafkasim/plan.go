@@ -25,8 +25,8 @@ import (
 // planOptions holds the flags of `kafkasim plan`.
 type planOptions struct {
 	ingressRate, retention, localRetention, failureToSurvive, recordSize, consumerRate, catchUpTimes, reReplicationTime string
-	groupCount, replicationFactor                                                                                       int
-	peakToTrough, monthlyGrowthPercent                                                                                  float64
+	consumerGroupCount, replicationFactor                                                                               int
+	peakToTroughRatio, monthlyGrowthPercent                                                                             float64
 	objectives                                                                                                          []string
 	autoscale                                                                                                           bool
 
@@ -35,7 +35,7 @@ type planOptions struct {
 	scenarioOutPath, jsonPath                             string
 	overrides                                             []string
 	skipSimulation, quiet                                 bool
-	maxTime                                               time.Duration // time limit for simulating all plans
+	maxTime                                               time.Duration // time limit for simulating all candidate clusters
 	report                                                reportFlag
 }
 
@@ -43,7 +43,7 @@ type planOptions struct {
 func defaultPlanOptions() planOptions {
 	return planOptions{
 		retention: "7d", failureToSurvive: "zone", recordSize: "1KiB", consumerRate: "10MB/s", catchUpTimes: "10min/30min", reReplicationTime: "2d",
-		groupCount: 1, peakToTrough: 1, monthlyGrowthPercent: 5, machineGlob: "*", maxTime: 55 * time.Second,
+		consumerGroupCount: 1, peakToTroughRatio: 1, monthlyGrowthPercent: 5, machineGlob: "*", maxTime: 55 * time.Second,
 	}
 }
 
@@ -63,8 +63,8 @@ func (s *session) planCommand() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.ingressRate, "in", "", "what producers write at the peak after compression, a `RATE` such as 200MB/s or, in records, 1M/s, or a range such as 150..250MB/s")
-	f.Float64Var(&o.peakToTrough, "swing", o.peakToTrough, "peak over trough of a day, a `NUMBER`; 1: the same all day")
-	f.IntVar(&o.groupCount, "groups", o.groupCount, "a `NUMBER` of consumer groups that read everything")
+	f.Float64Var(&o.peakToTroughRatio, "swing", o.peakToTroughRatio, "peak over trough of a day, a `NUMBER`; 1: the same all day")
+	f.IntVar(&o.consumerGroupCount, "groups", o.consumerGroupCount, "a `NUMBER` of consumer groups that read everything")
 	f.StringVar(&o.retention, "retention", o.retention, "how long records are kept, a `TIME`")
 	f.StringVar(&o.localRetention, "local-retention", "", "how long they stay on disks, a `TIME`; older ones lie in object storage")
 	f.IntVar(&o.replicationFactor, "copies", 0, "the replication factor, a `NUMBER`; without it as many replicas as --survive and objectives of durability take")
@@ -82,7 +82,7 @@ func (s *session) planCommand() *cobra.Command {
 	f.StringVar(&o.addedWorkloadPath, "add", "", "with --cluster: say whether it carries the topics, producers and consumers of `FILE` too; ends with 99 if not")
 	f.StringVar(&o.diskSize, "disk", "", "with --cluster: the `SIZE` of each broker's disks, such as 2TB")
 	f.StringVar(&o.scenarioOutPath, "write", "", "write the cheapest plan as a scenario to `FILE`, for run, check and compare")
-	addSetFlag(cmd, &o.overrides)
+	addOverrideFlag(cmd, &o.overrides)
 	o.report.addFlags(cmd)
 	f.BoolVar(&o.skipSimulation, "no-proof", false, "only the arithmetic: run none of the plans through a day")
 	f.DurationVar(&o.maxTime, "max-time", o.maxTime, "prove plans for at most this `TIME`, and say what is left to prove")
@@ -91,10 +91,11 @@ func (s *session) planCommand() *cobra.Command {
 	return cmd
 }
 
-// A planState is a capacity.Planner together with the scenario file that defines its load.
-type planState struct {
+// A capacityPlanningState is a capacity.Planner together with the scenario file that defines the
+// workload to plan for.
+type capacityPlanningState struct {
 	capacity.Planner
-	loadScenario *scenarioText // nil if the load comes from flags
+	workloadScenario *scenarioText // nil if the workload is given by flags
 }
 
 // runPlan finds the cheapest clusters for the load, verifies them by simulation and writes the
@@ -112,10 +113,10 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 	if err := o.validate(args); err != nil {
 		return err
 	}
-	p := &planState{}
-	p.OutputPath, p.Parse = cmp.Or(o.scenarioOutPath, capacity.PlaceholderPath), p.parsePlanned
+	p := &capacityPlanningState{}
+	p.OutputPath, p.ParseScenario = cmp.Or(o.scenarioOutPath, capacity.PlaceholderOutputPath), p.parsePlannedScenario
 	var err error
-	if p.Catalogue, err = s.loadCatalogue(o); err != nil {
+	if p.Catalogue, err = s.loadMachineCatalogue(o); err != nil {
 		return err
 	}
 	if err := s.fillPlanRequest(p, isFlagSet, args, o); err != nil {
@@ -130,7 +131,7 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 		return err
 	}
 	if len(p.Recommendation.Plans) == 0 {
-		return errors.Join(s.writePlanJSON(o, out.json, p.JSON()), silentExit(exitFailed))
+		return errors.Join(s.writePlanJSON(o, out.json, p.JSON()), silentExitError(exitObjectiveFailed))
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.maxTime)
 	defer cancel()
@@ -143,7 +144,7 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 	if exitErr, err = s.verifyYearlyObjectives(ctx, p, o, exitErr); err != nil {
 		return err
 	}
-	s.files.setPartial(exitCode(exitErr) == exitInterrupted)
+	s.files.setResultPartial(exitCode(exitErr) == exitInterrupted)
 	if err := out.scenario.commit([]byte(p.bestPlanScenario(o.scenarioOutPath))); err != nil {
 		return err
 	}
@@ -176,10 +177,10 @@ func (o *planOptions) validate(args []string) error {
 type planOutputs struct{ json, scenario *outputFile }
 
 func (s *session) createPlanOutputs(o *planOptions) (out planOutputs, err error) {
-	if out.json, err = s.files.create(o.jsonPath); err != nil {
+	if out.json, err = s.files.createOutput(o.jsonPath); err != nil {
 		return out, err
 	}
-	if out.scenario, err = s.files.create(o.scenarioOutPath); err != nil {
+	if out.scenario, err = s.files.createOutput(o.scenarioOutPath); err != nil {
 		return out, err
 	}
 	return out, o.report.createFile(s)
@@ -187,13 +188,13 @@ func (s *session) createPlanOutputs(o *planOptions) (out planOutputs, err error)
 
 // fillPlanRequest sets the planning request in p from the scenario named in args, or from the flags
 // if args is empty.
-func (s *session) fillPlanRequest(p *planState, isFlagSet func(flag string) bool, args []string, o *planOptions) (err error) {
+func (s *session) fillPlanRequest(p *capacityPlanningState, isFlagSet func(flag string) bool, args []string, o *planOptions) (err error) {
 	if len(args) == 0 {
 		p.Objectives = o.objectives
 		if isFlagSet("copies") && o.replicationFactor < 1 {
 			return usageError(fmt.Errorf("--copies %d: there are 1 to 9", o.replicationFactor))
 		}
-		p.Request, p.Load, p.ReplicasReason, err = o.requestFromFlags()
+		p.Request, p.Load, p.ReplicationFactorReason, err = o.planRequestFromFlags()
 		return usageError(err)
 	}
 	for _, flag := range []string{"swing", "groups", "retention", "local-retention", "copies", "objective", "autoscale"} {
@@ -201,36 +202,36 @@ func (s *session) fillPlanRequest(p *planState, isFlagSet func(flag string) bool
 			return usageError(fmt.Errorf("--%s: the scenario says it", flag))
 		}
 	}
-	l, err := s.readPlanLoad(args[0], isFlagSet, o)
+	l, err := s.readPlanWorkload(args[0], isFlagSet, o)
 	if err != nil {
 		return err
 	}
-	p.loadScenario, p.Source, p.Spec, p.LoadAssumption = &l.input, l.input.source, l.spec, l.assumption
-	if p.Request, err = o.requestFromSpec(p.Spec); err != nil {
+	p.workloadScenario, p.ScenarioSource, p.Spec, p.LoadAssumption = &l.scenarioText, l.scenarioText.source, l.spec, l.assumedLoadNote
+	if p.Request, err = o.planRequestFromSpec(p.Spec); err != nil {
 		return usageError(err)
 	}
-	p.Request.LowFactor, p.Request.HighFactor = l.lowFactor, l.highFactor
+	p.Request.LowLoadFactor, p.Request.HighLoadFactor = l.minLoadFactor, l.maxLoadFactor
 	return nil
 }
 
-// bestPlanScenario returns the best plan as a scenario to be saved at path. References to files in
-// the input scenario are rewritten so that they resolve from path.
-func (p *planState) bestPlanScenario(path string) string {
-	text := p.Scenario(&p.Recommendation.Plans[0])
-	if p.loadScenario == nil {
+// bestPlanScenario returns the recommended cluster as the text of a scenario to be saved at path.
+// References to files in the input scenario are rewritten so that they resolve from path.
+func (p *capacityPlanningState) bestPlanScenario(path string) string {
+	text := p.ScenarioYAML(&p.Recommendation.Plans[0])
+	if p.workloadScenario == nil {
 		return text
 	}
 	return plan.RewriteFilePaths(text, p.Spec.Files, func(name string) string {
-		resolved := filepath.Join(filepath.Dir(p.loadScenario.name), name)
-		if filepath.IsAbs(name) || pathRelativeToScenario(p.loadScenario.name, resolved) == pathRelativeToScenario(path, resolved) {
+		resolved := filepath.Join(filepath.Dir(p.workloadScenario.name), name)
+		if filepath.IsAbs(name) || pathRelativeToScenario(p.workloadScenario.name, resolved) == pathRelativeToScenario(path, resolved) {
 			return name
 		}
 		return pathRelativeToScenario(path, resolved)
 	})
 }
 
-// loadCatalogue returns the AWS or user-supplied machine catalogue, filtered by --machines.
-func (s *session) loadCatalogue(o *planOptions) (*plan.Catalogue, error) {
+// loadMachineCatalogue returns the AWS or user-supplied machine catalogue, filtered by --machines.
+func (s *session) loadMachineCatalogue(o *planOptions) (*plan.Catalogue, error) {
 	c := plan.AWSCatalogue()
 	if o.cataloguePath != "" {
 		text, err := s.files.read(o.cataloguePath, maxInputBytes)
@@ -238,7 +239,7 @@ func (s *session) loadCatalogue(o *planOptions) (*plan.Catalogue, error) {
 			return nil, fmt.Errorf("cannot read the catalogue: %w", err)
 		}
 		if c, err = plan.ParseCatalogue(text); err != nil {
-			return nil, &exitError{exitInvalid, fmt.Errorf("%s: %w", o.cataloguePath, err)}
+			return nil, &exitError{exitInvalidInput, fmt.Errorf("%s: %w", o.cataloguePath, err)}
 		}
 	}
 	var names []string
@@ -267,13 +268,13 @@ func (e *flagErrors) add(flag string, err error) {
 	}
 }
 
-// requestFromFlags builds the planning request and the load from the flags, and reports all invalid
+// planRequestFromFlags builds the planning request and the load from the flags, and reports all invalid
 // flags together. If it chooses the replication factor itself, replicasReason explains the choice.
-func (o *planOptions) requestFromFlags() (q *plan.Request, l plan.DailyLoad, replicasReason string, err error) {
+func (o *planOptions) planRequestFromFlags() (q *plan.Request, l plan.DailyLoad, replicasReason string, err error) {
 	var errs flagErrors
 	recordSize, err := quantity.ParseSize(o.recordSize)
 	errs.add("record", err)
-	q = o.baseRequest(recordSize, &errs)
+	q = o.basePlanRequest(recordSize, &errs)
 	low, likely, high, err := parseRateRange(o.ingressRate, recordSize)
 	errs.add("in", err)
 	retention, err := quantity.ParseDuration(o.retention)
@@ -282,16 +283,16 @@ func (o *planOptions) requestFromFlags() (q *plan.Request, l plan.DailyLoad, rep
 	}
 	errs.add("retention", err)
 	switch {
-	case o.peakToTrough < 1:
-		errs.add("swing", fmt.Errorf("%g: the peak is at least as high as the trough", o.peakToTrough))
-	case o.groupCount < 0 || o.groupCount > 100:
-		errs.add("groups", fmt.Errorf("%d: there are 0 to 100", o.groupCount))
+	case o.peakToTroughRatio < 1:
+		errs.add("swing", fmt.Errorf("%g: the peak is at least as high as the trough", o.peakToTroughRatio))
+	case o.consumerGroupCount < 0 || o.consumerGroupCount > 100:
+		errs.add("groups", fmt.Errorf("%d: there are 0 to 100", o.consumerGroupCount))
 	case o.replicationFactor < 0 || o.replicationFactor > 9:
 		errs.add("copies", fmt.Errorf("%d: there are 1 to 9", o.replicationFactor))
 	case o.replicationFactor == 1 && q.Demand.ToleratedFailure != plan.Healthy:
 		errs.add("copies", errors.New("what has one replica is down with its broker; ask for --survive nothing, or for more replicas"))
 	}
-	l = plan.DailyLoad{Peak: likely, PeakToTrough: o.peakToTrough, Retention: retention}
+	l = plan.DailyLoad{Peak: likely, PeakToTrough: o.peakToTroughRatio, Retention: retention}
 	if o.localRetention != "" {
 		l.LocalRetention, err = quantity.ParseDuration(o.localRetention)
 		if err == nil && (l.LocalRetention <= 0 || l.LocalRetention > retention) {
@@ -299,26 +300,26 @@ func (o *planOptions) requestFromFlags() (q *plan.Request, l plan.DailyLoad, rep
 		}
 		errs.add("local-retention", err)
 	}
-	required, err := parseObjectives(o.objectives, o.groupCount)
+	required, err := parseObjectives(o.objectives, o.consumerGroupCount)
 	errs.add("objective", err)
 	if len(errs) > 0 {
 		return nil, l, "", errors.Join(errs...)
 	}
 	q.Demand.ApplyObjectives(required)
-	q.Demand.ReplicationFactor, q.Demand.Groups = float64(o.replicationFactor), float64(o.groupCount)
-	q.Demand.Autoscaled = o.autoscale && o.groupCount > 0
+	q.Demand.ReplicationFactor, q.Demand.ConsumerGroupsPerByte = float64(o.replicationFactor), float64(o.consumerGroupCount)
+	q.Demand.Autoscaled = o.autoscale && o.consumerGroupCount > 0
 	q.Demand.SetLoad(l)
 	if o.replicationFactor == 0 {
 		replicasReason = q.Demand.ChooseReplicationFactor(required)
 	}
-	q.LowFactor, q.HighFactor = float64(low/likely), float64(high/likely)
+	q.LowLoadFactor, q.HighLoadFactor = float64(low/likely), float64(high/likely)
 	return q, l, replicasReason, nil
 }
 
-// requestFromSpec builds the planning request for the load and objectives of a scenario.
-func (o *planOptions) requestFromSpec(spec *scenario.Spec) (*plan.Request, error) {
+// planRequestFromSpec builds the planning request for the load and objectives of a scenario.
+func (o *planOptions) planRequestFromSpec(spec *scenario.Spec) (*plan.Request, error) {
 	var errs flagErrors
-	q := o.baseRequest(unit.KiB, &errs)
+	q := o.basePlanRequest(unit.KiB, &errs)
 	if len(errs) > 0 {
 		return nil, errors.Join(errs...)
 	}
@@ -332,19 +333,19 @@ func (o *planOptions) requestFromSpec(spec *scenario.Spec) (*plan.Request, error
 	return q, nil
 }
 
-// baseRequest returns a planning request with the flags that apply whether the load comes from
+// basePlanRequest returns a planning request with the flags that apply whether the load comes from
 // flags or from a scenario. It appends invalid flags to errs.
-func (o *planOptions) baseRequest(recordSize unit.Bytes, errs *flagErrors) *plan.Request {
-	q := &plan.Request{LowFactor: 1, HighFactor: 1, MonthlyGrowth: o.monthlyGrowthPercent / 100, Demand: plan.Demand{RecordSize: recordSize, Zones: 3}}
+func (o *planOptions) basePlanRequest(recordSize unit.Bytes, errs *flagErrors) *plan.Request {
+	q := &plan.Request{LowLoadFactor: 1, HighLoadFactor: 1, MonthlyGrowth: o.monthlyGrowthPercent / 100, Demand: plan.Demand{RecordSize: recordSize, Zones: 3}}
 	d := &q.Demand
 	var err error
 	d.ConsumerThroughput, err = parseRate(o.consumerRate, recordSize)
 	errs.add("member", err)
-	d.ConsumerOutage, d.CatchUpTime, err = parseCatchUp(o.catchUpTimes)
+	d.ToleratedConsumerOutage, d.MaxCatchUpTime, err = parseCatchUpTimes(o.catchUpTimes)
 	errs.add("catch-up", err)
-	d.RereplicationTime, err = quantity.ParseDuration(o.reReplicationTime)
+	d.MaxRereplicationTime, err = quantity.ParseDuration(o.reReplicationTime)
 	errs.add("refill", err)
-	d.ToleratedFailure, err = parseSurvive(o.failureToSurvive)
+	d.ToleratedFailure, err = parseFailureToSurvive(o.failureToSurvive)
 	errs.add("survive", err)
 	if o.monthlyGrowthPercent <= 0 || o.monthlyGrowthPercent > 1000 {
 		errs.add("growth", fmt.Errorf("%g is out of range; it must be above 0 and at most 1000", o.monthlyGrowthPercent))
@@ -352,8 +353,9 @@ func (o *planOptions) baseRequest(recordSize unit.Bytes, errs *flagErrors) *plan
 	return q
 }
 
-// parseObjectives parses the --objective values in a minimal scenario that has the same topic,
-// producer and group names as the planned one.
+// parseObjectives parses the --objective values. It embeds them in a minimal scenario whose topic,
+// producer and group names match those of the scenario that `kafkasim plan` generates, so that
+// objectives can refer to these names.
 func parseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 	if len(list) == 0 {
 		return nil, nil
@@ -422,9 +424,9 @@ func requirePositiveRate(text string, r unit.ByteRate, err error) error {
 	return err
 }
 
-// parseCatchUp parses a --catch-up value such as "10min/30min": how long consumers are down, and
+// parseCatchUpTimes parses a --catch-up value such as "10min/30min": how long consumers are down, and
 // how long they may take to catch up.
-func parseCatchUp(text string) (downtime, recoveryTime time.Duration, err error) {
+func parseCatchUpTimes(text string) (downtime, recoveryTime time.Duration, err error) {
 	first, second, ok := strings.Cut(text, "/")
 	if !ok {
 		return 0, 0, fmt.Errorf("%s: write two times, as in 10min/30min", text)
@@ -438,7 +440,7 @@ func parseCatchUp(text string) (downtime, recoveryTime time.Duration, err error)
 	return downtime, recoveryTime, err
 }
 
-func parseSurvive(text string) (plan.ClusterState, error) {
+func parseFailureToSurvive(text string) (plan.ClusterState, error) {
 	switch text {
 	case "nothing":
 		return plan.Healthy, nil

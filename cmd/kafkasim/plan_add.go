@@ -9,21 +9,21 @@ import (
 )
 
 // reportAddedWorkload reports whether the scenario's cluster can also handle the topics and clients
-// in the --add file. If it cannot, the returned error carries exitFailed.
+// in the --add file. If it cannot, the returned error carries exitObjectiveFailed.
 func (s *session) reportAddedWorkload(base scenarioText, cluster *capacity.Cluster, jsonFile *outputFile, o *planOptions) error {
 	spec, err := s.parseWithAddedWorkload(base, o.addedWorkloadPath)
 	if err != nil {
 		return err
 	}
-	after, err := o.requestFromSpec(spec)
+	after, err := o.planRequestFromSpec(spec)
 	if err != nil {
 		return usageError(err)
 	}
-	after.Demand.SetZonesFrom(&spec.Clusters[0])
-	report, fits := cluster.ReportAdded(o.addedWorkloadPath, spec, after)
+	after.Demand.SetZoneCountFromCluster(&spec.Clusters[0])
+	report, fits := cluster.ReportOnAddedLoad(o.addedWorkloadPath, spec, after)
 	err = s.writeClusterReport(report, jsonFile, o)
 	if err == nil && !fits {
-		return silentExit(exitFailed)
+		return silentExitError(exitObjectiveFailed)
 	}
 	return err
 }
@@ -35,7 +35,7 @@ func (s *session) parseWithAddedWorkload(base scenarioText, name string) (*scena
 	if err != nil {
 		return nil, usageError(fmt.Errorf("--add: %w", err))
 	}
-	specs, err := s.parseAll([]scenarioText{base}, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
+	specs, err := s.parseScenarios([]scenarioText{base}, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
 		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, Added: &scenario.File{Name: name, Text: string(source)}, ReadFile: func(file string) ([]byte, error) {
 			if t.readFile != nil {
 				if found, err := t.readFile(file); err == nil {

@@ -14,17 +14,17 @@ import (
 // reportClusterCapacity implements `kafkasim plan --cluster`: it reports how much load the
 // scenario's existing cluster can handle.
 func (s *session) reportClusterCapacity(isFlagSet func(flag string) bool, o *planOptions) error {
-	l, err := s.readPlanLoad(o.clusterScenario, isFlagSet, o)
+	l, err := s.readPlanWorkload(o.clusterScenario, isFlagSet, o)
 	if err != nil {
 		return err
 	}
 	spec := l.spec
-	q, err := o.requestFromSpec(spec)
+	q, err := o.planRequestFromSpec(spec)
 	if err != nil {
 		return usageError(err)
 	}
 	c := &spec.Clusters[0]
-	q.Demand.SetZonesFrom(c)
+	q.Demand.SetZoneCountFromCluster(c)
 	b := plan.CapacityOf(c.Brokers[0].Hardware)
 	b.DiskSize = c.Brokers[0].Hardware.Disk
 	if o.diskSize != "" {
@@ -35,18 +35,18 @@ func (s *session) reportClusterCapacity(isFlagSet func(flag string) bool, o *pla
 	if err := checkSameHardware(c); err != nil {
 		return usageError(err)
 	}
-	jsonFile, err := s.files.create(o.jsonPath)
+	jsonFile, err := s.files.createOutput(o.jsonPath)
 	if err != nil {
 		return err
 	}
 	if err := o.report.createFile(s); err != nil {
 		return err
 	}
-	cluster := &capacity.Cluster{Spec: spec, Request: q, Broker: &b, Source: l.input.source, LoadAssumption: l.assumption}
+	cluster := &capacity.Cluster{Spec: spec, PlanningRequest: q, BrokerCapacity: &b, ScenarioSource: l.scenarioText.source, LoadAssumption: l.assumedLoadNote}
 	if o.addedWorkloadPath != "" {
-		return s.reportAddedWorkload(l.input, cluster, jsonFile, o)
+		return s.reportAddedWorkload(l.scenarioText, cluster, jsonFile, o)
 	}
-	return s.writeClusterReport(cluster.Report(), jsonFile, o)
+	return s.writeClusterReport(cluster.CapacityReport(), jsonFile, o)
 }
 
 // writeClusterReport writes a report in every format that the flags request.

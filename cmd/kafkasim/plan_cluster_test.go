@@ -18,11 +18,11 @@ func TestPlanReportsCapacityOfLiveCluster(t *testing.T) {
 	}
 	t.Cleanup(cluster.Close)
 	path := filepath.Join(t.TempDir(), "found.yaml")
-	if got := execute(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], path); got.code != exitOK {
+	if got := executeCommand(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], path); got.exitCode != exitOK {
 		t.Fatalf("%+v", got)
 	}
-	got := execute(nil, "plan", "--cluster", path, "--set", "producers.events.rate=20 MB/s", "--set", "cluster.hardware=m7g.xlarge", "--disk", "8TB")
-	if got.code != exitOK || !strings.Contains(got.stdout, "3 m7g.xlarge carry ") || !strings.Contains(got.stdout, "The load is 20") {
-		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
+	got := executeCommand(nil, "plan", "--cluster", path, "--set", "producers.events.rate=20 MB/s", "--set", "cluster.hardware=m7g.xlarge", "--disk", "8TB")
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.xlarge carry ") || !strings.Contains(got.stdout, "The load is 20") {
+		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 }

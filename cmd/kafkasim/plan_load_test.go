@@ -28,8 +28,9 @@ topics:
   - {name: idle, partitions: 9, replication_factor: 3, config: {retention.ms: -1}}
 `
 
-// TestPlanReadsLoadFromScenario covers scenarios whose producer rates are given, marked fill-in or
-// missing, and checks that the planned scenario runs.
+// TestPlanReadsLoadFromScenario runs `kafkasim plan` on scenarios whose producer rates are given,
+// left as the placeholder "fill-in", or missing. It also checks that the scenario written by plan
+// can be run.
 func TestPlanReadsLoadFromScenario(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -54,18 +55,18 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 		if err := os.WriteFile(file, []byte(discoveredClusterScenario+c.extraYAML), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		got := execute(nil, append([]string{"plan", file, "--no-proof", "--write", planned}, c.args...)...)
-		if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.stdout+got.stderr), " "), c.wantOutput) {
-			t.Errorf("%s: exit code %d, want %d with %q:\n%s%s", c.name, got.code, c.code, c.wantOutput, got.stdout, got.stderr)
+		got := executeCommand(nil, append([]string{"plan", file, "--no-proof", "--write", planned}, c.args...)...)
+		if got.exitCode != c.code || !strings.Contains(strings.Join(strings.Fields(got.stdout+got.stderr), " "), c.wantOutput) {
+			t.Errorf("%s: exit code %d, want %d with %q:\n%s%s", c.name, got.exitCode, c.code, c.wantOutput, got.stdout, got.stderr)
 		}
 		if c.code != exitOK {
 			continue
 		}
-		if got := execute(models.Simulate, "run", planned, "--replications", "1", "--set", "producers.0.rate=10/s", "--quiet"); got.code != exitOK {
-			t.Errorf("%s: the planned scenario ends with %d:\n%s\n%s", c.name, got.code, got.stderr, mustReadFile(t, planned))
+		if got := executeCommand(models.Simulate, "run", planned, "--replications", "1", "--set", "producers.0.rate=10/s", "--quiet"); got.exitCode != exitOK {
+			t.Errorf("%s: the planned scenario ends with %d:\n%s\n%s", c.name, got.exitCode, got.stderr, mustReadFile(t, planned))
 		}
 	}
-	if got := execute(nil, "plan", "--cluster", file, "--write", planned); got.code != exitOK || !strings.Contains(got.stderr, "nothing is written") {
+	if got := executeCommand(nil, "plan", "--cluster", file, "--write", planned); got.exitCode != exitOK || !strings.Contains(got.stderr, "nothing is written") {
 		t.Errorf("--cluster with --write: %+v", got)
 	}
 }
@@ -78,13 +79,13 @@ func TestEveryCatalogueMachineCanBeSimulated(t *testing.T) {
 	planned := filepath.Join(t.TempDir(), "planned.yaml")
 	load := []string{"--set", "duration=1 s", "--set", "warmup=0 s", "--set", "producers.playback.rate=10/s", "--set", "faults=[]", "--set", "objectives=[]"}
 	for _, m := range plan.AWSCatalogue().Machines {
-		if got := execute(nil, append([]string{"plan", "frozen-leader", "--machines", m.Name, "--no-proof", "--write", planned}, load...)...); got.code != exitOK {
+		if got := executeCommand(nil, append([]string{"plan", "frozen-leader", "--machines", m.Name, "--no-proof", "--write", planned}, load...)...); got.exitCode != exitOK {
 			t.Errorf("%s: %+v", m.Name, got)
 			continue
 		}
 		for _, args := range [][]string{{planned}, append([]string{"frozen-leader", "--set", "cluster.hardware=" + m.Name}, load...)} {
-			if got := execute(models.Simulate, append([]string{"run", "--replications", "1", "--quiet"}, args...)...); got.code != exitOK {
-				t.Errorf("%s: run %v ends with %d: %s", m.Name, args, got.code, got.stderr)
+			if got := executeCommand(models.Simulate, append([]string{"run", "--replications", "1", "--quiet"}, args...)...); got.exitCode != exitOK {
+				t.Errorf("%s: run %v ends with %d: %s", m.Name, args, got.exitCode, got.stderr)
 			}
 		}
 	}
@@ -97,7 +98,7 @@ func TestPlanStopsAtMaxTime(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name              string
-		simulations, runs int // plans simulated in time, and runs finished of the next plan
+		simulations, runs int // capacity plans simulated before the deadline, and finished runs of the next plan
 		code              int
 		wantUnverified    string
 	}{
@@ -106,7 +107,7 @@ func TestPlanStopsAtMaxTime(t *testing.T) {
 		{"in the second day", 1, 0, exitOK, "3 m7g.xlarge, 3 m5.large"},
 	} {
 		simulations := 0
-		got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		got := executeCommand(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 			if simulations++; simulations <= c.simulations {
 				return emptyPartialResult(spec, 30), nil
 			}
@@ -116,8 +117,8 @@ func TestPlanStopsAtMaxTime(t *testing.T) {
 			}
 			return nil, ctx.Err()
 		}, "plan", "--in", "10MB/s", "--quiet", "--max-time", "300ms")
-		if output := strings.Join(strings.Fields(got.stdout), " "); got.code != c.code || !strings.Contains(output, "not simulated within 300ms: "+c.wantUnverified+"; --max-time 1m ") {
-			t.Errorf("%s: exit code %d, stdout:\n%s\nstderr: %s", c.name, got.code, got.stdout, got.stderr)
+		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, "not simulated within 300ms: "+c.wantUnverified+"; --max-time 1m ") {
+			t.Errorf("%s: exit code %d, stdout:\n%s\nstderr: %s", c.name, got.exitCode, got.stdout, got.stderr)
 		}
 	}
 }

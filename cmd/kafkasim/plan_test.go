@@ -34,16 +34,16 @@ func simulatorOverloadedBelow(minBrokers int) models.Simulator {
 	}
 }
 
-// TestFailingPlanGetsMoreBrokers checks that the written scenario, the JSON and the HTML report all
+// TestOverloadedCapacityPlanGetsMoreBrokers checks that the written scenario, the JSON and the HTML report all
 // describe the enlarged plan that passed.
-func TestFailingPlanGetsMoreBrokers(t *testing.T) {
+func TestOverloadedCapacityPlanGetsMoreBrokers(t *testing.T) {
 	dir := t.TempDir()
 	written, jsonPath, page := filepath.Join(dir, "cluster.yaml"), filepath.Join(dir, "plan.json"), filepath.Join(dir, "plan.html")
 	args := []string{"plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet", "--write", written, "--json", jsonPath, "--report", page}
-	got := execute(simulatorOverloadedBelow(12), args...)
-	if got.code != exitOK || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers get more than their disk can do; so there are more") ||
+	got := executeCommand(simulatorOverloadedBelow(12), args...)
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers get more than their disk can do; so there are more") ||
 		!strings.Contains(got.stdout, "so it is 12 m7g.large") {
-		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
+		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 	var decoded capacity.RecommendationJSON
 	text, err := os.ReadFile(jsonPath)
@@ -86,8 +86,8 @@ func TestPlanReportRendersInBrowser(t *testing.T) {
 		}
 		return set, nil
 	}
-	if got := execute(simulateDay, "plan", "--in", "150..250MB/s", "--swing", "5", "--quiet", "--report", page); got.code != exitOK {
-		t.Fatalf("exit code %d: %s", got.code, got.stderr)
+	if got := executeCommand(simulateDay, "plan", "--in", "150..250MB/s", "--swing", "5", "--quiet", "--report", page); got.exitCode != exitOK {
+		t.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
 	savePageForReview(t, page)
 	for width, s := range inspectPage(t, chromium, page) {
@@ -97,11 +97,12 @@ func TestPlanReportRendersInBrowser(t *testing.T) {
 	}
 }
 
-// If no plan passes, the command exits with the same code as for a failed objective.
-func TestPlanFailsIfNoPlanPasses(t *testing.T) {
-	got := execute(simulatorOverloadedBelow(1000), "plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet")
-	if got.code != exitFailed || !strings.Contains(got.stdout, "so none of the plans above holds") {
-		t.Errorf("exit code %d, stdout:\n%s", got.code, got.stdout)
+// If no candidate cluster passes its simulation, `kafkasim plan` exits with the same code as for a
+// failed objective.
+func TestPlanCommandFailsIfEveryClusterIsOverloaded(t *testing.T) {
+	got := executeCommand(simulatorOverloadedBelow(1000), "plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet")
+	if got.exitCode != exitObjectiveFailed || !strings.Contains(got.stdout, "so none of the plans above holds") {
+		t.Errorf("exit code %d, stdout:\n%s", got.exitCode, got.stdout)
 	}
 }
 
@@ -110,7 +111,7 @@ func TestPlanFailsIfNoPlanPasses(t *testing.T) {
 func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
 	dir, simulations := t.TempDir(), 0
 	jsonPath, cluster := filepath.Join(dir, "plan.json"), filepath.Join(dir, "cluster.yaml")
-	got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+	got := executeCommand(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		if simulations++; simulations == 1 {
 			return emptyPartialResult(spec, 1), nil
 		}
@@ -118,8 +119,8 @@ func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}, "plan", "--in", "20MB/s", "--quiet", "--json", jsonPath, "--write", cluster)
-	if got.code != exitInterrupted || !strings.Contains(got.stderr, "interrupted; 1 of the 3 plans are proven") || !strings.Contains(got.stdout, " carry 20 MB/s") {
-		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "interrupted; 1 of the 3 plans are proven") || !strings.Contains(got.stdout, " carry 20 MB/s") {
+		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 	var decoded capacity.RecommendationJSON
 	if err := json.Unmarshal([]byte(mustReadFile(t, jsonPath)), &decoded); err != nil || len(decoded.Plans) != 3 || decoded.Plans[0].Simulation == nil || decoded.Plans[1].Simulation != nil {
@@ -130,36 +131,36 @@ func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
 	}
 }
 
-// In this test the first plan fails three simulations, and the interrupt arrives before the other
-// plans are simulated. The output must not claim that all plans fail.
+// The first capacity plan fails three simulations, and the interrupt arrives before the other plans
+// are simulated. The output must not claim that all plans fail.
 func TestInterruptLeavesRemainingPlansUnverified(t *testing.T) {
 	simulations := 0
-	got := execute(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-		if simulations++; simulations <= 1+capacity.MaxEnlargements {
+	got := executeCommand(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		if simulations++; simulations <= 1+capacity.MaxClusterEnlargements {
 			return simulatorOverloadedBelow(1000)(ctx, spec, o)
 		}
 		sendInterrupt(t)
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}, "plan", "--in", "20MB/s", "--quiet")
-	if got.code != exitInterrupted || !strings.Contains(got.stdout, "get more than their disk can do") || strings.Contains(got.stdout, "none of the plans") {
-		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stdout, "get more than their disk can do") || strings.Contains(got.stdout, "none of the plans") {
+		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 }
 
-// If a larger cluster has the same lag, the brokers are not the bottleneck, and plan must stop
-// adding them.
+// If a larger cluster has the same lag, the brokers are not the bottleneck, and `kafkasim plan`
+// must stop adding brokers.
 func TestPlanStopsAddingBrokersIfLagDoesNotImprove(t *testing.T) {
 	simulations := 0
-	got := execute(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+	got := executeCommand(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		simulations++
 		set := emptyPartialResult(spec, 30)
 		set.Partial = false
-		set.Metrics = []result.Metric{{Name: "lag.drain", Unit: "s", Kind: result.Gauge, Samples: []result.SampleColumn{{Name: "value", Values: slices.Repeat([]float64{7200}, 30)}}}}
+		set.Metrics = []result.Metric{{Name: "lag.drain", Unit: "s", Kind: result.Gauge, Samples: []result.PerRunValues{{Name: "value", Values: slices.Repeat([]float64{7200}, 30)}}}}
 		return set, nil
 	}, "plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet")
-	if got.code != exitFailed || simulations != 2 || !strings.Contains(got.stdout, "it was 2 h; more brokers do not help") {
-		t.Errorf("exit code %d after %d days, stdout:\n%s", got.code, simulations, got.stdout)
+	if got.exitCode != exitObjectiveFailed || simulations != 2 || !strings.Contains(got.stdout, "it was 2 h; more brokers do not help") {
+		t.Errorf("exit code %d after %d days, stdout:\n%s", got.exitCode, simulations, got.stdout)
 	}
 }
 
@@ -169,16 +170,16 @@ func TestVerifiedPlanPassesWithAnotherSeed(t *testing.T) {
 	effort.SkipIfShort(t)
 	cluster := filepath.Join(t.TempDir(), "cluster.yaml")
 	// Large records mean fewer records, which are cheaper to simulate.
-	if got := execute(models.Simulate, "plan", "--in", "20MB/s", "--record", "400KB", "--machines", "m7g.large", "--quiet", "--write", cluster); got.code != exitOK {
-		t.Fatalf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
+	if got := executeCommand(models.Simulate, "plan", "--in", "20MB/s", "--record", "400KB", "--machines", "m7g.large", "--quiet", "--write", cluster); got.exitCode != exitOK {
+		t.Fatalf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
-	if got := execute(models.Simulate, "run", cluster, "--seed", "2", "--quiet"); got.code != exitOK {
-		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
+	if got := executeCommand(models.Simulate, "run", cluster, "--seed", "2", "--quiet"); got.exitCode != exitOK {
+		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 }
 
-// Plan verification recognizes an overload by the text of the flow model's warning. This test
-// ensures that the two stay in sync.
+// `kafkasim plan` recognizes an overloaded cluster by the text of the flow model's warning. This
+// test fails if the warning text and the code that matches it diverge.
 func TestOverloadWarningFailsPlanVerification(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -202,8 +203,9 @@ producers: [{name: app, topic: events, rate: 40 MB/s, record_size: 10 KiB, clien
 	}
 }
 
-// TestWrittenScenarioUsesPlannedConsumerCounts checks that plan replaces the size of each consumer
-// group, in flow style, block style and with an autoscaler.
+// TestWrittenScenarioUsesPlannedConsumerCounts checks that `kafkasim plan --write` replaces the
+// size of each consumer group. It covers groups written in YAML flow style, in YAML block style,
+// and with an autoscaler.
 func TestWrittenScenarioUsesPlannedConsumerCounts(t *testing.T) {
 	dir := t.TempDir()
 	file, written, jsonPath := filepath.Join(dir, "load.yaml"), filepath.Join(dir, "planned.yaml"), filepath.Join(dir, "plan.json")
@@ -227,8 +229,8 @@ consumers:
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := execute(nil, "plan", file, "--no-proof", "--write", written, "--json", jsonPath); got.code != exitOK {
-		t.Fatalf("exit code %d: %s", got.code, got.stderr)
+	if got := executeCommand(nil, "plan", file, "--no-proof", "--write", written, "--json", jsonPath); got.exitCode != exitOK {
+		t.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
 	var decoded capacity.RecommendationJSON
 	if err := json.Unmarshal([]byte(mustReadFile(t, jsonPath)), &decoded); err != nil {
@@ -244,9 +246,9 @@ consumers:
 	}
 }
 
-// TestDurabilityObjectiveIsVerifiedByYearlyModel checks that the yearly model runs on the plan that
-// passed its simulated day. After an interrupt, the output keeps the day's results and shows the
-// command that verifies the rest.
+// TestDurabilityObjectiveIsVerifiedByYearlyModel checks that `kafkasim plan` runs the yearly model
+// on the cluster that passed the one-day simulation. If the yearly model is interrupted, the output
+// keeps the one-day results and shows the command that verifies the durability objective.
 func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 	jsonPath := filepath.Join(t.TempDir(), "plan.json")
 	args := []string{"plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet", "--objective", "durability.acked.nines >= 5", "--json", jsonPath}
@@ -265,7 +267,7 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 			}
 			set.Metrics = []result.Metric{{
 				Name: "durability.acked.nines", Kind: result.Ratio, Mean: nines, CI95: result.Interval{Low: nines - 0.1, High: nines + 0.1},
-				Samples: []result.SampleColumn{{Name: "value", Values: slices.Repeat([]float64{nines - 1, nines + 1}, 15)}},
+				Samples: []result.PerRunValues{{Name: "value", Values: slices.Repeat([]float64{nines - 1, nines + 1}, 15)}},
 			}}
 			return set, nil
 		}
@@ -276,19 +278,19 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 		wantOutput string
 	}{
 		{7, exitOK, "durability.acked.nines >= 5: holds; it is 7 (6.9 … 7.1)"},
-		{4, exitFailed, "durability.acked.nines >= 5: fails; it is 4 (3.9 … 4.1)"},
+		{4, exitObjectiveFailed, "durability.acked.nines >= 5: fails; it is 4 (3.9 … 4.1)"},
 		{0, exitInterrupted, "`kafkasim run FILE --years 1` proves it"},
 	} {
-		got := execute(simulate(c.nines), args...)
-		if output := strings.Join(strings.Fields(got.stdout), " "); got.code != c.code || !strings.Contains(output, c.wantOutput) || !strings.Contains(output, "the plan holds") {
-			t.Errorf("%g nines: exit code %d, stdout:\n%s\nstderr: %s", c.nines, got.code, got.stdout, got.stderr)
+		got := executeCommand(simulate(c.nines), args...)
+		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, c.wantOutput) || !strings.Contains(output, "the plan holds") {
+			t.Errorf("%g nines: exit code %d, stdout:\n%s\nstderr: %s", c.nines, got.exitCode, got.stdout, got.stderr)
 		}
 		var decoded capacity.RecommendationJSON
-		if err := json.Unmarshal([]byte(mustReadFile(t, jsonPath)), &decoded); err != nil || len(decoded.YearVerdicts) != 1 && c.nines > 0 {
-			t.Errorf("%g nines: the JSON has %+v (%v)", c.nines, decoded.YearVerdicts, err)
+		if err := json.Unmarshal([]byte(mustReadFile(t, jsonPath)), &decoded); err != nil || len(decoded.DurabilityVerdicts) != 1 && c.nines > 0 {
+			t.Errorf("%g nines: the JSON has %+v (%v)", c.nines, decoded.DurabilityVerdicts, err)
 		}
 	}
-	if got := execute(nil, append(args, "--no-proof")...); got.code != exitOK || !strings.Contains(got.stdout, "not proven") || years != 3 {
-		t.Errorf("without a proof: exit code %d after %d years, stdout:\n%s", got.code, years, got.stdout)
+	if got := executeCommand(nil, append(args, "--no-proof")...); got.exitCode != exitOK || !strings.Contains(got.stdout, "not proven") || years != 3 {
+		t.Errorf("without a proof: exit code %d after %d years, stdout:\n%s", got.exitCode, years, got.stdout)
 	}
 }

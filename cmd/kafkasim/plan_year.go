@@ -10,10 +10,11 @@ import (
 	"github.com/kafkasim/kafkasim/reports/capacity"
 )
 
-// verifyYearlyObjectives runs the yearly model on the best plan if there are objectives about the
-// frequency of losses and the plan has passed so far. Otherwise, or after an interrupt, it prints
-// how to verify those objectives. A failed objective results in exitFailed, as in `kafkasim run`.
-func (s *session) verifyYearlyObjectives(ctx context.Context, p *planState, o *planOptions, priorErr error) (exitErr, err error) {
+// verifyYearlyObjectives checks objectives about how often data is lost by running the yearly model
+// on the best capacity plan. If the plan has already failed, or the simulation is skipped or
+// interrupted, it prints how to verify these objectives instead. A failed objective results in
+// exitObjectiveFailed, as in `kafkasim run`.
+func (s *session) verifyYearlyObjectives(ctx context.Context, p *capacityPlanningState, o *planOptions, priorErr error) (exitErr, err error) {
 	spec, err := p.SpecForPlan(&p.Recommendation.Plans[0])
 	if err != nil { // verifyPlans has already reported this error
 		return priorErr, nil
@@ -23,23 +24,23 @@ func (s *session) verifyYearlyObjectives(ctx context.Context, p *planState, o *p
 		return priorErr, nil
 	}
 	exitErr = priorErr
-	if len(p.Proofs) > 0 && p.Proofs[0].Results.Plane == "years" { // the plan was already verified with the yearly model
-		p.YearVerdicts = slices.DeleteFunc(slices.Clone(p.Proofs[0].Results.Objectives), func(o result.ObjectiveResult) bool { return !plan.IsDurabilityMetric(o.Metric) })
+	if len(p.SimulationOutcomes) > 0 && p.SimulationOutcomes[0].Results.Plane == "years" { // the plan was already verified with the yearly model
+		p.DurabilityVerdicts = slices.DeleteFunc(slices.Clone(p.SimulationOutcomes[0].Results.Objectives), func(o result.ObjectiveResult) bool { return !plan.IsDurabilityMetric(o.Metric) })
 	} else if !o.skipSimulation && priorErr == nil {
-		year := p.YearlySpec(spec)
-		set, err := s.simulateForVerdicts(ctx, year, kafkasim.Options{Plane: "years"}, s.newProgress(year, o.quiet), nil)
+		year := p.OneYearDurabilitySpec(spec)
+		set, err := s.simulateForVerdicts(ctx, year, kafkasim.Options{Plane: "years"}, s.newProgressDisplay(year, o.quiet), nil)
 		switch {
 		case ctx.Err() != nil:
 			exitErr = earlyStopError(ctx, "the year is not summed up")
 		case err != nil:
 			return nil, err
 		default:
-			p.YearVerdicts = set.Objectives
-			if slices.ContainsFunc(p.YearVerdicts, func(o result.ObjectiveResult) bool { return o.Verdict == result.Fail }) {
-				exitErr = silentExit(exitFailed)
+			p.DurabilityVerdicts = set.Objectives
+			if slices.ContainsFunc(p.DurabilityVerdicts, func(o result.ObjectiveResult) bool { return o.Verdict == result.Fail }) {
+				exitErr = silentExitError(exitObjectiveFailed)
 			}
 		}
 	}
-	p.YearObjectives = yearlyObjectives
+	p.DurabilityObjectives = yearlyObjectives
 	return exitErr, s.printPlanText(o, p.DurabilityText(s.outputWidth()))
 }

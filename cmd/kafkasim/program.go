@@ -18,18 +18,18 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// A simulatePartFunc simulates a range of a scenario's replications. See models.SimulatePart.
-type simulatePartFunc func(context.Context, *scenario.Spec, models.Options, part.Span) (*part.Recorder, error)
+// A simulateRunRangeFunc simulates a range of a scenario's replications. See models.SimulateRunRange.
+type simulateRunRangeFunc func(context.Context, *scenario.Spec, models.Options, part.RunRange) (*part.Recorder, error)
 
 // A program holds the external dependencies of kafkasim, so that tests can replace them.
 type program struct {
-	simulate        models.Simulator // runs every replication of a scenario
-	simulatePart    simulatePartFunc
-	measure         measureFunc                // runs a scenario on real Kafka
-	checkMeasurable func(*scenario.Spec) error // returns an error if real Kafka cannot run the scenario
-	calibrate       calibrateFunc              // finds the local machine's hardware profile
-	measureHealthy  measureHealthyFunc         // measures a healthy cluster for a calibration
-	getenv          func(string) string
+	simulate              models.Simulator // runs every replication of a scenario
+	simulateRunRange      simulateRunRangeFunc
+	measureOnRealKafka    measureKafkaFunc           // runs a scenario on real Kafka
+	checkMeasurable       func(*scenario.Spec) error // returns an error if real Kafka cannot run the scenario
+	calibrate             calibrateFunc              // finds the local machine's hardware profile
+	measureHealthyCluster measureHealthyClusterFunc  // measures a healthy cluster for a calibration
+	getenv                func(string) string
 }
 
 // A session holds the streams, files and shared state that subcommands use during one execution of
@@ -40,7 +40,7 @@ type session struct {
 	stdout         *stickyErrorWriter // receives results
 	stderr         *stickyErrorWriter // receives progress and messages
 	files          *fileManager       // tracks input and output files
-	incidentCache  models.Cache       // incident impacts already sampled for the flow model
+	incidentCache  models.Cache       // simulated incident impacts, reused between runs of the flow model
 	alertRuleFiles []string           // values of --alerts
 	printAllTables bool               // value of --full
 }
@@ -98,9 +98,9 @@ func (s *session) execute(ctx context.Context, args []string) int {
 	return exitCode(err)
 }
 
-// logf writes one line to stderr. It neutralizes control characters, so that names of files and
-// settings cannot affect the terminal. Write errors are ignored, because they cannot be reported
-// anywhere.
+// logf writes one line to stderr. It removes the effect of control characters, so that a file name
+// or setting cannot send escape sequences to the terminal. Write errors are ignored, because they
+// cannot be reported anywhere.
 func (s *session) logf(format string, args ...any) {
 	_, _ = io.WriteString(s.stderr, render.SanitizeLines(fmt.Sprintf(format, args...))+"\n")
 }
@@ -144,7 +144,7 @@ func (s *session) rootCommand() *cobra.Command {
 	root.SetGlobalNormalizationFunc(normalizeFlagName)
 	s.registerCompletions(root)
 	wrapHelp(root)
-	groupHelpCommands(root, "run", "compare", "list", "init")
+	arrangeCommandsInHelp(root, "run", "compare", "list", "init")
 	return root
 }
 

@@ -24,12 +24,12 @@ import (
 
 // A commandResult holds the exit code and output of one execution of the program.
 type commandResult struct {
-	code           int
+	exitCode       int
 	stdout, stderr string
 }
 
-// execute runs the program in this process with the given simulator.
-func execute(simulate models.Simulator, args ...string) commandResult {
+// executeCommand runs the program in this process with the given simulator.
+func executeCommand(simulate models.Simulator, args ...string) commandResult {
 	var stdout, stderr bytes.Buffer
 	p := program{simulate: simulate, getenv: func(string) string { return "" }}
 	code := p.run(context.Background(), args, strings.NewReader(""), &stdout, &stderr)
@@ -56,13 +56,13 @@ func emptyPartialResult(spec *scenario.Spec, n int) *result.Set {
 
 func TestInterruptReportsFinishedRuns(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "result.json")
-	got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+	got := executeCommand(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		sendInterrupt(t)
 		<-ctx.Done()
 		return emptyPartialResult(spec, 2), ctx.Err()
 	}, "run", "leader-crash-acks-1", "--json", path)
-	if got.code != exitInterrupted {
-		t.Errorf("exit code %d, want %d", got.code, exitInterrupted)
+	if got.exitCode != exitInterrupted {
+		t.Errorf("exit code %d, want %d", got.exitCode, exitInterrupted)
 	}
 	if !strings.Contains(got.stderr, "interrupted; the result is of 2 of 20 runs") {
 		t.Errorf("stderr does not say how far it came:\n%s", got.stderr)
@@ -78,13 +78,13 @@ func TestInterruptReportsFinishedRuns(t *testing.T) {
 
 func TestInterruptBeforeFirstRunWritesNothing(t *testing.T) {
 	dir := t.TempDir()
-	got := execute(func(ctx context.Context, _ *scenario.Spec, _ models.Options) (*result.Set, error) {
+	got := executeCommand(func(ctx context.Context, _ *scenario.Spec, _ models.Options) (*result.Set, error) {
 		sendInterrupt(t)
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}, "run", "leader-crash-acks-1", "--json", filepath.Join(dir, "result.json"))
-	if got.code != exitInterrupted || got.stdout != "" {
-		t.Errorf("exit code %d, want %d; stdout %q", got.code, exitInterrupted, got.stdout)
+	if got.exitCode != exitInterrupted || got.stdout != "" {
+		t.Errorf("exit code %d, want %d; stdout %q", got.exitCode, exitInterrupted, got.stdout)
 	}
 	if left := listDir(t, dir); len(left) != 0 {
 		t.Errorf("the folder holds %v, want nothing", left)
@@ -95,15 +95,15 @@ func TestSecondInterruptExitsImmediately(t *testing.T) {
 	dir := t.TempDir()
 	release := make(chan struct{})
 	defer close(release)
-	got := execute(func(ctx context.Context, _ *scenario.Spec, _ models.Options) (*result.Set, error) {
+	got := executeCommand(func(ctx context.Context, _ *scenario.Spec, _ models.Options) (*result.Set, error) {
 		sendInterrupt(t)
 		<-ctx.Done()
 		sendInterrupt(t)
 		<-release // block without checking the context
 		return nil, ctx.Err()
 	}, "run", "leader-crash-acks-1", "--json", filepath.Join(dir, "result.json"), "--quiet")
-	if got.code != exitInterrupted {
-		t.Errorf("exit code %d, want %d", got.code, exitInterrupted)
+	if got.exitCode != exitInterrupted {
+		t.Errorf("exit code %d, want %d", got.exitCode, exitInterrupted)
 	}
 	if left := listDir(t, dir); len(left) != 0 {
 		t.Errorf("the folder holds %v, want nothing", left)
@@ -116,11 +116,11 @@ func TestFailedRunWritesNothing(t *testing.T) {
 	if err := os.WriteFile(path, []byte("old"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	got := execute(func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
+	got := executeCommand(func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
 		return nil, errors.New("an invariant broke; replay it with: kafkasim run x")
 	}, "run", "leader-crash-acks-1", "--json", path, "--quiet")
-	if got.code != exitRuntimeError || got.stdout != "" {
-		t.Errorf("exit code %d, want %d; stdout %q", got.code, exitRuntimeError, got.stdout)
+	if got.exitCode != exitRuntimeError || got.stdout != "" {
+		t.Errorf("exit code %d, want %d; stdout %q", got.exitCode, exitRuntimeError, got.stdout)
 	}
 	if !strings.Contains(got.stderr, "replay it with") {
 		t.Errorf("stderr does not hold the error:\n%s", got.stderr)
@@ -131,11 +131,11 @@ func TestFailedRunWritesNothing(t *testing.T) {
 }
 
 func TestPanicExitsWithRuntimeErrorCode(t *testing.T) {
-	got := execute(func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
+	got := executeCommand(func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
 		panic("sim: scheduled in the past")
 	}, "run", "leader-crash-acks-1")
-	if got.code != exitRuntimeError || !strings.Contains(got.stderr, "sim: scheduled in the past") {
-		t.Errorf("exit code %d, want %d; stderr:\n%s", got.code, exitRuntimeError, got.stderr)
+	if got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "sim: scheduled in the past") {
+		t.Errorf("exit code %d, want %d; stderr:\n%s", got.exitCode, exitRuntimeError, got.stderr)
 	}
 }
 
@@ -150,16 +150,16 @@ func TestPanicInAWorkerIsReportedAsABug(t *testing.T) {
 		if command == "compare" {
 			args = append(args, "leader-crash-acks-all")
 		}
-		got := execute(simulate, args...)
+		got := executeCommand(simulate, args...)
 		want := regexp.MustCompile(`^kafkasim: this is a bug in kafkasim .*: broken worker \(kafkasim/program_test.go:\d+\)\n` +
 			`To reproduce it: KAFKASIM_DEBUG=1 kafkasim ` + command + ` leader-crash-acks-1 --quiet --set 'drain=5 s' '--set=\S+password=\*+'.*\n$`)
-		if got.code != exitRuntimeError || !want.MatchString(got.stderr) {
-			t.Errorf("%s: exit code %d, want %d; stderr:\n%s", command, got.code, exitRuntimeError, got.stderr)
+		if got.exitCode != exitRuntimeError || !want.MatchString(got.stderr) {
+			t.Errorf("%s: exit code %d, want %d; stderr:\n%s", command, got.exitCode, exitRuntimeError, got.stderr)
 		}
 	}
 }
 
-func TestDebugVariableAddsTheStackTrace(t *testing.T) {
+func TestDebugEnvVariableAddsStackTrace(t *testing.T) {
 	var stderr bytes.Buffer
 	p := program{
 		simulate: func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) { panic("broken") },
@@ -172,7 +172,7 @@ func TestDebugVariableAddsTheStackTrace(t *testing.T) {
 }
 
 func TestReproducingCommandOmitsCredentialsInURLs(t *testing.T) {
-	got := commandLine([]string{"init", "--prometheus", "https://me:hunter2@prometheus.example/api"})
+	got := formatCommandLine([]string{"init", "--prometheus", "https://me:hunter2@prometheus.example/api"})
 	if want := "kafkasim init --prometheus https://prometheus.example/api"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -181,7 +181,7 @@ func TestReproducingCommandOmitsCredentialsInURLs(t *testing.T) {
 func TestFlagsReachTheSimulator(t *testing.T) {
 	var spec *scenario.Spec
 	var options models.Options
-	execute(func(_ context.Context, s *scenario.Spec, o models.Options) (*result.Set, error) {
+	executeCommand(func(_ context.Context, s *scenario.Spec, o models.Options) (*result.Set, error) {
 		spec, options = s, o
 		return nil, errors.New("enough")
 	}, "run", "leader-crash-acks-1", "--seed", "42", "--replications", "3", "--plane", "batch", "--parallel", "5",
@@ -198,7 +198,7 @@ func TestFlagsReachTheSimulator(t *testing.T) {
 }
 
 func TestProgressIsPlainWithoutATerminal(t *testing.T) {
-	got := execute(func(_ context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+	got := executeCommand(func(_ context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		for i := range 20 {
 			o.Progress(i+1, 20)
 		}
@@ -212,8 +212,8 @@ func TestProgressIsPlainWithoutATerminal(t *testing.T) {
 	}
 }
 
-// A reader such as head may close the pipe early. The test starts a subprocess, because only a real
-// stdout raises SIGPIPE.
+// A program that reads kafkasim's output, such as head, may close the pipe early. The test starts a
+// subprocess, because only a real stdout raises SIGPIPE.
 func TestClosedStdoutPipeIsNotAnError(t *testing.T) {
 	t.Parallel()
 	reader, writer, err := os.Pipe()
@@ -240,15 +240,15 @@ func TestSIGHUPInterruptsRun(t *testing.T) {
 	if signal.Ignored(syscall.SIGHUP) {
 		t.Skip("whoever started the tests with nohup wants them to go on")
 	}
-	got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+	got := executeCommand(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		if err := syscall.Kill(os.Getpid(), syscall.SIGHUP); err != nil {
 			t.Error(err)
 		}
 		<-ctx.Done()
 		return emptyPartialResult(spec, 2), ctx.Err()
 	}, "run", "leader-crash-acks-1")
-	if got.code != exitInterrupted || !strings.Contains(got.stdout, "partial") {
-		t.Errorf("exit code %d, want %d; stdout:\n%s", got.code, exitInterrupted, got.stdout)
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stdout, "partial") {
+		t.Errorf("exit code %d, want %d; stdout:\n%s", got.exitCode, exitInterrupted, got.stdout)
 	}
 }
 
@@ -256,11 +256,11 @@ func TestTableIsPrintedWhenJSONWriteFails(t *testing.T) {
 	if _, err := os.Stat("/dev/full"); err != nil {
 		t.Skip("no /dev/full here")
 	}
-	got := execute(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+	got := executeCommand(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		return emptyPartialResult(spec, 2), nil
 	}, "run", "leader-crash-acks-1", "--json", "/dev/full", "--quiet")
-	if got.code != exitRuntimeError || !strings.Contains(got.stderr, "cannot write /dev/full") {
-		t.Errorf("exit code %d, want %d; stderr %q", got.code, exitRuntimeError, got.stderr)
+	if got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "cannot write /dev/full") {
+		t.Errorf("exit code %d, want %d; stderr %q", got.exitCode, exitRuntimeError, got.stderr)
 	}
 	if !strings.Contains(got.stdout, "leader-crash-acks-1") {
 		t.Errorf("the result is lost:\n%s", got.stdout)
@@ -286,7 +286,7 @@ func TestStdoutOnFullDiskIsAnError(t *testing.T) {
 // TestHelpFitsANarrowTerminal checks that no line of any command's help is wider than 80 columns.
 func TestHelpFitsANarrowTerminal(t *testing.T) {
 	names := []string{"kafkasim"}
-	for line := range strings.SplitSeq(execute(nil, "help").stdout, "\n") {
+	for line := range strings.SplitSeq(executeCommand(nil, "help").stdout, "\n") {
 		if words := strings.Fields(line); strings.HasPrefix(line, "  ") && len(words) > 1 && words[0] != "kafkasim" && words[0][0] != '-' {
 			names = append(names, words[0])
 		}
@@ -299,7 +299,7 @@ func TestHelpFitsANarrowTerminal(t *testing.T) {
 		if name == "kafkasim" {
 			args = args[:1]
 		}
-		for line := range strings.SplitSeq(execute(nil, args...).stdout, "\n") {
+		for line := range strings.SplitSeq(executeCommand(nil, args...).stdout, "\n") {
 			if n := utf8.RuneCountInString(line); n > helpColumns {
 				t.Errorf("kafkasim %s has a line of %d columns: %s", strings.Join(args, " "), n, line)
 			}

@@ -26,8 +26,8 @@ type scenarioText struct {
 	name           string // the name shown in messages
 	source         []byte
 	readFile       parse.ReadFile      // reads referenced files; nil if none are allowed
-	overrides      []scenario.Override // replace values in source
-	alertOverrides []scenario.Override // add the rule files of --alerts
+	overrides      []scenario.Override // values that replace those in the scenario source
+	alertOverrides []scenario.Override // overrides that add the --alerts rule files
 }
 
 // readScenarioText reads a scenario from a file, from stdin if name is "-", or from the embedded
@@ -35,14 +35,14 @@ type scenarioText struct {
 func (s *session) readScenarioText(name string) (scenarioText, error) {
 	if name == "-" {
 		source, err := s.readInput(name, maxInputBytes)
-		if err == nil && isResult(source) {
+		if err == nil && isResultJSON(source) {
 			err = usageError(errors.New("stdin has a result, and no scenario; `kafkasim report -` shows it"))
 		}
 		return scenarioText{name: "stdin", source: source}, err
 	}
 	source, err := s.files.read(name, maxInputBytes)
 	if err == nil {
-		if isResult(source) {
+		if isResultJSON(source) {
 			return scenarioText{}, usageError(fmt.Errorf("%s is a result, and no scenario; `kafkasim report %s` shows it", name, result.ShellQuote(name)))
 		}
 		if filepath.Ext(name) == ".properties" || draft.IsManifest(source) {
@@ -71,9 +71,9 @@ func unknownScenarioError(message, name string) error {
 	return usageError(fmt.Errorf("%s %s; `kafkasim list` shows those that there are", message, name))
 }
 
-// isResult reports whether source is the JSON of a result, which has a "metrics" key, or of a part
-// file, which has a checksum.
-func isResult(source []byte) bool { return hasTopLevelKey(source, "metrics", "crc32") }
+// isResultJSON reports whether source is a saved result. A complete result has a "metrics" key, and
+// a partial result from `kafkasim run --part` has a "crc32" key.
+func isResultJSON(source []byte) bool { return hasTopLevelKey(source, "metrics", "crc32") }
 
 // hasTopLevelKey reports whether source is a JSON object that has one of the keys at its top level.
 func hasTopLevelKey(source []byte, keys ...string) bool {
@@ -123,9 +123,9 @@ func (s *session) readInput(name string, maxBytes int64) ([]byte, error) {
 }
 
 // parseOverrides parses the PATH=VALUE arguments of --set.
-func parseOverrides(set []string) ([]scenario.Override, error) {
-	all := make([]scenario.Override, 0, len(set))
-	for _, assignment := range set {
+func parseOverrides(setFlagValues []string) ([]scenario.Override, error) {
+	all := make([]scenario.Override, 0, len(setFlagValues))
+	for _, assignment := range setFlagValues {
 		override, err := parse.ParseOverride(assignment)
 		if err != nil {
 			return nil, usageError(fmt.Errorf("--set %s: %w", assignment, err))
@@ -135,15 +135,15 @@ func parseOverrides(set []string) ([]scenario.Override, error) {
 	return all, nil
 }
 
-// addSetFlag registers the repeatable --set flag on cmd.
-func addSetFlag(cmd *cobra.Command, set *[]string) {
-	cmd.Flags().StringArrayVar(set, "set", nil, "give a key of the scenario another value, `PATH=VALUE`; repeatable")
+// addOverrideFlag registers the repeatable --set flag on cmd.
+func addOverrideFlag(cmd *cobra.Command, setFlagValues *[]string) {
+	cmd.Flags().StringArrayVar(setFlagValues, "set", nil, "give a key of the scenario another value, `PATH=VALUE`; repeatable")
 }
 
 // readScenarioTexts reads the named scenarios and attaches the --set overrides and --alerts files
 // to each.
-func (s *session) readScenarioTexts(names, set []string) ([]scenarioText, error) {
-	changes, err := parseOverrides(set)
+func (s *session) readScenarioTexts(names, setFlagValues []string) ([]scenarioText, error) {
+	changes, err := parseOverrides(setFlagValues)
 	if err != nil {
 		return nil, err
 	}
@@ -159,17 +159,17 @@ func (s *session) readScenarioTexts(names, set []string) ([]scenarioText, error)
 }
 
 // readScenarios reads and parses the named scenarios, and checks that they can be run.
-func (s *session) readScenarios(names, set []string) ([]*scenario.Spec, error) {
-	texts, err := s.readScenarioTexts(names, set)
+func (s *session) readScenarios(names, setFlagValues []string) ([]*scenario.Spec, error) {
+	texts, err := s.readScenarioTexts(names, setFlagValues)
 	if err != nil {
 		return nil, err
 	}
-	return s.parseAll(texts, scenarioText.parse)
+	return s.parseScenarios(texts, scenarioText.parse)
 }
 
-// parseAll parses every text with parseFunc. If any is invalid, it prints the problems of all of
-// them and returns an error with exitInvalid.
-func (s *session) parseAll(texts []scenarioText, parseFunc func(scenarioText) (*scenario.Spec, []scenario.Problem)) ([]*scenario.Spec, error) {
+// parseScenarios parses every text with parseFunc. If any is invalid, it prints the problems of all of
+// them and returns an error with exitInvalidInput.
+func (s *session) parseScenarios(texts []scenarioText, parseFunc func(scenarioText) (*scenario.Spec, []scenario.Problem)) ([]*scenario.Spec, error) {
 	var specs []*scenario.Spec
 	var messages strings.Builder
 	for _, t := range texts {
@@ -179,7 +179,7 @@ func (s *session) parseAll(texts []scenarioText, parseFunc func(scenarioText) (*
 	}
 	if messages.Len() > 0 {
 		s.logf("%s", strings.TrimRight(messages.String(), "\n"))
-		return nil, silentExit(exitInvalid)
+		return nil, silentExitError(exitInvalidInput)
 	}
 	return specs, nil
 }

@@ -43,7 +43,7 @@ func TestFileTypeIsDetectedFromTopLevelKeys(t *testing.T) {
 		if got := isScenario([]byte(c.source)); got != c.isScenario {
 			t.Errorf("%s: a scenario: %v", c.name, got)
 		}
-		if got := isResult([]byte(c.source)); got != c.isResult {
+		if got := isResultJSON([]byte(c.source)); got != c.isResult {
 			t.Errorf("%s: a result: %v", c.name, got)
 		}
 	}
@@ -66,7 +66,7 @@ func TestOutputNeutralizesTerminalEscapes(t *testing.T) {
 		{"check", name},
 		{"compare", name, "--with", "refused.json"},
 	} {
-		got := execute(simulateEmptyResult, args...)
+		got := executeCommand(simulateEmptyResult, args...)
 		if strings.ContainsRune(got.stdout+got.stderr, '\x1b') {
 			t.Errorf("%q writes %q", args, got.stdout+got.stderr)
 		}

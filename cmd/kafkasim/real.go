@@ -43,27 +43,27 @@ func measureHealthy(ctx context.Context, spec *scenario.Spec, o realKafkaOptions
 		return calibrate.Measurement{}, err
 	}
 	if o.includeJavaClients && options.Image.JavaClientImage != "" {
-		options.JavaSpec = calibrate.HealthyJavaScenario()
+		options.JavaCalibrationSpec = calibrate.HealthyJavaScenario()
 	}
 	busy := calibrate.AwaitIdle(ctx, idleWaitTimeout)
 	set, readings, err := measure.MeasureHealthy(ctx, spec, options)
-	direct := calibrate.DirectReadings{TimeToFollow: readings.BrokerStartTimes, ClientCPU: readings.ClientCPU, JavaClientCPU: readings.JavaCPU, IdleCores: readings.IdleCores, OtherCores: readings.OverheadCores, GCInterval: readings.GCIntervals, GCPause: readings.GCPauses}
-	return calibrate.Measurement{Spec: spec, Set: set, Readings: direct, BackgroundLoad: busy}, err
+	direct := calibrate.DirectReadings{StartToFirstFetch: readings.BrokerStartTimes, ClientCPUPerRequest: readings.ClientCPUPerRequest, JavaClientCPUPerRequest: readings.JavaClientCPUPerRequest, IdleBrokerCores: readings.IdleBrokerCoresUsed, BackgroundCores: readings.OverheadCoresUsed, GCIntervals: readings.GCIntervals, GCPauses: readings.GCPauses}
+	return calibrate.Measurement{Spec: spec, Results: set, Readings: direct, BackgroundCPUUtilization: busy}, err
 }
 
 // harnessOptions connects to the container engine, resolves the Kafka image and returns the options
 // for measuring spec. It returns an error if spec cannot be measured on this machine.
 func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Spec) (measure.Options, error) {
 	if err := measure.Check(spec); err != nil {
-		return measure.Options{}, &exitError{exitInvalid, err}
+		return measure.Options{}, &exitError{exitInvalidInput, err}
 	}
-	grid, err := models.Grid(spec)
+	grid, err := models.TimeSeriesGrid(spec)
 	if err != nil {
 		return measure.Options{}, err
 	}
 	engineLog := o.engineLog
 	if engineLog == nil {
-		engineLog = o.log
+		engineLog = o.progressLog
 	}
 	e, err := engine.Connect(ctx, engineLog)
 	if err != nil {
@@ -79,14 +79,15 @@ func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Sp
 	}
 	return measure.Options{
 		Engine: e, Image: kafkaImage, Repetitions: o.repetitions, MaxRetries: o.maxRetries, Seed: o.seed, Version: version,
-		Command: []string{self, clientSubcommand}, RawDataDir: o.artifactDir, Grid: grid, Log: o.log,
+		ClientCommand: []string{self, clientSubcommand}, RawDataDir: o.artifactDir, Grid: grid, Log: o.progressLog,
 	}, nil
 }
 
 // checkMeasurable returns an error if spec cannot be run on real Kafka on this machine.
 func checkMeasurable(spec *scenario.Spec) error { return measure.Check(spec) }
 
-// runClientProcess runs one client process of a measurement, as described in the plan file.
+// runClientProcess runs one Kafka client process during a measurement on real Kafka. The file at
+// the path plan describes what the client does.
 func runClientProcess(ctx context.Context, plan string, stdin io.Reader, stdout, stderr io.Writer) error {
 	return load.Main(ctx, plan, stdin, stdout, stderr)
 }

@@ -46,16 +46,16 @@ func (s *session) reportCommand() *cobra.Command {
 	flags.StringVar(&o.markdownPath, "markdown", "", "write Markdown to `FILE`, or to stdout if that is -")
 	flags.StringVar(&o.pngDir, "png", "", "write the figures as PNG into `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	s.addFullFlag(cmd)
+	s.addFullOutputFlag(cmd)
 	return cmd
 }
 
 // reportRenderers holds the functions and figures that render a saved result or verification in
 // each format.
 type reportRenderers struct {
-	html, markdown func(io.Writer) error
-	terminal       func(io.Writer, render.TerminalOptions) error
-	figures        []figureFolder
+	writeHTML, writeMarkdown func(io.Writer) error
+	writeTerminal            func(io.Writer, render.TerminalOptions) error
+	figureFolders            []figureFolder
 }
 
 // A figureFolder is a group of figures that are written to one directory.
@@ -84,13 +84,13 @@ func (s *session) runReport(name string, o *reportOptions) error {
 	if err := page.createFile(s); err != nil {
 		return err
 	}
-	markdown, err := s.files.create(o.markdownPath)
+	markdown, err := s.files.createOutput(o.markdownPath)
 	if err != nil {
 		return err
 	}
-	writeErr := page.write(s, o.quiet, r.html)
+	writeErr := page.write(s, o.quiet, r.writeHTML)
 	if markdown != nil {
-		writeErr = errors.Join(writeErr, (&reportFlag{file: markdown}).write(s, o.quiet, r.markdown))
+		writeErr = errors.Join(writeErr, (&reportFlag{file: markdown}).write(s, o.quiet, r.writeMarkdown))
 	}
 	if o.pngDir != "" {
 		writeErr = errors.Join(writeErr, s.writePNGFigures(o, r))
@@ -101,7 +101,7 @@ func (s *session) runReport(name string, o *reportOptions) error {
 // writePNGFigures writes the figures as PNG files. Each scenario of a verification gets its own
 // subdirectory.
 func (s *session) writePNGFigures(o *reportOptions, r *reportRenderers) error {
-	for _, folder := range r.figures {
+	for _, folder := range r.figureFolders {
 		dir := filepath.Join(o.pngDir, sanitizeFileName(folder.name))
 		if err := makeOutputDir(dir); err != nil {
 			return err
@@ -122,11 +122,11 @@ func (s *session) printReport(o *reportOptions, r *reportRenderers) error {
 	var text bytes.Buffer
 	switch {
 	case o.markdownPath == "-":
-		if err := r.markdown(&text); err != nil {
+		if err := r.writeMarkdown(&text); err != nil {
 			return err
 		}
 	case o.htmlPath == "" && o.markdownPath == "" && o.pngDir == "":
-		if err := r.terminal(&text, s.terminalOptions()); err != nil {
+		if err := r.writeTerminal(&text, s.terminalOptions()); err != nil {
 			return err
 		}
 	}
@@ -161,21 +161,21 @@ func (s *session) parseSavedReport(text []byte) (*reportRenderers, error) {
 		return nil, err
 	}
 	return &reportRenderers{
-		html:     htmlWriter(set),
-		markdown: func(w io.Writer) error { return render.WriteMarkdown(w, set) },
-		terminal: func(w io.Writer, _ render.TerminalOptions) error { return s.renderResult(w, set) },
-		figures:  []figureFolder{{figures: render.ReportFigures(set)}},
+		writeHTML:     htmlWriter(set),
+		writeMarkdown: func(w io.Writer) error { return render.WriteMarkdown(w, set) },
+		writeTerminal: func(w io.Writer, _ render.TerminalOptions) error { return s.renderResult(w, set) },
+		figureFolders: []figureFolder{{figures: render.ReportFigures(set)}},
 	}, nil
 }
 
 func verificationRenderers(v *verify.Verification) *reportRenderers {
 	r := &reportRenderers{
-		html:     func(w io.Writer) error { return render.WriteVerificationHTML(w, v) },
-		markdown: func(w io.Writer) error { return render.WriteVerificationMarkdown(w, v) },
-		terminal: func(w io.Writer, o render.TerminalOptions) error { return render.WriteVerification(w, v, o) },
+		writeHTML:     func(w io.Writer) error { return render.WriteVerificationHTML(w, v) },
+		writeMarkdown: func(w io.Writer) error { return render.WriteVerificationMarkdown(w, v) },
+		writeTerminal: func(w io.Writer, o render.TerminalOptions) error { return render.WriteVerification(w, v, o) },
 	}
 	for i := range v.Scenarios {
-		r.figures = append(r.figures, figureFolder{v.Scenarios[i].Name, plot.VerificationFigures(&v.Scenarios[i])})
+		r.figureFolders = append(r.figureFolders, figureFolder{v.Scenarios[i].Name, plot.VerificationFigures(&v.Scenarios[i])})
 	}
 	return r
 }

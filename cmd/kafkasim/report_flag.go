@@ -36,7 +36,7 @@ func (f *reportFlag) createFile(s *session) (err error) {
 	if f.path == "-" {
 		return usageError(errors.New("--report -: a page goes to a file; name it"))
 	}
-	f.file, err = s.files.create(f.path)
+	f.file, err = s.files.createOutput(f.path)
 	return err
 }
 

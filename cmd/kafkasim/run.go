@@ -28,13 +28,13 @@ type runOptions struct {
 	seed         uint64
 	replications int
 	model        string
-	part         partFlag
+	runRange     runRangeFlag
 	jsonPath     string // "-" for stdout, "" for none
 	metrics      metricsFlag
 	report       reportFlag
 	quiet        bool
 	years        yearsFlag
-	parallel     int
+	parallelism  int
 	replay       replayOptions
 }
 
@@ -62,20 +62,20 @@ func (s *session) runCommand() *cobra.Command {
 			return s.runScenarios(cmd.Context(), args, o)
 		},
 	}
-	addSetFlag(cmd, &o.overrides)
+	addOverrideFlag(cmd, &o.overrides)
 	s.addAlertsFlag(cmd)
 	flags := cmd.Flags()
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenario's")
 	flags.IntVar(&o.replications, "replications", 0, "how often the scenario is run, each time with other random numbers, a `NUMBER`, instead of the scenario's")
 	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
-	o.part.addFlags(cmd)
+	o.runRange.addFlags(cmd)
 	o.metrics.addFlags(cmd)
 	o.report.addFlags(cmd)
 	addSimulationFlags(cmd, &o.model, &o.quiet)
 	o.years.addFlags(cmd)
-	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
 	o.replay.addFlags(cmd)
-	s.addFullFlag(cmd)
+	s.addFullOutputFlag(cmd)
 	return cmd
 }
 
@@ -87,13 +87,13 @@ func (o *runOptions) validate(scenarioCount int) error {
 	default:
 		return usageError(fmt.Errorf("--plane %s: there are auto, batch, flow and years", o.model))
 	}
-	if o.parallel < 1 {
-		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallel))
+	if o.parallelism < 1 {
+		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallelism))
 	}
 	if o.jsonPath != "" && scenarioCount > 1 {
 		return usageError(errors.New("--json holds the result of one scenario; run them one at a time"))
 	}
-	if err := o.part.validate(o); err != nil {
+	if err := o.runRange.validate(o); err != nil {
 		return err
 	}
 	return errors.Join(o.metrics.validate(scenarioCount), o.report.validate(scenarioCount))
@@ -112,17 +112,17 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	}); err != nil {
 		return err
 	}
-	if err := o.years.applyToAll(specs); err != nil {
+	if err := o.years.applyToSpecs(specs); err != nil {
 		return err
 	}
 	if err := checkModelSupport(specs, o.model); err != nil {
 		return err
 	}
-	if o.part.value != "" {
-		return s.runPart(ctx, specs[0], names[0], &o)
+	if o.runRange.rawValue != "" {
+		return s.runReplicationRange(ctx, specs[0], names[0], &o)
 	}
 	for _, spec := range specs {
-		if n := o.replay.replication; n > spec.Replications {
+		if n := o.replay.runNumber; n > spec.Replications {
 			return usageError(fmt.Errorf("--run %d: %s has %d", n, spec.Name, spec.Replications))
 		}
 	}
@@ -141,21 +141,21 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 		if err != nil {
 			return err
 		}
-		code = max(code, scenarioCode) // exitOK < exitInconclusive < exitFailed
+		code = max(code, scenarioCode) // keep the worst outcome: success < inconclusive < failed
 	}
-	return silentExit(code)
+	return silentExitError(code)
 }
 
 // runOutputs holds the output files of `kafkasim run`. A file is nil if it was not requested.
-type runOutputs struct{ json, trace *outputFile }
+type runOutputs struct{ jsonFile, traceFile *outputFile }
 
 // createRunOutputs creates the output files up front, so that an unwritable path is reported before
 // a long simulation.
 func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
-	if out.json, err = s.files.create(o.jsonPath); err != nil {
+	if out.jsonFile, err = s.files.createOutput(o.jsonPath); err != nil {
 		return out, err
 	}
-	if out.trace, err = s.files.create(o.replay.tracePath); err != nil {
+	if out.traceFile, err = s.files.createOutput(o.replay.tracePath); err != nil {
 		return out, err
 	}
 	return out, errors.Join(o.metrics.createFile(s), o.report.createFile(s))
@@ -165,8 +165,8 @@ func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
 // objectives. After an interrupt, it reports the finished runs and returns an error.
 func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out runOutputs) (int, error) {
 	var replayer replay.Replayer
-	options := kafkasim.Options{Plane: o.model, Workers: o.parallel, Replayer: &replayer}
-	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgress(spec, o.quiet), nil)
+	options := kafkasim.Options{Plane: o.model, Workers: o.parallelism, Replayer: &replayer}
+	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if runError != nil && !interrupted {
 		return exitRuntimeError, runError
@@ -181,7 +181,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 		return exitInterrupted, &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the result is of %s", spec.Name, formatRunCount(set.Replications, spec.Replications))}
 	}
 	if o.replay.isRequested() {
-		if err := runInterruptibly(ctx, func() error { return s.explainAndTrace(ctx, &replayer, &o, out.trace) }); err != nil {
+		if err := runInterruptibly(ctx, func() error { return s.explainAndTrace(ctx, &replayer, &o, out.traceFile) }); err != nil {
 			return exitRuntimeError, err
 		}
 	}
@@ -193,31 +193,31 @@ func interruptedBeforeFirstRun(spec *scenario.Spec) error {
 }
 
 func (s *session) modelOptions(o *runOptions, p progressDisplay) models.Options {
-	return models.Options{Plane: o.model, Workers: o.parallel, Version: version, Progress: p.updateRuns, SamplingProgress: p.updateIncidents, Cache: &s.incidentCache}
+	return models.Options{Plane: o.model, Workers: o.parallelism, Version: version, Progress: p.setRunProgress, SamplingProgress: p.setIncidentProgress, Cache: &s.incidentCache}
 }
 
 // writeRunOutputs writes a result in every requested format.
 func (s *session) writeRunOutputs(set *result.Set, o *runOptions, out runOutputs) error {
-	s.files.setPartial(set.Partial)
-	return errors.Join(s.writeResult(set, o.jsonPath, out.json), o.metrics.write(set), o.report.write(s, o.quiet, htmlWriter(set)))
+	s.files.setResultPartial(set.Partial)
+	return errors.Join(s.writeResult(set, o.jsonPath, out.jsonFile), o.metrics.write(set), o.report.write(s, o.quiet, htmlWriter(set)))
 }
 
-// newProgress returns a progress display for stderr: a bar on a terminal, plain lines otherwise,
+// newProgressDisplay returns a progress display for stderr: a bar on a terminal, plain lines otherwise,
 // and nothing if quiet is set.
-func (s *session) newProgress(spec *scenario.Spec, quiet bool) progressDisplay {
+func (s *session) newProgressDisplay(spec *scenario.Spec, quiet bool) progressDisplay {
 	if quiet {
 		return silentProgress()
 	}
 	if _, ok := terminalWidth(s.stderr.dest); ok {
 		return newProgressBar(s.stderr.dest, spec.Name, spec.Replications)
 	}
-	return s.newLineProgress(spec.Name, spec.Replications)
+	return s.newPlainTextProgress(spec.Name, spec.Replications)
 }
 
 // renderResult writes the result to w as text for the terminal.
 func (s *session) renderResult(w io.Writer, set *result.Set) error {
 	options := s.terminalOptions()
-	uneventful := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // no broker fault, scaling decision or diagnosis
+	uneventful := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // no broker fault, autoscaling decision or root cause to explain
 	if set.Origin == result.Simulated && !uneventful {
 		options.Footer += " Root cause, step by step: kafkasim run --explain."
 	}
@@ -225,7 +225,7 @@ func (s *session) renderResult(w io.Writer, set *result.Set) error {
 }
 
 // writeResult prints the result as a table, or as JSON if jsonPath is "-". It also writes the JSON
-// to file if that is not nil. A failure to write one output does not prevent the other.
+// to file if file is not nil. If one output fails, the other output is still written.
 func (s *session) writeResult(set *result.Set, jsonPath string, file *outputFile) error {
 	if jsonPath == "-" {
 		return set.WriteJSON(s.stdout)

@@ -14,20 +14,20 @@ import (
 
 // A metricsFlag holds the --metrics flag of a subcommand and the OpenMetrics file that it names.
 type metricsFlag struct {
-	path      string
-	epoch     string
-	startTime time.Time   // the wall-clock time of simulated time 0
-	file      *outputFile // created before the simulation; nil if the flag is not set
+	path          string
+	startTimeText string
+	startTime     time.Time   // the wall-clock time of simulated time 0
+	file          *outputFile // created before the simulation; nil if the flag is not set
 }
 
-// defaultEpoch is the default wall-clock time of simulated time 0. It is a fixed date that is easy
+// defaultMetricsStartTime is the default wall-clock time of simulated time 0. It is a fixed date that is easy
 // to find in a dashboard.
-const defaultEpoch = "2026-01-01T00:00:00Z"
+const defaultMetricsStartTime = "2026-01-01T00:00:00Z"
 
 func (m *metricsFlag) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&m.path, "metrics", "", "write the time lines and final counters as OpenMetrics to `FILE`, for `promtool tsdb create-blocks-from openmetrics`")
-	flags.StringVar(&m.epoch, "metrics-epoch", defaultEpoch, "the `TIME` (RFC 3339) in --metrics at which the run begins")
+	flags.StringVar(&m.startTimeText, "metrics-epoch", defaultMetricsStartTime, "the `TIME` (RFC 3339) in --metrics at which the run begins")
 }
 
 // validate checks --metrics and parses --metrics-epoch.
@@ -40,20 +40,20 @@ func (m *metricsFlag) validate(scenarioCount int) (err error) {
 	case m.path == "-":
 		return usageError(errors.New("--metrics -: time lines go to a file; name it"))
 	}
-	m.startTime, err = time.Parse(time.RFC3339, m.epoch)
-	if err != nil || m.startTime.Unix() < 0 || m.startTime.Year() > maxEpochYear {
-		return usageError(fmt.Errorf("--metrics-epoch %s: write a time from 1970 to %d as in %s", m.epoch, maxEpochYear, defaultEpoch))
+	m.startTime, err = time.Parse(time.RFC3339, m.startTimeText)
+	if err != nil || m.startTime.Unix() < 0 || m.startTime.Year() > maxMetricsStartYear {
+		return usageError(fmt.Errorf("--metrics-epoch %s: write a time from 1970 to %d as in %s", m.startTimeText, maxMetricsStartYear, defaultMetricsStartTime))
 	}
 	return nil
 }
 
-// maxEpochYear is the last year in which a run may begin. Prometheus timestamps go much further,
+// maxMetricsStartYear is the last year in which a run may begin. Prometheus timestamps go much further,
 // but dashboards handle such dates poorly.
-const maxEpochYear = 2200
+const maxMetricsStartYear = 2200
 
 // createFile creates the metrics file before the simulation starts.
 func (m *metricsFlag) createFile(s *session) (err error) {
-	m.file, err = s.files.create(m.path)
+	m.file, err = s.files.createOutput(m.path)
 	return err
 }
 

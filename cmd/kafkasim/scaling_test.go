@@ -17,7 +17,7 @@ import (
 // largeScenarioGenerators returns functions that generate a scenario of size n, keyed by the
 // dimension that grows.
 func largeScenarioGenerators() map[string]func(n int) string {
-	return map[string]func(n int) string{"members": large.ManyMembers, "topics": large.ManyTopics}
+	return map[string]func(n int) string{"members": large.ManyConsumersScenario, "topics": large.ManyTopicsScenario}
 }
 
 // runWithAllOutputs runs a scenario and writes the table, the JSON and the HTML report.
@@ -28,16 +28,17 @@ func runWithAllOutputs(tb testing.TB, text string) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		tb.Fatal(err)
 	}
-	got := execute(models.Simulate, "run", path, "--quiet", "--json", filepath.Join(dir, "r.json"), "--report", filepath.Join(dir, "r.html"))
-	if got.code != exitOK {
-		tb.Fatalf("exit code %d: %s", got.code, got.stderr)
+	got := executeCommand(models.Simulate, "run", path, "--quiet", "--json", filepath.Join(dir, "r.json"), "--report", filepath.Join(dir, "r.html"))
+	if got.exitCode != exitOK {
+		tb.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
 }
 
-// TestCPUTimeScalesLinearlyWithScenarioSize checks that four times as many consumers (on four times
-// as many partitions) or topics (with their producers and groups) cost about four times the CPU
-// time. A dominant quadratic step would cost sixteen times as much, so the limit is eight. The best
-// of three attempts counts, because other load on the machine can only add time.
+// TestCPUTimeScalesLinearlyWithScenarioSize checks that a scenario four times as large takes about
+// four times the CPU time. It scales either the consumers and partitions, or the topics with their
+// producers and consumer groups. A quadratic algorithm would take sixteen times as long, so the
+// limit is eight. The best of three attempts counts, because other load on the machine can only add
+// time.
 //
 // The test is not parallel, because it measures the CPU time of the whole process.
 func TestCPUTimeScalesLinearlyWithScenarioSize(t *testing.T) {

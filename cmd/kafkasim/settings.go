@@ -12,7 +12,7 @@ import (
 )
 
 func (s *session) settingsCommand() *cobra.Command {
-	var set []string
+	var overrides []string
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "settings FILE|NAME [SETTING|PATH...]",
@@ -25,20 +25,20 @@ func (s *session) settingsCommand() *cobra.Command {
 			"  kafkasim settings mine.yaml acks min.insync.replicas",
 		Args: argCountBetween(1, math.MaxInt),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return s.runSettings(args[0], args[1:], set, asJSON)
+			return s.runSettings(args[0], args[1:], overrides, asJSON)
 		},
 	}
-	addSetFlag(cmd, &set)
+	addOverrideFlag(cmd, &overrides)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
 }
 
-func (s *session) runSettings(name string, filters, set []string, asJSON bool) error {
-	texts, err := s.readScenarioTexts([]string{name}, set)
+func (s *session) runSettings(name string, filters, overrides []string, asJSON bool) error {
+	texts, err := s.readScenarioTexts([]string{name}, overrides)
 	if err != nil {
 		return err
 	}
-	specs, err := s.parseAll(texts, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
+	specs, err := s.parseScenarios(texts, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
 		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, ReadFile: t.readFile}) // the scenario need not be runnable by any model
 	})
 	if err != nil {
@@ -46,12 +46,12 @@ func (s *session) runSettings(name string, filters, set []string, asJSON bool) e
 	}
 	all := specs[0].EffectiveSettings()
 	for _, w := range filters {
-		if len(settings.Select(all, []string{w})) == 0 {
+		if len(settings.Filter(all, []string{w})) == 0 {
 			return usageError(fmt.Errorf("%s has no setting %s in effect, and nothing of this path; `kafkasim settings %s` lists all", name, w, name))
 		}
 	}
 	if len(filters) > 0 {
-		all = settings.Select(all, filters)
+		all = settings.Filter(all, filters)
 	}
 	if !asJSON {
 		basis, _ := specs[0].SummarizeSettingSources()

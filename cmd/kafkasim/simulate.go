@@ -11,13 +11,13 @@ import (
 )
 
 // simulateWithProgress calls kafkasim.Run with the session's simulator, incident cache and alert
-// rules. It shows p until the simulation ends, which is before the search for the root cause. If
-// adjust is not nil, it may change the options that the simulator receives.
+// rules. It shows the progress display p during the simulation, but not during the root cause
+// search that follows. If adjust is not nil, it may change the options that the simulator receives.
 func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
 	end := sync.OnceFunc(p.finish)
-	o.Progress, o.Alerts, o.Cache = p.updateRuns, loadAlerts, &s.incidentCache
+	o.Progress, o.Alerts, o.Cache = p.setRunProgress, loadAlerts, &s.incidentCache
 	o.Simulator = func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
-		options.SamplingProgress = p.updateIncidents
+		options.SamplingProgress = p.setIncidentProgress
 		if adjust != nil {
 			adjust(&options)
 		}
@@ -26,7 +26,7 @@ func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec,
 		return set, err
 	}
 	set, err := kafkasim.Run(ctx, spec, o)
-	end() // the simulator is not called if the alert rules are invalid
+	end() // also finish the progress display if invalid alert rules prevented the simulation
 	return set, err
 }
 

@@ -13,10 +13,10 @@ import (
 func TestRunCommandAndLibraryGiveTheSameJSON(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		name, file string
-		set        []string
-		options    kafkasim.Options
-		key        string // must appear in the JSON result
+		name, file  string
+		set         []string
+		options     kafkasim.Options
+		wantJSONKey string // must appear in the JSON result
 	}{
 		{"zero options", "orders.yaml", nil, kafkasim.Options{}, `"cures"`},
 		{"precision", "orders.yaml", []string{"replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}"}, kafkasim.Options{}, `"verdict"`},
@@ -41,9 +41,9 @@ func TestRunCommandAndLibraryGiveTheSameJSON(t *testing.T) {
 			for _, override := range c.set {
 				args = append(args, "--set", override)
 			}
-			command := execute(models.Simulate, args...)
-			if command.stdout != library.String() || !strings.Contains(command.stdout, c.key) {
-				t.Errorf("the results differ or lack %s\ncommand: %s%s\nlibrary: %s", c.key, command.stderr, command.stdout, &library)
+			command := executeCommand(models.Simulate, args...)
+			if command.stdout != library.String() || !strings.Contains(command.stdout, c.wantJSONKey) {
+				t.Errorf("the results differ or lack %s\ncommand: %s%s\nlibrary: %s", c.wantJSONKey, command.stderr, command.stdout, &library)
 			}
 		})
 	}

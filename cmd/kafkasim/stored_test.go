@@ -16,15 +16,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// format1Dir holds one file of each kind in format 1, as written by commit 0a38c7f. The accuracy
-// study holds profiles and measurements in the same format. All of them must remain readable
-// without loss.
-const format1Dir = "testdata/format-1/"
+// formatV1TestdataDir holds one example of each file type that kafkasim stores, in version 1 of the
+// file formats, as written by commit 0a38c7f. The hardware profiles and measurements in
+// reports/studies/accuracy use the same version. All these files must remain readable without loss.
+const formatV1TestdataDir = "testdata/format-1/"
 
-// readFormat1File returns the contents of a file in format1Dir, decompressing it if necessary.
-func readFormat1File(t *testing.T, name string) string {
+// readFormatV1File returns the contents of a file in formatV1TestdataDir, decompressing it if necessary.
+func readFormatV1File(t *testing.T, name string) string {
 	t.Helper()
-	text, err := (&session{files: &fileManager{}}).readPlainOrGzip(format1Dir + name)
+	text, err := (&session{files: &fileManager{}}).readPlainOrGzip(formatV1TestdataDir + name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func readFormat1File(t *testing.T, name string) string {
 }
 
 func TestStoredResultRoundTrips(t *testing.T) {
-	text := readFormat1File(t, "result.json")
+	text := readFormatV1File(t, "result.json")
 	set, err := result.Read(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
@@ -45,16 +45,16 @@ func TestStoredResultRoundTrips(t *testing.T) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := execute(nil, "report", path); got.code != exitOK || !strings.Contains(got.stdout, "pass  max(produce.stall) < 20 s") {
-		t.Errorf("report: exit code %d\n%s%s", got.code, got.stdout, got.stderr)
+	if got := executeCommand(nil, "report", path); got.exitCode != exitOK || !strings.Contains(got.stdout, "pass  max(produce.stall) < 20 s") {
+		t.Errorf("report: exit code %d\n%s%s", got.exitCode, got.stdout, got.stderr)
 	}
-	if got := execute(nil, "compare", path, path); got.code != exitOK {
-		t.Errorf("compare: exit code %d\n%s", got.code, got.stderr)
+	if got := executeCommand(nil, "compare", path, path); got.exitCode != exitOK {
+		t.Errorf("compare: exit code %d\n%s", got.exitCode, got.stderr)
 	}
 }
 
 func TestStoredVerificationRoundTrips(t *testing.T) {
-	text := readFormat1File(t, "verification.json")
+	text := readFormatV1File(t, "verification.json")
 	v, err := verify.Read(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
@@ -65,10 +65,11 @@ func TestStoredVerificationRoundTrips(t *testing.T) {
 	}
 }
 
-// TestStoredScenarioKeepsItsHash parses a format 1 scenario with its former defaults, because
-// franz-go v1.22 increased the default buffer size.
+// TestStoredScenarioKeepsItsHash checks that a scenario stored in file format version 1 still has
+// the hash recorded in its result. The scenario is parsed with the defaults of that time, because
+// franz-go v1.22 has since increased the default buffer size.
 func TestStoredScenarioKeepsItsHash(t *testing.T) {
-	source := []byte(readFormat1File(t, "scenario.yaml"))
+	source := []byte(readFormatV1File(t, "scenario.yaml"))
 	spec, problems := scenarios.Parse("scenario.yaml", source, nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
@@ -77,7 +78,7 @@ func TestStoredScenarioKeepsItsHash(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := result.Read(strings.NewReader(readFormat1File(t, "result.json")))
+	set, err := result.Read(strings.NewReader(readFormatV1File(t, "result.json")))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +97,7 @@ func TestSavedMeasurementsMatchTheirScenarios(t *testing.T) {
 	for _, path := range paths[:effort.ByTestMode(5, len(paths), len(paths))] {
 		name := filepath.Base(filepath.Dir(path))
 		if strings.Contains(path, "2026-12-01-sitting-1/restart-after-sigkill/") {
-			continue // this scenario had already changed by format 1
+			continue // the embedded scenario was changed after this measurement was taken
 		}
 		embedded, ok := scenarios.ByName(name)
 		if !ok {
@@ -118,7 +119,7 @@ func TestStoredBaselineCanBeParsed(t *testing.T) {
 		t.Fatal(err)
 	}
 	entry := b.Find("payments")
-	if entry == nil || len(entry.Guarantees) == 0 || entry.Figures["produce.stall"] == "" {
+	if entry == nil || len(entry.Guarantees) == 0 || entry.KeyFiguresByName["produce.stall"] == "" {
 		t.Fatalf("the entry came back as %+v", entry)
 	}
 	spec, err := baselineEntrySpec(entry)
@@ -130,12 +131,12 @@ func TestStoredBaselineCanBeParsed(t *testing.T) {
 	}
 }
 
-// TestStoredPartMergesToSameResult checks that an old part file still yields the counts,
-// distribution, time series and warnings that it was written with.
-func TestStoredPartMergesToSameResult(t *testing.T) {
-	got := execute(nil, "merge", "testdata/part-1.json", "--json", "-")
-	if got.code != exitInconclusive { // two runs are too few to decide an objective
-		t.Fatalf("exit code %d\n%s", got.code, got.stderr)
+// TestStoredPartialResultMergesToSameResult checks that an old file from `kafkasim run --part`
+// still yields the counts, distribution, time series and warnings that it was written with.
+func TestStoredPartialResultMergesToSameResult(t *testing.T) {
+	got := executeCommand(nil, "merge", "testdata/part-1.json", "--json", "-")
+	if got.exitCode != exitInconclusive { // two runs are too few to decide an objective
+		t.Fatalf("exit code %d\n%s", got.exitCode, got.stderr)
 	}
 	set, err := result.Read(strings.NewReader(got.stdout))
 	if err != nil {
@@ -143,11 +144,11 @@ func TestStoredPartMergesToSameResult(t *testing.T) {
 	}
 	generated, _ := set.Metric("records.generated")
 	latency, _ := set.Metric("produce.latency")
-	if want := []float64{235, 237}; !slices.Equal(generated.Column("value"), want) {
-		t.Errorf("records.generated is %v, and was %v", generated.Column("value"), want)
+	if want := []float64{235, 237}; !slices.Equal(generated.PerRunValues("value"), want) {
+		t.Errorf("records.generated is %v, and was %v", generated.PerRunValues("value"), want)
 	}
-	if want := []float64{9.038749681, 8.322143564}; !slices.Equal(latency.Column("max"), want) {
-		t.Errorf("the greatest produce.latency is %v, and was %v", latency.Column("max"), want)
+	if want := []float64{9.038749681, 8.322143564}; !slices.Equal(latency.PerRunValues("max"), want) {
+		t.Errorf("the greatest produce.latency is %v, and was %v", latency.PerRunValues("max"), want)
 	}
 	if lag, found := set.SeriesByName("lag.records{group=readers}"); !found || len(lag.Mean) != 221 {
 		t.Error("the time line of the lag is not what it was")

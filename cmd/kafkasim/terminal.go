@@ -52,14 +52,14 @@ func (s *session) shouldUseColour() bool {
 
 // A progressDisplay shows the progress of a simulation on stderr.
 type progressDisplay struct {
-	updateRuns      func(done, total int)
-	updateIncidents func(subject string, done, total int) // incidents that the flow model samples with the batch model
-	finish          func()                                // called after the last update, even if the run is incomplete
+	setRunProgress      func(done, total int)
+	setIncidentProgress func(incidentName string, done, total int) // progress of the batch simulations that estimate an incident's impact
+	finish              func()                                     // called after the last update, even if the run is incomplete
 }
 
 // silentProgress returns a progressDisplay that shows nothing.
 func silentProgress() progressDisplay {
-	return progressDisplay{updateRuns: func(int, int) {}, updateIncidents: func(string, int, int) {}, finish: func() {}}
+	return progressDisplay{setRunProgress: func(int, int) {}, setIncidentProgress: func(string, int, int) {}, finish: func() {}}
 }
 
 // newProgressBar returns a progressDisplay that draws a bar on a terminal and removes it at the
@@ -74,13 +74,13 @@ func newProgressBar(w io.Writer, name string, total int) progressDisplay {
 			return incidents.Load().(string)
 		})))
 	return progressDisplay{
-		updateRuns: func(done, total int) {
+		setRunProgress: func(done, total int) {
 			bar.SetTotal(int64(total), false)
 			bar.SetCurrent(int64(done))
 			incidents.Store("")
 		},
-		updateIncidents: func(subject string, done, total int) {
-			incidents.Store(", " + formatIncidentProgress(subject, done, total))
+		setIncidentProgress: func(incidentName string, done, total int) {
+			incidents.Store(", " + formatIncidentProgress(incidentName, done, total))
 		},
 		finish: func() {
 			bar.Abort(true)
@@ -93,23 +93,23 @@ func newProgressBar(w io.Writer, name string, total int) progressDisplay {
 // terminal.
 const progressLineInterval = 10 * time.Second
 
-// newLineProgress returns a progressDisplay that prints plain lines, rarely enough to suit a log
+// newPlainTextProgress returns a progressDisplay that prints plain lines, rarely enough to suit a log
 // file.
-func (s *session) newLineProgress(name string, total int) progressDisplay {
+func (s *session) newPlainTextProgress(name string, total int) progressDisplay {
 	start := time.Now()
 	last := start
 	done := 0
 	var mu sync.Mutex // incident and run updates come from different goroutines
 	return progressDisplay{
-		updateIncidents: func(subject string, done, total int) {
+		setIncidentProgress: func(incidentName string, done, total int) {
 			mu.Lock()
 			defer mu.Unlock()
 			if now := time.Now(); now.Sub(last) >= progressLineInterval {
 				last = now
-				s.logf("%s: %s", name, formatIncidentProgress(subject, done, total))
+				s.logf("%s: %s", name, formatIncidentProgress(incidentName, done, total))
 			}
 		},
-		updateRuns: func(d, t int) {
+		setRunProgress: func(d, t int) {
 			mu.Lock()
 			defer mu.Unlock()
 			done, total = d, t
@@ -129,11 +129,11 @@ func (s *session) newLineProgress(name string, total int) progressDisplay {
 
 // formatIncidentProgress describes the incidents being simulated, and how many are done if the
 // total is known.
-func formatIncidentProgress(subject string, done, total int) string {
+func formatIncidentProgress(incidentName string, done, total int) string {
 	if total == 0 {
-		return "simulating " + subject
+		return "simulating " + incidentName
 	}
-	return fmt.Sprintf("simulating %s, %d of %d", subject, done, total)
+	return fmt.Sprintf("simulating %s, %d of %d", incidentName, done, total)
 }
 
 // formatRunCount returns a phrase such as "3 of 10 runs".

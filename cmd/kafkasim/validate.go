@@ -61,7 +61,7 @@ func compareLikelyMistakesFirst(a, b scenario.Problem) int {
 }
 
 func (s *session) validateCommand() *cobra.Command {
-	var set []string
+	var overrides []string
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "validate FILE|NAME...",
@@ -69,17 +69,17 @@ func (s *session) validateCommand() *cobra.Command {
 		Long:  "Say everything that is wrong with scenarios, each problem with its line, or that they are valid.\nThe exit code is 104 if one is not; a warning of what is hardly meant changes nothing.",
 		Args:  argCountBetween(1, math.MaxInt),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return s.runValidate(args, set, asJSON)
+			return s.runValidate(args, overrides, asJSON)
 		},
 	}
-	addSetFlag(cmd, &set)
+	addOverrideFlag(cmd, &overrides)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
 }
 
 // runValidate validates every named scenario, and continues after an invalid one.
-func (s *session) runValidate(names, set []string, asJSON bool) error {
-	changes, err := parseOverrides(set)
+func (s *session) runValidate(names, overrides []string, asJSON bool) error {
+	changes, err := parseOverrides(overrides)
 	if err != nil {
 		return err
 	}
@@ -98,17 +98,17 @@ func (s *session) runValidate(names, set []string, asJSON bool) error {
 			slices.SortStableFunc(warnings, compareLikelyMistakesFirst)
 		}
 		if len(problems) == 0 {
-			problems = runnabilityProblems(spec)
+			problems = problemsPreventingRun(spec)
 		}
 		v := validationResult{File: name, Valid: len(problems) == 0, Problems: toJSONProblems(problems), Warnings: toJSONProblems(warnings)}
 		all = append(all, v)
 		if !v.Valid {
-			code = exitInvalid
+			code = exitInvalidInput
 		}
 		if asJSON {
 			continue
 		}
-		output := s.wrapOnTerminal(parse.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings))))
+		output := s.wrapIfTerminal(parse.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings))))
 		if v.Valid {
 			output += name + ": valid\n" + formatPodCounts(spec)
 		}
@@ -121,21 +121,22 @@ func (s *session) runValidate(names, set []string, asJSON bool) error {
 			return err
 		}
 	}
-	return silentExit(code)
+	return silentExitError(code)
 }
 
-// wrapOnTerminal wraps rendered problems if stdout is a terminal. Scripts and editors get one line
-// per message.
-func (s *session) wrapOnTerminal(text string) string {
+// wrapIfTerminal word-wraps validation messages if stdout is a terminal. Otherwise each message
+// stays on one line, so that scripts and editors can parse it.
+func (s *session) wrapIfTerminal(text string) string {
 	if _, ok := terminalWidth(s.stdout.dest); !ok {
 		return text
 	}
-	return wrapMessages(text, s.outputWidth())
+	return wrapProblemMessages(text, s.outputWidth())
 }
 
-// wrapMessages breaks the messages of rendered problems between words and indents their continuation lines, so that
-// only a message's first line begins with FILE:LINE:. Source excerpts, which are indented, stay as they are.
-func wrapMessages(text string, width int) string {
+// wrapProblemMessages word-wraps formatted validation messages to width. Continuation lines are
+// indented, so only the first line of a message begins with FILE:LINE:. Source excerpts, which are
+// already indented, are not changed.
+func wrapProblemMessages(text string, width int) string {
 	const indent = "  "
 	var out strings.Builder
 	for line := range strings.Lines(text) {
@@ -161,9 +162,9 @@ func wrapMessages(text string, width int) string {
 	return out.String()
 }
 
-// runnabilityProblems returns the reason why `kafkasim run` would reject a scenario that parses
+// problemsPreventingRun returns the reason why `kafkasim run` would reject a scenario that parses
 // without errors: no model supports it, or its alert rules cannot be loaded.
-func runnabilityProblems(spec *scenario.Spec) []scenario.Problem {
+func problemsPreventingRun(spec *scenario.Spec) []scenario.Problem {
 	_, err := models.ChooseModel(spec, "auto")
 	if err == nil && len(spec.Alerts) > 0 {
 		_, err = alerts.Load(spec, "auto")
@@ -193,7 +194,7 @@ func formatPodCounts(spec *scenario.Spec) string {
 	var lines strings.Builder
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Concurrency > 1 {
-			minPods := g.InitialPods()
+			minPods := g.InitialPodCount()
 			if g.Autoscaler != nil {
 				minPods = g.Autoscaler.Min
 			}

@@ -24,36 +24,37 @@ import (
 
 // verifyOptions holds the flags of `kafkasim verify`.
 type verifyOptions struct {
-	overrides       []string
-	suite           string // "short", "java" or "all"; "" to verify the named scenarios
-	seed            uint64
-	repetitions     int
-	maxRetries      int
-	replications    int
-	image           string
-	hardwareProfile string
-	measuredDir     string // directory written by --keep; "" to measure now
-	pooledCoverage  string // required overall coverage in percent; "" also evaluates each metric
-	jsonPath        string // "-" for stdout, "" for none
-	report          reportFlag
-	plotDir         string // "" for no plots
-	artifactDir     string // "" to discard raw results
-	quiet           bool
-	parallel        int
+	overrides               []string
+	suiteName               string // "short", "java" or "all"; "" to verify the named scenarios
+	seed                    uint64
+	measuredRepetitions     int
+	maxRetries              int
+	simulatedRunCount       int
+	image                   string
+	hardwareProfile         string
+	savedMeasurementDir     string // directory of measurements saved by --keep; "" to measure on real Kafka
+	requiredCoveragePercent string // --pooled: percentage of measured values that must lie in their prediction intervals; "" if not set
+	jsonPath                string // "-" for stdout, "" for none
+	report                  reportFlag
+	plotDir                 string // "" for no plots
+	artifactDir             string // "" to discard raw results
+	quiet                   bool
+	parallelism             int
 }
 
 // Defaults for `kafkasim verify`.
 //
-// Two repetitions are the minimum for a verdict, and finish within five minutes. With 250
-// replications, two repetitions that lie beyond all of them have a p-value of 6e-5, which is
-// significant among the 150 rows of five scenarios. With 160 replications the p-value is 1.5e-4,
-// which is significant among the 60 rows of one scenario. Forty hardware samples are enough for a
-// 95% interval even if the profile's uncertainty is the only source of variation.
+// Two measurements on real Kafka are the minimum for a verdict, and finish within five minutes. If
+// both measured values lie beyond all 250 simulated runs, the p-value is 6e-5. That is still
+// significant after correcting for the 150 metric comparisons of five scenarios. With 160 simulated
+// runs the p-value is 1.5e-4, which is significant for the 60 comparisons of one scenario. Forty
+// hardware configurations drawn from the hardware profile are enough for a 95% interval, even if
+// the profile's uncertainty is the only source of variation.
 const (
-	verifyRepetitions          = 2
-	verifyReplications         = 250
-	singleScenarioReplications = 160 // used when only one scenario is verified
-	hardwareSampleCount        = 40
+	defaultMeasuredRepetitions   = 2
+	defaultVerifyRunCount        = 250
+	singleScenarioVerifyRunCount = 160 // used when only one scenario is verified
+	hardwareSampleCount          = 40
 )
 
 func (s *session) verifyCommand() *cobra.Command {
@@ -87,50 +88,50 @@ func (s *session) verifyCommand() *cobra.Command {
 				return err
 			}
 			if !cmd.Flags().Changed("replications") {
-				o.replications = verifyReplications
+				o.simulatedRunCount = defaultVerifyRunCount
 				if len(names) == 1 {
-					o.replications = singleScenarioReplications
+					o.simulatedRunCount = singleScenarioVerifyRunCount
 				}
 			}
 			for _, name := range []string{"repetitions", "image"} {
-				if o.measuredDir != "" && cmd.Flags().Changed(name) {
-					return usageError(fmt.Errorf("--%s is for measuring, and --measured %s says that it was done before", name, o.measuredDir))
+				if o.savedMeasurementDir != "" && cmd.Flags().Changed(name) {
+					return usageError(fmt.Errorf("--%s is for measuring, and --measured %s says that it was done before", name, o.savedMeasurementDir))
 				}
 			}
 			return s.verifyScenarios(cmd.Context(), names, &o)
 		},
 	}
-	addSetFlag(cmd, &o.overrides)
+	addOverrideFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
-	flags.StringVar(&o.suite, "suite", "", "verify a suite instead of named scenarios: `short|java|all`, a few that stand for all of them, those with Java clients, or all")
-	flags.IntVar(&o.repetitions, "repetitions", verifyRepetitions, "how often real Kafka runs each scenario, a `NUMBER`")
+	flags.StringVar(&o.suiteName, "suite", "", "verify a suite instead of named scenarios: `short|java|all`, a few that stand for all of them, those with Java clients, or all")
+	flags.IntVar(&o.measuredRepetitions, "repetitions", defaultMeasuredRepetitions, "how often real Kafka runs each scenario, a `NUMBER`")
 	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2, "repeat at most a `NUMBER` of a scenario's repetitions that something else on the machine disturbed")
-	flags.IntVar(&o.replications, "replications", 0, fmt.Sprintf("how many runs predict each scenario, a `NUMBER`; by default %d, or %d for one scenario alone", verifyReplications, singleScenarioReplications))
+	flags.IntVar(&o.simulatedRunCount, "replications", 0, fmt.Sprintf("how many runs predict each scenario, a `NUMBER`; by default %d, or %d for one scenario alone", defaultVerifyRunCount, singleScenarioVerifyRunCount))
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenario's")
 	flags.StringVar(&o.image, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
 	flags.StringVar(&o.hardwareProfile, "hardware", "", "the calibrated profile of this machine, a `FILE`, instead of calibrating it now")
-	flags.StringVar(&o.measuredDir, "measured", "", "what was measured before, a `DIR` that --keep wrote, instead of measuring now")
-	flags.StringVar(&o.pooledCoverage, "pooled", "", "judge only overall coverage: at least `PERCENT` of all measured values must lie in their intervals; by default 95")
+	flags.StringVar(&o.savedMeasurementDir, "measured", "", "what was measured before, a `DIR` that --keep wrote, instead of measuring now")
+	flags.StringVar(&o.requiredCoveragePercent, "pooled", "", "judge only overall coverage: at least `PERCENT` of all measured values must lie in their intervals; by default 95")
 	flags.Lookup("pooled").NoOptDefVal = "95"
 	flags.StringVar(&o.jsonPath, "json", "", "write the verification as JSON to `FILE`, or to stdout if that is -")
 	o.report.addFlags(cmd)
 	flags.StringVar(&o.plotDir, "plots", "", "draw predicted and measured over each other into `DIR`, as SVG and PNG")
 	flags.StringVar(&o.artifactDir, "keep", "", "keep the predicted and the measured results and the raw artefacts in `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
 	return cmd
 }
 
 // scenarioNames returns the scenarios to verify: those of --suite, or else the arguments.
 func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 	switch {
-	case o.suite != "" && len(args) > 0:
-		return nil, usageError(fmt.Errorf("--suite %s says which scenarios; give it or names", o.suite))
-	case o.suite != "":
-		if names := scenarios.Suites()[o.suite]; names != nil {
+	case o.suiteName != "" && len(args) > 0:
+		return nil, usageError(fmt.Errorf("--suite %s says which scenarios; give it or names", o.suiteName))
+	case o.suiteName != "":
+		if names := scenarios.Suites()[o.suiteName]; names != nil {
 			return names, nil
 		}
-		return nil, usageError(fmt.Errorf("--suite %s: there are short, java and all", o.suite))
+		return nil, usageError(fmt.Errorf("--suite %s: there are short, java and all", o.suiteName))
 	case len(args) == 0:
 		return nil, usageError(errors.New("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]"))
 	}
@@ -140,31 +141,31 @@ func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 // validate returns a usage error if the flags are invalid. It is called before any scenario is
 // read.
 func (o *verifyOptions) validate() error {
-	switch method := verify.DefaultMethod(); {
-	case o.repetitions < 1:
-		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed, and %d for a verdict", o.repetitions, method.MinRepetitions))
+	switch method := verify.DefaultTestParameters(); {
+	case o.measuredRepetitions < 1:
+		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed, and %d for a verdict", o.measuredRepetitions, method.MinRepetitions))
 	case o.maxRetries < 0:
 		return usageError(fmt.Errorf("--repeat-disturbed %d: 0 repeats none", o.maxRetries))
-	case o.replications < method.MinReplications:
-		return usageError(fmt.Errorf("--runs %d: a prediction interval of 95 %% needs at least %d", o.replications, method.MinReplications))
-	case o.parallel < 1:
-		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallel))
+	case o.simulatedRunCount < method.MinReplications:
+		return usageError(fmt.Errorf("--runs %d: a prediction interval of 95 %% needs at least %d", o.simulatedRunCount, method.MinReplications))
+	case o.parallelism < 1:
+		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallelism))
 	}
-	_, err := o.requiredCoverage()
+	_, err := o.requiredIntervalCoverage()
 	return err
 }
 
-// requiredCoverage returns the --pooled value as a fraction: the share of all measured values that
-// must lie in their prediction intervals. It returns 0 without --pooled, in which case each metric
-// is evaluated too.
-func (o *verifyOptions) requiredCoverage() (coverage float64, err error) {
-	if o.pooledCoverage == "" {
+// requiredIntervalCoverage returns the --pooled value as a fraction: the proportion of all measured
+// values that must lie in their prediction intervals. Without --pooled it returns 0, and each
+// metric also gets its own verdict.
+func (o *verifyOptions) requiredIntervalCoverage() (coverage float64, err error) {
+	if o.requiredCoveragePercent == "" {
 		return 0, nil
 	}
-	maxPercent := 100 * verify.DefaultMethod().Confidence
-	percent, err := strconv.ParseFloat(o.pooledCoverage, 64)
+	maxPercent := 100 * verify.DefaultTestParameters().Confidence
+	percent, err := strconv.ParseFloat(o.requiredCoveragePercent, 64)
 	if err != nil || !(percent > 0 && percent <= maxPercent) {
-		return 0, usageError(fmt.Errorf("--pooled=%s: write a number of percent, above 0 and at most %g", o.pooledCoverage, maxPercent))
+		return 0, usageError(fmt.Errorf("--pooled=%s: write a number of percent, above 0 and at most %g", o.requiredCoveragePercent, maxPercent))
 	}
 	return percent / 100, nil
 }
@@ -183,28 +184,28 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 	if err != nil {
 		return err
 	}
-	hardware, err := s.resolveHardware(ctx, calibrateOptions{
-		hardwareProfile: o.hardwareProfile, sampleCount: hardwareSampleCount, seed: specs[0].Seed, parallel: o.parallel, image: o.image,
+	hardware, err := s.resolveHardware(ctx, verifyCalibrationOptions{
+		hardwareProfile: o.hardwareProfile, hardwareSampleCount: hardwareSampleCount, seed: specs[0].Seed, parallelism: o.parallelism, image: o.image,
 		includeJavaClients: slices.ContainsFunc(specs, func(s *scenario.Spec) bool { return s.UsesClient(scenario.Java) }),
-		artifactDir:        joinOptionalDir(o.artifactDir, "calibration"), progress: func(stage string) { o.logProgress(s, "calibration: %s", stage) },
+		artifactDir:        joinOptionalDir(o.artifactDir, "calibration"), reportProgress: func(stage string) { o.logProgress(s, "calibration: %s", stage) },
 	})
 	if err != nil {
 		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
 	}
-	v := &verifier{session: s, options: o, hardware: hardware, savedMeasurements: saved}
+	v := &predictionVerifier{session: s, options: o, hardware: hardware, savedMeasurements: saved}
 	for _, spec := range specs {
 		if err = v.predictAndMeasure(ctx, spec); err != nil {
 			break
 		}
 	}
-	if len(v.inputs) == 0 {
+	if len(v.predictionsAndMeasurements) == 0 {
 		return wrapIfInterrupted(ctx, err)
 	}
 	code, reportError := v.writeReport(out, len(specs))
 	if err != nil || reportError != nil {
 		return wrapIfInterrupted(ctx, errors.Join(err, reportError))
 	}
-	return silentExit(code)
+	return silentExitError(code)
 }
 
 // wrapIfInterrupted wraps err with exitInterrupted if it was caused by the cancellation of ctx, and
@@ -243,7 +244,7 @@ func checkUniqueNames(specs []*scenario.Spec) error {
 // readVerifyInputs reads the scenarios to verify. With --measured, it also returns their saved
 // measurements by scenario name.
 func (s *session) readVerifyInputs(names []string, o *verifyOptions) ([]*scenario.Spec, map[string]*result.Set, error) {
-	if o.measuredDir != "" {
+	if o.savedMeasurementDir != "" {
 		return s.readSavedMeasurements(names, o)
 	}
 	specs, err := s.readScenarios(names, o.overrides)
@@ -270,25 +271,25 @@ func (s *session) checkVerifiable(specs []*scenario.Spec) error {
 		}
 	}
 	if len(problems) > 0 {
-		return &exitError{exitInvalid, errors.Join(problems...)}
+		return &exitError{exitInvalidInput, errors.Join(problems...)}
 	}
 	return nil
 }
 
-// A verifier predicts and measures the scenarios of one `kafkasim verify` invocation and collects
-// the results.
-type verifier struct {
+// A predictionVerifier simulates the scenarios of one `kafkasim verify` invocation, measures them
+// on real Kafka and collects the results.
+type predictionVerifier struct {
 	*session
-	options           *verifyOptions
-	hardware          *calibratedHardware
-	savedMeasurements map[string]*result.Set // by scenario name; nil to measure now
-	specs             []*scenario.Spec       // specs[i] is the scenario of inputs[i]
-	inputs            []verify.Input
+	options                    *verifyOptions
+	hardware                   *calibratedHardware
+	savedMeasurements          map[string]*result.Set // by scenario name; nil unless --measured is set
+	specs                      []*scenario.Spec       // specs[i] is the scenario of predictionsAndMeasurements[i]
+	predictionsAndMeasurements []verify.Input
 }
 
-// predictAndMeasure simulates one scenario, measures it and appends both results to v.inputs. A
-// measurement cut short by an interrupt is appended too.
-func (v *verifier) predictAndMeasure(ctx context.Context, spec *scenario.Spec) error {
+// predictAndMeasure simulates one scenario, measures it on real Kafka and appends both results to
+// v.predictionsAndMeasurements. A measurement cut short by an interrupt is appended too.
+func (v *predictionVerifier) predictAndMeasure(ctx context.Context, spec *scenario.Spec) error {
 	predicted, err := v.predict(ctx, spec)
 	if err != nil {
 		return err
@@ -300,7 +301,7 @@ func (v *verifier) predictAndMeasure(ctx context.Context, spec *scenario.Spec) e
 		}
 		return fmt.Errorf("%s: %w", spec.Name, err)
 	}
-	v.specs, v.inputs = append(v.specs, spec), append(v.inputs, verify.NewInput(predicted, measured))
+	v.specs, v.predictionsAndMeasurements = append(v.specs, spec), append(v.predictionsAndMeasurements, verify.NewInput(predicted, measured))
 	if err != nil {
 		return fmt.Errorf("%s: %w", spec.Name, err)
 	}
@@ -309,29 +310,30 @@ func (v *verifier) predictAndMeasure(ctx context.Context, spec *scenario.Spec) e
 
 // measureOrReuse runs a scenario on real Kafka, or returns its saved measurement if --measured is
 // set.
-func (v *verifier) measureOrReuse(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
+func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
 	if v.savedMeasurements != nil {
 		return v.savedMeasurements[spec.Name], nil
 	}
 	kafka := realKafkaOptions{
-		image: v.options.image, repetitions: v.options.repetitions, maxRetries: v.options.maxRetries, artifactDir: joinOptionalDir(v.options.artifactDir, sanitizeFileName(spec.Name)), log: v.stderr,
-		seed: rng.DeriveSeed(spec.Seed, math.MaxUint64), // independent of the seed of every replication
+		image: v.options.image, repetitions: v.options.measuredRepetitions, maxRetries: v.options.maxRetries, artifactDir: joinOptionalDir(v.options.artifactDir, sanitizeFileName(spec.Name)), progressLog: v.stderr,
+		seed: rng.DeriveSeed(spec.Seed, math.MaxUint64), // derive a seed that differs from that of every simulated run
 	}
 	if v.options.quiet {
-		kafka.log = io.Discard
+		kafka.progressLog = io.Discard
 	}
-	return v.measure(ctx, spec, kafka)
+	return v.measureOnRealKafka(ctx, spec, kafka)
 }
 
-// predict simulates a scenario on every hardware sample from the calibration.
-func (v *verifier) predict(ctx context.Context, spec *scenario.Spec) ([]*result.Set, error) {
+// predict simulates a scenario on each hardware configuration that was drawn from the calibrated
+// hardware profile.
+func (v *predictionVerifier) predict(ctx context.Context, spec *scenario.Spec) ([]*result.Set, error) {
 	p := silentProgress()
 	if !v.options.quiet {
-		p = v.newLineProgress(spec.Name, v.options.replications)
+		p = v.newPlainTextProgress(spec.Name, v.options.simulatedRunCount)
 	}
 	defer p.finish()
-	return models.SimulateOnMachines(ctx, v.simulate.WithAlerts(loadAlerts), v.hardware.samples, spec, v.options.replications, models.Options{
-		Plane: "batch", Workers: v.options.parallel, Version: version, Progress: p.updateRuns,
+	return models.SimulateOnHardwareProfiles(ctx, v.simulate.WithAlerts(loadAlerts), v.hardware.hardwareSamples, spec, v.options.simulatedRunCount, models.Options{
+		Plane: "batch", Workers: v.options.parallelism, Version: version, Progress: p.setRunProgress,
 	})
 }
 

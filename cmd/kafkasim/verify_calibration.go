@@ -8,31 +8,32 @@ import (
 )
 
 // A calibrateFunc measures the local machine's hardware profile, or reads one from a file.
-type calibrateFunc func(context.Context, calibrateOptions) (*calibratedHardware, error)
+type calibrateFunc func(context.Context, verifyCalibrationOptions) (*calibratedHardware, error)
 
-// calibrateOptions configures the calibration step of `kafkasim verify`.
-type calibrateOptions struct {
-	hardwareProfile    string // profile to read instead of measuring; "" to measure
-	sampleCount        int    // number of hardware samples to draw from the profile
-	seed               uint64 // seed for drawing the hardware samples
-	parallel           int    // number of concurrent simulations
-	image              string // Kafka container image; "" for the default
-	includeJavaClients bool   // the scenarios to verify use Java clients
-	artifactDir        string
-	progress           func(stage string)
+// verifyCalibrationOptions configures the calibration step of `kafkasim verify`.
+type verifyCalibrationOptions struct {
+	hardwareProfile     string // profile to read instead of measuring; "" to measure
+	hardwareSampleCount int    // number of hardware configurations to draw from the profile
+	seed                uint64 // seed for drawing hardware configurations from the profile
+	parallelism         int    // number of concurrent simulations
+	image               string // Kafka container image; "" for the default
+	includeJavaClients  bool   // the scenarios to verify use Java clients
+	artifactDir         string
+	reportProgress      func(stage string)
 }
 
-// calibratedHardware is a hardware profile and its uncertainty, represented by samples.
+// calibratedHardware is a hardware profile whose uncertainty is represented by a list of randomly
+// drawn hardware configurations.
 type calibratedHardware struct {
-	// samples holds hardware configurations that are equally likely given the measurements. It has
-	// one element if the profile is treated as exact.
-	samples    []scenario.Hardware
-	provenance verify.Calibration // the caller fills in the Draws field
+	// hardwareSamples holds hardware configurations that are equally likely given the calibration
+	// measurements. It has one element if the hardware profile is treated as exact.
+	hardwareSamples []scenario.Hardware
+	provenance      verify.Calibration // origin of the hardware profile; its Draws field is set when the report is written
 }
 
 // resolveHardware returns the hardware that a verification simulates. It uses the injected
 // calibrateFunc if there is one.
-func (s *session) resolveHardware(ctx context.Context, o calibrateOptions) (*calibratedHardware, error) {
+func (s *session) resolveHardware(ctx context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
 	if s.calibrate != nil {
 		return s.calibrate(ctx, o)
 	}

@@ -15,9 +15,9 @@ import (
 )
 
 // verifyOutputs holds the output files of `kafkasim verify`. They are created before anything runs,
-// so that an unwritable directory is not discovered after half an hour.
+// so that an unwritable path is reported before the long measurement starts.
 type verifyOutputs struct {
-	json *outputFile // nil if --json is not set or is "-"
+	jsonFile *outputFile // nil if --json is not set or is "-"
 }
 
 func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) {
@@ -33,7 +33,7 @@ func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) 
 	if o.artifactDir != "" && filepath.Clean(path) == filepath.Join(o.artifactDir, "verification.json") {
 		path = "" // saveArtifacts writes the same JSON to this path
 	}
-	jsonFile, err := s.files.create(path)
+	jsonFile, err := s.files.createOutput(path)
 	if err != nil {
 		return nil, err
 	}
@@ -41,28 +41,28 @@ func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) 
 }
 
 // writeReport compares the predictions with the measurements collected so far, writes every
-// requested output and returns the exit code. A failure to write one output does not prevent the
-// others from being written.
-func (v *verifier) writeReport(out *verifyOutputs, scenarioCount int) (code int, err error) {
-	compared, err := v.compare()
+// requested output and returns the exit code. If one output fails, the remaining outputs are still
+// written.
+func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) (code int, err error) {
+	compared, err := v.compareWithMeasurements()
 	if err != nil {
 		return exitRuntimeError, err
 	}
 	compared.Version = version
-	compared.Partial = compared.Partial || len(v.inputs) < scenarioCount
+	compared.Partial = compared.Partial || len(v.predictionsAndMeasurements) < scenarioCount
 	provenance := v.hardware.provenance
-	provenance.Draws = len(v.hardware.samples)
+	provenance.HardwareProfileCount = len(v.hardware.hardwareSamples)
 	compared.Calibration = &provenance
 	compared.Environment = &verify.Environment{Image: v.options.image}
 	for _, spec := range v.specs {
-		if release := image.DefaultKafkaVersion(spec.Clusters[0].Version); !slices.Contains(compared.Environment.Kafka, release) {
-			compared.Environment.Kafka = append(compared.Environment.Kafka, release)
+		if release := image.DefaultKafkaVersion(spec.Clusters[0].Version); !slices.Contains(compared.Environment.KafkaVersions, release) {
+			compared.Environment.KafkaVersions = append(compared.Environment.KafkaVersions, release)
 		}
 	}
 
 	writePage := func(w io.Writer) error { return render.WriteVerificationHTML(w, compared) }
 	writeErr := errors.Join(v.saveArtifacts(compared), v.writePlots(compared))
-	v.files.setPartial(compared.Partial)
+	v.files.setResultPartial(compared.Partial)
 	writeErr = errors.Join(writeErr, v.options.report.write(v.session, v.options.quiet, writePage))
 	var table, asJSON bytes.Buffer
 	if err := compared.WriteJSON(&asJSON); err != nil {
@@ -72,7 +72,7 @@ func (v *verifier) writeReport(out *verifyOutputs, scenarioCount int) (code int,
 		_, err := v.stdout.Write(asJSON.Bytes())
 		return compared.ExitCode(), errors.Join(writeErr, err)
 	}
-	writeErr = errors.Join(writeErr, out.json.commit(asJSON.Bytes()))
+	writeErr = errors.Join(writeErr, out.jsonFile.commit(asJSON.Bytes()))
 	if err := render.WriteVerification(&table, compared, render.TerminalOptions{Width: v.outputWidth(), Colour: v.shouldUseColour()}); err != nil {
 		return exitRuntimeError, err
 	}
@@ -80,59 +80,60 @@ func (v *verifier) writeReport(out *verifyOutputs, scenarioCount int) (code int,
 	return compared.ExitCode(), errors.Join(writeErr, err)
 }
 
-// compare evaluates the predictions against the measurements, by overall coverage alone if --pooled
-// is set.
-func (v *verifier) compare() (*verify.Verification, error) {
-	coverage, err := v.options.requiredCoverage()
+// compareWithMeasurements evaluates the predictions against the measurements. If --pooled is set,
+// the verdict depends only on the overall fraction of measured values that lie in their prediction
+// intervals.
+func (v *predictionVerifier) compareWithMeasurements() (*verify.Verification, error) {
+	coverage, err := v.options.requiredIntervalCoverage()
 	switch {
 	case err != nil:
 		return nil, err
 	case coverage > 0:
-		return verify.CompareAsGate(v.inputs, coverage)
+		return verify.CompareWithMinCoverage(v.predictionsAndMeasurements, coverage)
 	}
-	return verify.Compare(v.inputs)
+	return verify.Compare(v.predictionsAndMeasurements)
 }
 
 // saveArtifacts writes the measured results, the predicted results and the verification to the
 // --keep directory.
-func (v *verifier) saveArtifacts(compared *verify.Verification) error {
+func (v *predictionVerifier) saveArtifacts(compared *verify.Verification) error {
 	if v.options.artifactDir == "" {
 		return nil
 	}
-	for i := range v.inputs {
-		in := &v.inputs[i]
+	for i := range v.predictionsAndMeasurements {
+		in := &v.predictionsAndMeasurements[i]
 		dir := filepath.Join(v.options.artifactDir, sanitizeFileName(in.Measured.Scenario))
 		if err := makeOutputDir(dir); err != nil {
 			return err
 		}
-		if v.savedMeasurements == nil || filepath.Clean(v.options.artifactDir) != filepath.Clean(v.options.measuredDir) { // do not overwrite the measurement that was read
-			v.files.setPartial(in.Measured.Partial)
+		if v.savedMeasurements == nil || filepath.Clean(v.options.artifactDir) != filepath.Clean(v.options.savedMeasurementDir) { // do not overwrite the measurement that was read
+			v.files.setResultPartial(in.Measured.Partial)
 			if err := v.writeFile(filepath.Join(dir, "measured.json"), in.Measured.WriteJSON); err != nil {
 				return err
 			}
 		}
-		v.files.setPartial(false) // predictions finish before measuring starts, so they are complete
+		v.files.setResultPartial(false) // predictions finish before measuring starts, so they are complete
 		for d, set := range in.Predicted {
 			if err := v.writeFile(filepath.Join(dir, fmt.Sprintf("predicted-%02d.json", d+1)), set.WriteJSON); err != nil {
 				return err
 			}
 		}
 	}
-	v.files.setPartial(compared.Partial)
+	v.files.setResultPartial(compared.Partial)
 	return v.writeFile(filepath.Join(v.options.artifactDir, "verification.json"), compared.WriteJSON)
 }
 
 // writePlots writes each scenario's plots as SVG and PNG to the --plots directory.
-func (v *verifier) writePlots(compared *verify.Verification) error {
+func (v *predictionVerifier) writePlots(compared *verify.Verification) error {
 	if v.options.plotDir == "" {
 		return nil
 	}
-	for i := range v.inputs {
-		dir := filepath.Join(v.options.plotDir, sanitizeFileName(v.inputs[i].Measured.Scenario))
+	for i := range v.predictionsAndMeasurements {
+		dir := filepath.Join(v.options.plotDir, sanitizeFileName(v.predictionsAndMeasurements[i].Measured.Scenario))
 		if err := makeOutputDir(dir); err != nil {
 			return err
 		}
-		v.files.setPartial(compared.Scenarios[i].Partial)
+		v.files.setResultPartial(compared.Scenarios[i].Partial)
 		if err := v.writeFigures(dir, plot.VerificationFigures(&compared.Scenarios[i]), formatSVG|formatPNG); err != nil {
 			return err
 		}

@@ -22,16 +22,16 @@ import (
 // --hardware, or else the calibration saved in the same directory.
 func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*scenario.Spec, map[string]*result.Set, error) {
 	if o.hardwareProfile == "" {
-		o.hardwareProfile = filepath.Join(o.measuredDir, "calibration", "profile.yaml")
+		o.hardwareProfile = filepath.Join(o.savedMeasurementDir, "calibration", "profile.yaml")
 		if _, err := s.files.readUnprotected(o.hardwareProfile); errors.Is(err, fs.ErrNotExist) {
-			return nil, nil, usageError(fmt.Errorf("--measured %s: there is no %s; name the profile of the machine that it was measured on with --hardware", o.measuredDir, o.hardwareProfile))
+			return nil, nil, usageError(fmt.Errorf("--measured %s: there is no %s; name the profile of the machine that it was measured on with --hardware", o.savedMeasurementDir, o.hardwareProfile))
 		}
 	}
 	texts, err := s.readScenarioTexts(names, o.overrides)
 	if err != nil {
 		return nil, nil, err
 	}
-	specs, err := s.parseAll(texts, scenarioText.parse)
+	specs, err := s.parseScenarios(texts, scenarioText.parse)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -40,18 +40,18 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 	}
 	sets := make([]*result.Set, len(texts))
 	for i := range texts {
-		set, changes, err := s.readSavedMeasurement(filepath.Join(o.measuredDir, sanitizeFileName(specs[i].Name), "measured.json"), texts[i])
+		set, changes, err := s.readSavedMeasurement(filepath.Join(o.savedMeasurementDir, sanitizeFileName(specs[i].Name), "measured.json"), texts[i])
 		if err != nil {
 			return nil, nil, err
 		}
 		sets[i], texts[i].overrides = set, append(changes, texts[i].overrides...)
 	}
-	if specs, err = s.parseAll(texts, scenarioText.parse); err != nil {
+	if specs, err = s.parseScenarios(texts, scenarioText.parse); err != nil {
 		return nil, nil, err
 	}
 	saved := map[string]*result.Set{}
 	for i, spec := range specs {
-		spec.SHA256 = sets[i].SpecSHA256 // mark the prediction as belonging to this measurement
+		spec.SHA256 = sets[i].SpecSHA256 // copy the measurement's scenario hash, so that the prediction matches it despite --set
 		saved[spec.Name] = sets[i]
 	}
 	return specs, saved, checkModelSupport(specs, "auto")

@@ -45,9 +45,9 @@ func syntheticLeaderCrashResult(spec *scenario.Spec, origin result.Origin, sessi
 			latency.Add(int64(1e9*max(baseLatency*math.Exp(0.3*s.Norm()), wait-float64(k)/50)), 1)
 		}
 		r := result.Replication{Index: i}
-		for _, name := range result.LedgerNames() {
+		for _, name := range result.RecordCountMetricNames() {
 			o := result.Observation{Name: name, Observed: true}
-			if slices.Contains(result.LedgerNames()[:3], name) {
+			if slices.Contains(result.RecordCountMetricNames()[:3], name) {
 				o.Value = generated
 			}
 			r.Observations = append(r.Observations, o)
@@ -73,7 +73,7 @@ func syntheticLeaderCrashResult(spec *scenario.Spec, origin result.Origin, sessi
 			return nil, err
 		}
 	}
-	return b.Set(), nil
+	return b.Build(), nil
 }
 
 // fakeLeaderCrashSimulator returns a simulator that draws synthetic results for the given broker
@@ -85,31 +85,32 @@ func fakeLeaderCrashSimulator(sessionTimeout float64) models.Simulator {
 	}
 }
 
-// fakeKafka fakes a measurement by drawing synthetic results with its own seed and a session
-// timeout of 9 s, so that a correct model predicts it.
-func fakeKafka(_ context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+// fakeKafkaMeasurement fakes a measurement on real Kafka. It draws synthetic results with the
+// measurement's seed and a broker session timeout of 9 s, so a fake simulator with the same timeout
+// predicts them correctly.
+func fakeKafkaMeasurement(_ context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 	measured := *spec
 	measured.Replications, measured.Seed = o.repetitions, o.seed
 	return syntheticLeaderCrashResult(&measured, result.Measured, 9)
 }
 
 // fakeCalibration returns the built-in "container" profile as the local machine's hardware.
-func fakeCalibration(_ context.Context, o calibrateOptions) (*calibratedHardware, error) {
+func fakeCalibration(_ context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
 	source, found := scenario.HardwareSource("container")
 	machine, _, problems := parse.ParseHardware("container", source)
 	if !found || len(problems) > 0 {
 		return nil, errors.New("no profile")
 	}
-	o.progress("looked at")
+	o.reportProgress("looked at")
 	return &calibratedHardware{
-		samples:    []scenario.Hardware{*machine},
-		provenance: verify.Calibration{Profile: "container", Source: "shipped"},
+		hardwareSamples: []scenario.Hardware{*machine},
+		provenance:      verify.Calibration{Profile: "container", Source: "shipped"},
 	}, nil
 }
 
-// rejectTransactional imitates the harness's check by returning an error for a scenario with a
-// transactional producer.
-func rejectTransactional(spec *scenario.Spec) error {
+// rejectTransactionalProducers is a fake of the check whether a scenario can be measured on real
+// Kafka. It returns an error if the scenario has a transactional producer.
+func rejectTransactionalProducers(spec *scenario.Spec) error {
 	for i := range spec.Producers {
 		if spec.Producers[i].Config.Transactional {
 			return errors.New("this scenario cannot be measured: producer " + spec.Producers[i].Name + " has a transactional.id")
@@ -122,7 +123,7 @@ func rejectTransactional(spec *scenario.Spec) error {
 // the simulator wrong: it fences brokers after 6 s instead of 9 s.
 func fakeProgram() program {
 	p := program{
-		simulate: fakeLeaderCrashSimulator(9), measure: fakeKafka, checkMeasurable: rejectTransactional, calibrate: fakeCalibration, getenv: os.Getenv,
+		simulate: fakeLeaderCrashSimulator(9), measureOnRealKafka: fakeKafkaMeasurement, checkMeasurable: rejectTransactionalProducers, calibrate: fakeCalibration, getenv: os.Getenv,
 	}
 	if os.Getenv("MODEL") == "hasty" {
 		p.simulate = fakeLeaderCrashSimulator(6)
@@ -178,16 +179,16 @@ func TestVerifyWritesRequestedOutputs(t *testing.T) {
 	effort.SkipIfShort(t)
 	got, dir := executeVerify(t, fakeProgram(), "--replications", "100", "--repetitions", "2", "--quiet",
 		"--json", "$DIR/v.json", "--plots", "$DIR/plots", "--keep", "$DIR/keep")
-	if got.code != exitOK || got.stderr != "" {
-		t.Fatalf("exit code %d, stderr %q, stdout:\n%s", got.code, got.stderr, got.stdout)
+	if got.exitCode != exitOK || got.stderr != "" {
+		t.Fatalf("exit code %d, stderr %q, stdout:\n%s", got.exitCode, got.stderr, got.stdout)
 	}
 	v := parseVerification(t, mustReadFile(t, filepath.Join(dir, "v.json")))
-	if v.Verdict != verify.Pass || v.Version != version || v.Calibration.Profile != "container" || v.Calibration.Draws != 1 ||
-		!slices.Equal(v.Environment.Kafka, []string{"4.3.1"}) || v.Partial {
+	if v.Verdict != verify.Pass || v.Version != version || v.Calibration.Profile != "container" || v.Calibration.HardwareProfileCount != 1 ||
+		!slices.Equal(v.Environment.KafkaVersions, []string{"4.3.1"}) || v.Partial {
 		t.Errorf("the JSON says %s, %+v, %+v", v.Verdict, v.Calibration, v.Environment)
 	}
-	if s := v.Scenarios[0]; s.Replications != 100 || s.Repetitions != 2 || s.ProfileDraws != 1 {
-		t.Errorf("%d replications of %d draws, %d repetitions", s.Replications, s.ProfileDraws, s.Repetitions)
+	if s := v.Scenarios[0]; s.SimulatedRuns != 100 || s.MeasuredRuns != 2 || s.HardwareProfileCount != 1 {
+		t.Errorf("%d replications of %d draws, %d repetitions", s.SimulatedRuns, s.HardwareProfileCount, s.MeasuredRuns)
 	}
 	for _, path := range []string{
 		"plots/small/overview.svg", "plots/small/overview.png", "plots/small/leader.failover.svg", "plots/small/time-records.acked.png",
@@ -216,23 +217,23 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	p := fakeProgram()
 	baseArgs := []string{"--replications", "100", "--quiet"}
 	first, dir := executeVerify(t, p, append(baseArgs, "--repetitions", "3", "--keep", "$DIR/keep", "--json", "-")...)
-	if first.code != exitOK {
-		t.Fatalf("exit code %d, stderr %q", first.code, first.stderr)
+	if first.exitCode != exitOK {
+		t.Fatalf("exit code %d, stderr %q", first.exitCode, first.stderr)
 	}
-	p.measure = func(context.Context, *scenario.Spec, realKafkaOptions) (*result.Set, error) {
+	p.measureOnRealKafka = func(context.Context, *scenario.Spec, realKafkaOptions) (*result.Set, error) {
 		t.Error("it was measured again")
 		return nil, io.EOF
 	}
 	reuseArgs := append(baseArgs, "--measured", filepath.Join(dir, "keep"), "--json", "-")
-	if got, _ := executeVerify(t, p, reuseArgs...); got.code != exitUsage || !strings.Contains(got.stderr, "name the profile of the machine that it was measured on with --hardware") {
-		t.Errorf("without a profile: exit code %d, stderr %q", got.code, got.stderr)
+	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode != exitUsage || !strings.Contains(got.stderr, "name the profile of the machine that it was measured on with --hardware") {
+		t.Errorf("without a profile: exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 	reuseArgs = append(reuseArgs, "--hardware", "container")
-	if got, _ := executeVerify(t, p, reuseArgs...); got.code != exitOK || got.stdout != first.stdout {
-		t.Errorf("exit code %d, stderr %q; it says\n%.400s\nwhere the first said\n%.400s", got.code, got.stderr, got.stdout, first.stdout)
+	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode != exitOK || got.stdout != first.stdout {
+		t.Errorf("exit code %d, stderr %q; it says\n%.400s\nwhere the first said\n%.400s", got.exitCode, got.stderr, got.stdout, first.stdout)
 	}
-	if got, _ := executeVerify(t, p, append(reuseArgs, "--repetitions", "2")...); got.code != exitUsage || !strings.Contains(got.stderr, "--repetitions is for measuring") {
-		t.Errorf("with --repetitions: exit code %d, stderr %q", got.code, got.stderr)
+	if got, _ := executeVerify(t, p, append(reuseArgs, "--repetitions", "2")...); got.exitCode != exitUsage || !strings.Contains(got.stderr, "--repetitions is for measuring") {
+		t.Errorf("with --repetitions: exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 
 	sessionTimeout := 0.0
@@ -242,8 +243,8 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	}
 	got, _ := executeVerify(t, p, append(reuseArgs, "--set", "cluster.config.broker.session.timeout.ms=6000")...)
 	v := parseVerification(t, got.stdout)
-	if got.code != exitFailed || sessionTimeout != 6 || len(v.Warnings) != 1 || !strings.Contains(v.Warnings[0], "timeout.ms=6000, and measured without") {
-		t.Errorf("exit code %d with a session of %g s, warnings %q, stderr %q", got.code, sessionTimeout, v.Warnings, got.stderr)
+	if got.exitCode != exitObjectiveFailed || sessionTimeout != 6 || len(v.Warnings) != 1 || !strings.Contains(v.Warnings[0], "timeout.ms=6000, and measured without") {
+		t.Errorf("exit code %d with a session of %g s, warnings %q, stderr %q", got.exitCode, sessionTimeout, v.Warnings, got.stderr)
 	}
 
 	other := filepath.Join(dir, "keep", "small", "measured.json")
@@ -253,8 +254,8 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	if err := errors.Join(err, z.Close(), os.WriteFile(other+".gz", compressed.Bytes(), 0o600), os.Rename(other, other+".plain")); err != nil {
 		t.Fatal(err)
 	}
-	if got, _ := executeVerify(t, p, reuseArgs...); got.code == exitRuntimeError {
-		t.Errorf("of a packed file: exit code %d, stderr %q", got.code, got.stderr)
+	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode == exitRuntimeError {
+		t.Errorf("of a packed file: exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 	if err := os.Rename(other+".plain", other); err != nil {
 		t.Fatal(err)
@@ -262,12 +263,12 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	if err := os.WriteFile(other, []byte(strings.Replace(mustReadFile(t, other), `"spec_sha256": "`, `"spec_sha256": "f`, 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got, _ := executeVerify(t, p, reuseArgs...); got.code != exitRuntimeError || !strings.Contains(got.stderr, "was measured with another version of small") {
-		t.Errorf("of another version: exit code %d, stderr %q", got.code, got.stderr)
+	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "was measured with another version of small") {
+		t.Errorf("of another version: exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 }
 
-func TestVerifyPredictsOnEveryHardwareSample(t *testing.T) {
+func TestVerifySimulatesEveryDrawnHardwareConfig(t *testing.T) {
 	p := fakeProgram()
 	var seeds []uint64
 	var cores []int
@@ -279,22 +280,22 @@ func TestVerifyPredictsOnEveryHardwareSample(t *testing.T) {
 		}
 		return fakeLeaderCrashSimulator(9)(ctx, spec, o)
 	}
-	p.calibrate = func(ctx context.Context, o calibrateOptions) (*calibratedHardware, error) {
-		if o.hardwareProfile != "profile.yaml" || o.sampleCount != hardwareSampleCount {
-			t.Errorf("calibration of %q with %d draws", o.hardwareProfile, o.sampleCount)
+	p.calibrate = func(ctx context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
+		if o.hardwareProfile != "profile.yaml" || o.hardwareSampleCount != hardwareSampleCount {
+			t.Errorf("calibration of %q with %d draws", o.hardwareProfile, o.hardwareSampleCount)
 		}
 		c, err := fakeCalibration(ctx, o)
 		for i := range 2 {
-			another := c.samples[0]
+			another := c.hardwareSamples[0]
 			another.Cores += i + 1
-			c.samples = append(c.samples, another)
+			c.hardwareSamples = append(c.hardwareSamples, another)
 		}
 		return c, err
 	}
 	got, _ := executeVerify(t, p, "--replications", "100", "--repetitions", "2", "--hardware", "profile.yaml", "--json", "-")
 	v := parseVerification(t, got.stdout)
-	if s := v.Scenarios[0]; s.ProfileDraws != 3 || s.Replications != 102 || v.Calibration.Draws != 3 {
-		t.Errorf("%d replications of %d draws", s.Replications, s.ProfileDraws)
+	if s := v.Scenarios[0]; s.HardwareProfileCount != 3 || s.SimulatedRuns != 102 || v.Calibration.HardwareProfileCount != 3 {
+		t.Errorf("%d replications of %d draws", s.SimulatedRuns, s.HardwareProfileCount)
 	}
 	slices.Sort(seeds)
 	if len(slices.Compact(seeds)) != 3 || cores[1] != cores[0]+1 || cores[2] != cores[0]+2 {
@@ -302,7 +303,8 @@ func TestVerifyPredictsOnEveryHardwareSample(t *testing.T) {
 	}
 }
 
-// A single scenario has fewer rows that could miss by chance, so it needs fewer replications.
+// With a single scenario, fewer metrics are compared, so the correction for multiple comparisons is
+// smaller and fewer simulated runs are needed.
 func TestVerifyUsesFewerReplicationsForSingleScenario(t *testing.T) {
 	effort.SkipIfShort(t)
 	other := filepath.Join(t.TempDir(), "other.yaml")
@@ -315,18 +317,18 @@ func TestVerifyUsesFewerReplicationsForSingleScenario(t *testing.T) {
 	}{{nil, 160}, {[]string{other}, 250}, {[]string{other, "--replications", "60"}, 60}} {
 		got, _ := executeVerify(t, fakeProgram(), append(c.args, "--json", "-", "--quiet")...)
 		for _, s := range parseVerification(t, got.stdout).Scenarios {
-			if s.Replications != c.want {
-				t.Errorf("with %q: %s has %d replications, want %d", c.args, s.Name, s.Replications, c.want)
+			if s.SimulatedRuns != c.want {
+				t.Errorf("with %q: %s has %d replications, want %d", c.args, s.Name, s.SimulatedRuns, c.want)
 			}
 		}
 	}
 }
 
-func TestVerifyReportsDisturbedRepetitions(t *testing.T) {
+func TestVerifyReportsMeasurementsDisturbedByHostLoad(t *testing.T) {
 	p := fakeProgram()
-	p.measure = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
-		set, err := fakeKafka(ctx, spec, o)
-		set.Warnings = append(set.Warnings, result.DisturbedWarning(2, "the load generator was late")+" (in 1 of 3 replications)")
+	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+		set, err := fakeKafkaMeasurement(ctx, spec, o)
+		set.Warnings = append(set.Warnings, result.DisturbedMeasurementWarning(2, "the load generator was late")+" (in 1 of 3 replications)")
 		return set, err
 	}
 	got, _ := executeVerify(t, p, "--replications", "60", "--repetitions", "3")
@@ -340,9 +342,9 @@ func TestVerifyReportsDisturbedRepetitions(t *testing.T) {
 
 func TestVerifyReportsPartialResultAfterInterrupt(t *testing.T) {
 	p := fakeProgram()
-	p.measure = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 		o.repetitions = 2
-		set, err := fakeKafka(ctx, spec, o)
+		set, err := fakeKafkaMeasurement(ctx, spec, o)
 		if err != nil {
 			return nil, err
 		}
@@ -352,8 +354,8 @@ func TestVerifyReportsPartialResultAfterInterrupt(t *testing.T) {
 		return set, ctx.Err()
 	}
 	got, dir := executeVerify(t, p, "--replications", "60", "--repetitions", "5", "--json", "$DIR/v.json")
-	if got.code != exitInterrupted || !strings.Contains(got.stderr, "interrupted") {
-		t.Errorf("exit code %d, stderr:\n%s", got.code, got.stderr)
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "interrupted") {
+		t.Errorf("exit code %d, stderr:\n%s", got.exitCode, got.stderr)
 	}
 	if !strings.Contains(got.stdout, "partial") || !strings.Contains(got.stdout, "measured: 2 repetitions") {
 		t.Errorf("the table does not show what is done:\n%s", got.stdout)
@@ -365,29 +367,30 @@ func TestVerifyReportsPartialResultAfterInterrupt(t *testing.T) {
 
 func TestVerifyInterruptedBeforeAnythingIsMeasured(t *testing.T) {
 	p := fakeProgram()
-	p.measure = func(ctx context.Context, _ *scenario.Spec, _ realKafkaOptions) (*result.Set, error) {
+	p.measureOnRealKafka = func(ctx context.Context, _ *scenario.Spec, _ realKafkaOptions) (*result.Set, error) {
 		sendInterrupt(t)
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
 	got, dir := executeVerify(t, p, "--replications", "60", "--json", "$DIR/v.json")
-	if got.code != exitInterrupted || got.stdout != "" {
-		t.Errorf("exit code %d, stdout %q", got.code, got.stdout)
+	if got.exitCode != exitInterrupted || got.stdout != "" {
+		t.Errorf("exit code %d, stdout %q", got.exitCode, got.stdout)
 	}
 	if left := listDir(t, dir); !slices.Equal(left, []string{"small.yaml"}) {
 		t.Errorf("the folder holds %v", left)
 	}
 }
 
-// A failure in one scenario must not discard hours of measurements of the earlier ones.
+// If measuring one scenario fails, the results of the earlier scenarios must be kept, because they
+// may have taken hours to measure.
 func TestVerifyKeepsEarlierResultsWhenScenarioFails(t *testing.T) {
 	p := fakeProgram()
 	n := 0
-	p.measure = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 		if n++; n == 2 {
 			return nil, errors.New("a broker does not start")
 		}
-		return fakeKafka(ctx, spec, o)
+		return fakeKafkaMeasurement(ctx, spec, o)
 	}
 	dir := t.TempDir()
 	other := filepath.Join(dir, "other.yaml")
@@ -395,8 +398,8 @@ func TestVerifyKeepsEarlierResultsWhenScenarioFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, _ := executeVerify(t, p, other, "--replications", "60", "--repetitions", "2", "--json", "-", "--quiet")
-	if got.code != exitRuntimeError || !strings.Contains(got.stderr, "other: a broker does not start") {
-		t.Errorf("exit code %d, stderr %q", got.code, got.stderr)
+	if got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "other: a broker does not start") {
+		t.Errorf("exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 	var v struct {
 		Partial   bool
@@ -410,7 +413,7 @@ func TestVerifyKeepsEarlierResultsWhenScenarioFails(t *testing.T) {
 func TestVerifyRejectsInvalidInput(t *testing.T) {
 	t.Parallel()
 	p := fakeProgram()
-	p.measure = func(context.Context, *scenario.Spec, realKafkaOptions) (*result.Set, error) {
+	p.measureOnRealKafka = func(context.Context, *scenario.Spec, realKafkaOptions) (*result.Set, error) {
 		t.Error("something was measured")
 		return nil, io.EOF
 	}
@@ -420,18 +423,18 @@ func TestVerifyRejectsInvalidInput(t *testing.T) {
 		code       int
 		wantStderr string
 	}{
-		{"transactions", []string{"--set", "producers.playback.config.transactional.id=mine"}, exitInvalid, "playback has a transactional.id"},
+		{"transactions", []string{"--set", "producers.playback.config.transactional.id=mine"}, exitInvalidInput, "playback has a transactional.id"},
 		{"too few replications", []string{"--replications", "38"}, exitUsage, "a prediction interval of 95 % needs at least 39"},
 		{"no repetitions", []string{"--repetitions", "0"}, exitUsage, "at least 1 is needed, and 2 for a verdict"},
 		{"a scenario twice", []string{"$DIR/small.yaml"}, exitUsage, "small is named twice"},
 		{"a folder that cannot be", []string{"--plots", "$DIR/small.yaml/plots"}, exitRuntimeError, "cannot write"},
-		{"an invalid scenario", []string{"--set", "duration=0 s"}, exitInvalid, "duration"},
+		{"an invalid scenario", []string{"--set", "duration=0 s"}, exitInvalidInput, "duration"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			got, _ := executeVerify(t, p, c.args...)
-			if got.code != c.code || !strings.Contains(got.stderr, c.wantStderr) || got.stdout != "" {
-				t.Errorf("exit code %d, want %d; stderr %q, stdout %q", got.code, c.code, got.stderr, got.stdout)
+			if got.exitCode != c.code || !strings.Contains(got.stderr, c.wantStderr) || got.stdout != "" {
+				t.Errorf("exit code %d, want %d; stderr %q, stdout %q", got.exitCode, c.code, got.stderr, got.stdout)
 			}
 		})
 	}
@@ -440,11 +443,11 @@ func TestVerifyRejectsInvalidInput(t *testing.T) {
 func TestVerifyReportsMissingContainerEngine(t *testing.T) {
 	t.Parallel()
 	p := fakeProgram()
-	p.calibrate = func(context.Context, calibrateOptions) (*calibratedHardware, error) {
+	p.calibrate = func(context.Context, verifyCalibrationOptions) (*calibratedHardware, error) {
 		return nil, errors.New("no container engine answers")
 	}
 	got, _ := executeVerify(t, p, "--quiet")
-	if got.code != exitRuntimeError || got.stderr != "kafkasim: calibration: no container engine answers\n" {
-		t.Errorf("exit code %d, stderr %q", got.code, got.stderr)
+	if got.exitCode != exitRuntimeError || got.stderr != "kafkasim: calibration: no container engine answers\n" {
+		t.Errorf("exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 }

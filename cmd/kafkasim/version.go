@@ -26,12 +26,12 @@ func (s *session) versionCommand() *cobra.Command {
 
 // versionText returns the output of `kafkasim version` and --version.
 func versionText() string {
-	return fmt.Sprintf("kafkasim %s\n%s %s/%s\n%s%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH, moduleLine(), commitLine())
+	return fmt.Sprintf("kafkasim %s\n%s %s/%s\n%s%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH, moduleVersionLine(), buildCommitLine())
 }
 
-// moduleLine returns a line with the module version recorded by `go install`, which identifies the
+// moduleVersionLine returns a line with the module version recorded by `go install`, which identifies the
 // commit. It returns "" for a development build.
-func moduleLine() string {
+func moduleVersionLine() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || info.Main.Version == "" || info.Main.Version == "(devel)" {
 		return ""
@@ -39,9 +39,9 @@ func moduleLine() string {
 	return fmt.Sprintf("module %s %s\n", info.Main.Path, info.Main.Version)
 }
 
-// commitLine returns a line with the commit that the program was built from, or "" if the build did
+// buildCommitLine returns a line with the commit that the program was built from, or "" if the build did
 // not record it.
-func commitLine() string {
+func buildCommitLine() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return ""

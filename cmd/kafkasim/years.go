@@ -16,36 +16,36 @@ func (y *yearsFlag) addFlags(cmd *cobra.Command) {
 	cmd.Flags().IntVar((*int)(y), "years", 0, "what a `NUMBER` of years cost, in place of the scenario's duration: with the failures that it draws at random, else with those that its machines usually have")
 }
 
-// applyToAll replaces each spec with one that lasts y years, unless y is 0. It returns a usage
+// applyToSpecs replaces each spec with one that lasts y years, unless y is 0. It returns a usage
 // error if y is out of range.
-func (y yearsFlag) applyToAll(specs []*scenario.Spec) error {
+func (y yearsFlag) applyToSpecs(specs []*scenario.Spec) error {
 	if y < 0 || y > 100 {
 		return usageError(fmt.Errorf("--years %d: write a whole number from 1 to 100", int(y)))
 	}
 	for i := range specs {
 		if y > 0 {
-			specs[i] = specs[i].OverYears(int(y))
+			specs[i] = specs[i].ExtendedToYears(int(y))
 		}
 	}
 	return nil
 }
 
-func (y yearsFlag) applyTo(spec **scenario.Spec) error {
+func (y yearsFlag) applyToSpec(spec **scenario.Spec) error {
 	one := []*scenario.Spec{*spec}
-	err := y.applyToAll(one)
+	err := y.applyToSpecs(one)
 	*spec = one[0]
 	return err
 }
 
-// applyToSides applies --years to the sides of a comparison that are scenarios, and returns their
-// specs.
-func (y yearsFlag) applyToSides(sides []compareSide) ([]*scenario.Spec, error) {
+// applyToComparisonInputs applies --years to each input of a comparison that is a scenario, and
+// returns the resulting specs.
+func (y yearsFlag) applyToComparisonInputs(sides []comparisonInput) ([]*scenario.Spec, error) {
 	var specs []*scenario.Spec
 	for i := range sides {
 		if sides[i].spec == nil {
 			continue
 		}
-		if err := y.applyTo(&sides[i].spec); err != nil {
+		if err := y.applyToSpec(&sides[i].spec); err != nil {
 			return nil, err
 		}
 		specs = append(specs, sides[i].spec)

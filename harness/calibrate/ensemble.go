@@ -13,34 +13,36 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Size of the ensemble and number of its updates. The size is about twice the number of
-// coordinates, so that the Jacobian can be estimated from the ensemble despite simulation noise.
+// The ensemble search updates ensembleSize candidate hardware profiles ensembleIterations times.
+// The size is about twice the number of fitted parameters, so that the Jacobian can be estimated
+// from the candidates despite simulation noise.
 const (
 	ensembleSize       = 24
 	ensembleIterations = 5
 )
 
-// searchEnsemble draws an ensemble of points from the prior, updates them together and returns the
-// best point seen. The cost has local minima, because a lightly loaded machine with long delays
-// looks like a saturated one, and simulations near saturation are noisy. A Jacobian estimated over
-// the whole ensemble is robust to both problems, unlike one estimated around a single point.
-func (s *profileSearch) searchEnsemble(ctx context.Context) (best []float64, err error) {
+// searchEnsemble draws an ensemble of candidate parameter vectors from the prior, updates them
+// together and returns the best one seen. The fit's loss function has local minima, because a
+// lightly loaded machine with long delays looks like a saturated one. Simulations near saturation
+// are also noisy. A Jacobian estimated over the whole ensemble is robust to both problems, unlike
+// one estimated around a single point.
+func (s *hardwareProfileSearch) searchEnsemble(ctx context.Context) (best []float64, err error) {
 	stream := rng.New(s.seed, "calibration", "flock")
 	points := make([][]float64, ensembleSize)
 	for j := range points {
-		points[j] = slices.Clone(s.priorMean)
-		for i, c := range s.coordinates {
-			points[j][i] += float64(c.priorSD * stream.Norm())
+		points[j] = slices.Clone(s.priorLogMeans)
+		for i, c := range s.fittedParams {
+			points[j][i] += float64(c.priorStdDev * stream.Norm())
 		}
 	}
 	minCost := math.Inf(1)
 	for iteration := 0; ; iteration++ {
-		predicted, err := s.predictAll(ctx, points)
+		predicted, err := s.simulateCandidates(ctx, points)
 		if err != nil {
 			return nil, err
 		}
 		for j := range points {
-			if cost := s.cost(points[j], predicted[j]); cost < minCost {
+			if cost := s.fitLoss(points[j], predicted[j]); cost < minCost {
 				best, minCost = points[j], cost
 			}
 		}
@@ -53,12 +55,12 @@ func (s *profileSearch) searchEnsemble(ctx context.Context) (best []float64, err
 	}
 }
 
-// updateEnsemble moves each point to the minimum of the linearized cost. Steps are damped by their
-// length in standard deviations of the ensemble, because the Jacobian of a narrow ensemble is not
-// valid far away. This is an iterative ensemble Kalman method with statistical linearization
-// (Chada, Chen and Sanz-Alonso, Iterative Ensemble Kalman Methods: A Unified Perspective with Some
-// New Variants, 2021).
-func (s *profileSearch) updateEnsemble(points, predicted [][]float64) ([][]float64, error) {
+// updateEnsemble moves each candidate parameter vector to the minimum of the linearized loss
+// function. Steps are damped by their length in standard deviations of the ensemble, because the
+// Jacobian of a narrow ensemble is not valid far away. This is an iterative ensemble Kalman method
+// with statistical linearization (Chada, Chen and Sanz-Alonso, Iterative Ensemble Kalman Methods: A
+// Unified Perspective with Some New Variants, 2021).
+func (s *hardwareProfileSearch) updateEnsemble(points, predicted [][]float64) ([][]float64, error) {
 	x, targetValues := centerColumns(points), centerColumns(predicted)
 	var regression mat.Dense
 	if err := regression.Solve(x, targetValues); err != nil {

@@ -19,69 +19,72 @@ import (
 // A SimulateFunc runs the replications of a scenario. It has the signature of models.Simulate.
 type SimulateFunc func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error)
 
-// Number of replications per simulation in each phase of a fit: the ensemble search, the local
-// refinement, the estimate of the scatter between replications, and the final prediction.
+// These constants give the number of simulation runs, each with its own seed, in each phase of a
+// fit: the ensemble search, the local refinement, the estimate of run-to-run variance, and the
+// final prediction.
 const (
-	ensembleReplications = 1
-	refineReplications   = 2
-	scatterReplications  = 6
-	finalReplications    = 8
+	ensembleSearchRunCount   = 1
+	refinementRunCount       = 2
+	varianceEstimateRunCount = 6
+	finalPredictionRunCount  = 8
 )
 
-// A profileSearch finds the hardware profile whose simulations best match the measurements, by
-// varying the coordinates of base.
+// A hardwareProfileSearch finds the hardware profile whose simulations best match the measurements,
+// by varying the parameters of an initial profile.
 //
-// It uses damped least squares on logarithms. An ensemble of points first locates the region of the
-// minimum (searchEnsemble). The best point is then refined with a trust-region step (refine):
-// simulate around the point, treat the targets as linear in the coordinates within the region, move
-// to the minimum there, and shrink the region if the cost does not improve. All simulations use the
-// same random numbers, so that differences between them come only from the profiles.
-type profileSearch struct {
-	simulate        SimulateFunc
-	workers         int
-	seed            uint64
-	specs           []*scenario.Spec // the measured scenarios, with base as their hardware
-	base            scenario.Hardware
-	coordinates     []coordinate
-	priorMean       []float64 // the coordinates of base
-	repetitions     []int     // number of measured repetitions of each spec
-	measured        []float64 // logarithms of the measured targets; NaN if missing
-	sigma           []float64 // standard deviation of each target's residual
-	weights         []float64 // weight of each target in the cost
-	replications    int       // replications per simulation in the current phase
-	progress        func(simulations int)
-	simulationCount int
+// It uses damped least squares on logarithms. An ensemble of candidates first locates the region of
+// the minimum (searchEnsemble). The best candidate is then refined with a trust-region step
+// (refineCandidate): simulate around the candidate, treat the results as linear in the parameters,
+// move to the minimum within the region, and shrink the region if the loss does not improve. All
+// simulations use the same random numbers, so that their differences come only from the hardware
+// parameters.
+type hardwareProfileSearch struct {
+	simulate          SimulateFunc
+	workers           int
+	seed              uint64
+	specs             []*scenario.Spec // the measured scenarios, set to run on initialHardware
+	initialHardware   scenario.Hardware
+	fittedParams      []logParameter
+	priorLogMeans     []float64 // logarithms of the fitted parameters in initialHardware
+	repetitionsBySpec []int     // number of measured repetitions of each spec
+	measuredLogValues []float64 // logarithms of the measured statistics; NaN if missing
+	residualStdDevs   []float64 // expected standard deviation of simulated minus measured, per statistic
+	targetWeights     []float64 // weight of each measured statistic in the loss function
+	runsPerSimulation int       // runs with different seeds per simulation, in the current search phase
+	reportProgress    func(simulations int)
+	simulationCount   int
 }
 
 // huberThreshold is the number of standard deviations beyond which a residual counts linearly
-// instead of quadratically. This keeps one target that no profile can match from dominating the
-// others (Huber, Robust Estimation of a Location Parameter, 1964).
+// instead of quadratically. This keeps a single outlying measurement from dominating the fit
+// (Huber, Robust Estimation of a Location Parameter, 1964).
 const huberThreshold = 2.0
 
-// cost returns the objective of the fit, in squared standard deviations: the distance of the
-// simulated log targets from the measured ones, plus the distance of x from the prior mean.
-func (s *profileSearch) cost(x, simulated []float64) float64 {
+// fitLoss returns the value that the fit minimizes, in squared standard deviations. It is the
+// distance of the simulated statistics from the measured ones, plus the distance of the parameters
+// x from their prior mean. All values are logarithms.
+func (s *hardwareProfileSearch) fitLoss(x, simulated []float64) float64 {
 	total := 0.0
 	for i := range simulated {
-		total += s.weights[i] * huberLoss(s.standardizedResidual(i, simulated[i]))
+		total += s.targetWeights[i] * huberLoss(s.standardizedResidual(i, simulated[i]))
 	}
-	for i, c := range s.coordinates {
-		d := (x[i] - s.priorMean[i]) / c.priorSD
+	for i, c := range s.fittedParams {
+		d := (x[i] - s.priorLogMeans[i]) / c.priorStdDev
 		total += d * d
 	}
 	return total
 }
 
-// standardizedResidual returns the simulated minus the measured value of target i, in standard
-// deviations.
-func (s *profileSearch) standardizedResidual(i int, simulated float64) float64 {
+// standardizedResidual returns the simulated minus the measured logarithm of statistic i, in
+// standard deviations.
+func (s *hardwareProfileSearch) standardizedResidual(i int, simulated float64) float64 {
 	switch {
-	case math.IsNaN(s.measured[i]):
+	case math.IsNaN(s.measuredLogValues[i]):
 		return 0
 	case math.IsNaN(simulated):
-		return 2 * huberThreshold // the profile is so slow that no request completed
+		return 2 * huberThreshold // the simulated hardware is so slow that no request completed
 	}
-	return (simulated - s.measured[i]) / s.sigma[i]
+	return (simulated - s.measuredLogValues[i]) / s.residualStdDevs[i]
 }
 
 func huberLoss(d float64) float64 {
@@ -91,12 +94,13 @@ func huberLoss(d float64) float64 {
 	return d * d
 }
 
-// predict simulates each scenario on the hardware profile at x.
-func (s *profileSearch) predict(ctx context.Context, x []float64, replications int, seed uint64) ([]*result.Set, error) {
-	h := decodeHardware(s.base, s.coordinates, x)
+// simulateScenarios simulates each measured scenario on the hardware whose fitted parameters have
+// the logarithms x.
+func (s *hardwareProfileSearch) simulateScenarios(ctx context.Context, x []float64, replications int, seed uint64) ([]*result.Set, error) {
+	h := hardwareWithLogValues(s.initialHardware, s.fittedParams, x)
 	sets := make([]*result.Set, len(s.specs))
 	for i, spec := range s.specs {
-		if k := s.firstSpecIndex(i); k < i {
+		if k := s.firstIndexOfSameScenario(i); k < i {
 			sets[i] = sets[k]
 			continue
 		}
@@ -111,22 +115,24 @@ func (s *profileSearch) predict(ctx context.Context, x []float64, replications i
 	return sets, nil
 }
 
-// firstSpecIndex returns the index of the first spec that is the same scenario as spec i.
-func (s *profileSearch) firstSpecIndex(i int) int {
+// firstIndexOfSameScenario returns the index of the first spec that is the same scenario as spec i.
+func (s *hardwareProfileSearch) firstIndexOfSameScenario(i int) int {
 	return slices.IndexFunc(s.specs, func(o *scenario.Spec) bool { return o.SHA256 == s.specs[i].SHA256 })
 }
 
-// logTargetValues returns the logarithms of all targets of all scenarios.
-func (s *profileSearch) logTargetValues(sets []*result.Set) []float64 {
+// logTargetValues returns the logarithms of the statistics that the fit compares, concatenated over
+// all scenarios.
+func (s *hardwareProfileSearch) logTargetValues(sets []*result.Set) []float64 {
 	var x []float64
 	for i, set := range sets {
-		x = append(x, logTargetsOf(s.specs[i], set)...)
+		x = append(x, logFitTargetValues(s.specs[i], set)...)
 	}
 	return x
 }
 
-// predictAll simulates several points concurrently and returns the log target values of each.
-func (s *profileSearch) predictAll(ctx context.Context, points [][]float64) ([][]float64, error) {
+// simulateCandidates simulates several candidate parameter vectors concurrently. For each one, it
+// returns the logarithms of the statistics that the fit compares.
+func (s *hardwareProfileSearch) simulateCandidates(ctx context.Context, points [][]float64) ([][]float64, error) {
 	found := make([][]float64, len(points))
 	errs := make([]error, len(points))
 	next := make(chan int, len(points))
@@ -135,7 +141,7 @@ func (s *profileSearch) predictAll(ctx context.Context, points [][]float64) ([][
 		workers.Go(func() {
 			for i := range next {
 				var sets []*result.Set
-				if sets, errs[i] = s.predict(ctx, points[i], s.replications, s.seed); errs[i] == nil {
+				if sets, errs[i] = s.simulateScenarios(ctx, points[i], s.runsPerSimulation, s.seed); errs[i] == nil {
 					found[i] = s.logTargetValues(sets)
 				}
 			}
@@ -147,7 +153,7 @@ func (s *profileSearch) predictAll(ctx context.Context, points [][]float64) ([][
 	close(next)
 	workers.Wait()
 	s.simulationCount += len(points)
-	s.progress(s.simulationCount)
+	s.reportProgress(s.simulationCount)
 	return found, errors.Join(errs...)
 }
 
@@ -159,60 +165,62 @@ const (
 	minTrustRadius       = 0.05
 )
 
-// A searchPoint is a point in the parameter space, with its simulated log targets and its cost.
-type searchPoint struct {
-	x         []float64
-	simulated []float64
-	cost      float64
+// A fitCandidate is one choice of hardware parameters, with its simulated statistics and its loss.
+// Parameters and statistics are stored as logarithms.
+type fitCandidate struct {
+	logParams          []float64
+	simulatedLogValues []float64
+	loss               float64
 }
 
-// findBestPoint runs the whole search and returns the best point and the Jacobian near it.
-func (s *profileSearch) findBestPoint(ctx context.Context) (searchPoint, *mat.Dense, error) {
-	s.replications = ensembleReplications
+// findBestCandidate runs the whole search and returns the best hardware parameters and the Jacobian
+// near them.
+func (s *hardwareProfileSearch) findBestCandidate(ctx context.Context) (fitCandidate, *mat.Dense, error) {
+	s.runsPerSimulation = ensembleSearchRunCount
 	found, err := s.searchEnsemble(ctx)
 	if err != nil {
-		return searchPoint{}, nil, err
+		return fitCandidate{}, nil, err
 	}
-	return s.refine(ctx, found)
+	return s.refineCandidate(ctx, found)
 }
 
-// refine simulates x with more replications, estimates the Jacobian there and moves to a better
-// point if it finds one.
-func (s *profileSearch) refine(ctx context.Context, x []float64) (searchPoint, *mat.Dense, error) {
-	s.replications = refineReplications
-	predicted, err := s.predictAll(ctx, [][]float64{x})
+// refineCandidate simulates the parameter vector x with more runs and estimates the Jacobian there.
+// It returns a nearby candidate with a lower loss if it finds one, and x otherwise.
+func (s *hardwareProfileSearch) refineCandidate(ctx context.Context, x []float64) (fitCandidate, *mat.Dense, error) {
+	s.runsPerSimulation = refinementRunCount
+	predicted, err := s.simulateCandidates(ctx, [][]float64{x})
 	if err != nil {
-		return searchPoint{}, nil, err
+		return fitCandidate{}, nil, err
 	}
-	current := searchPoint{x, predicted[0], s.cost(x, predicted[0])}
+	current := fitCandidate{x, predicted[0], s.fitLoss(x, predicted[0])}
 	jacobian, err := s.estimateJacobian(ctx, x)
 	if err != nil {
-		return searchPoint{}, nil, err
+		return fitCandidate{}, nil, err
 	}
-	current, err = s.improve(ctx, current, jacobian)
+	current, err = s.takeTrustRegionStep(ctx, current, jacobian)
 	return current, jacobian, err
 }
 
-// improve returns a point with a lower cost than current, shrinking the trust region until a step
-// succeeds. It returns current if no step does.
-func (s *profileSearch) improve(ctx context.Context, current searchPoint, jacobian *mat.Dense) (searchPoint, error) {
+// takeTrustRegionStep returns a candidate with a lower loss than current, shrinking the trust
+// region until a step succeeds. It returns current if no step lowers the loss.
+func (s *hardwareProfileSearch) takeTrustRegionStep(ctx context.Context, current fitCandidate, jacobian *mat.Dense) (fitCandidate, error) {
 	for radius := initialTrustRadius; radius >= minTrustRadius; radius /= 3 {
-		step, err := s.solveStep(current.x, current.simulated, jacobian, radius)
+		step, err := s.solveTrustRegionStep(current.logParams, current.simulatedLogValues, jacobian, radius)
 		if err != nil {
-			return searchPoint{}, err
+			return fitCandidate{}, err
 		}
-		points := [][]float64{addScaled(current.x, step, 1), addScaled(current.x, step, 0.5)}
-		predicted, err := s.predictAll(ctx, points)
+		points := [][]float64{addScaled(current.logParams, step, 1), addScaled(current.logParams, step, 0.5)}
+		predicted, err := s.simulateCandidates(ctx, points)
 		if err != nil {
-			return searchPoint{}, err
+			return fitCandidate{}, err
 		}
 		best := current
 		for i := range points {
-			if cost := s.cost(points[i], predicted[i]); cost < best.cost {
-				best = searchPoint{points[i], predicted[i], cost}
+			if cost := s.fitLoss(points[i], predicted[i]); cost < best.loss {
+				best = fitCandidate{points[i], predicted[i], cost}
 			}
 		}
-		if best.cost < current.cost {
+		if best.loss < current.loss {
 			return best, nil
 		}
 	}
@@ -227,9 +235,9 @@ func addScaled(x, step []float64, scale float64) []float64 {
 	return sum
 }
 
-// estimateJacobian returns the derivative of each target with respect to each coordinate at x,
-// using central differences.
-func (s *profileSearch) estimateJacobian(ctx context.Context, x []float64) (*mat.Dense, error) {
+// estimateJacobian returns the derivative of each simulated statistic with respect to each hardware
+// parameter at x, using central differences on the logarithmic scale.
+func (s *hardwareProfileSearch) estimateJacobian(ctx context.Context, x []float64) (*mat.Dense, error) {
 	var points [][]float64
 	for i := range x {
 		up, down := slices.Clone(x), slices.Clone(x)
@@ -237,14 +245,14 @@ func (s *profileSearch) estimateJacobian(ctx context.Context, x []float64) (*mat
 		down[i] -= finiteDifferenceStep
 		points = append(points, up, down)
 	}
-	predicted, err := s.predictAll(ctx, points)
+	predicted, err := s.simulateCandidates(ctx, points)
 	if err != nil {
 		return nil, err
 	}
-	j := mat.NewDense(len(s.measured), len(x), nil)
+	j := mat.NewDense(len(s.measuredLogValues), len(x), nil)
 	for i := range x {
-		for k := range s.measured {
-			if slope := (predicted[2*i][k] - predicted[2*i+1][k]) / (2 * finiteDifferenceStep); !math.IsNaN(slope) && !math.IsNaN(s.measured[k]) {
+		for k := range s.measuredLogValues {
+			if slope := (predicted[2*i][k] - predicted[2*i+1][k]) / (2 * finiteDifferenceStep); !math.IsNaN(slope) && !math.IsNaN(s.measuredLogValues[k]) {
 				j.Set(k, i, slope)
 			}
 		}
@@ -252,14 +260,14 @@ func (s *profileSearch) estimateJacobian(ctx context.Context, x []float64) (*mat
 	return j, nil
 }
 
-// solveStep returns the step that minimizes the cost within the trust region, assuming that the
-// targets are linear in the coordinates.
-func (s *profileSearch) solveStep(x, simulated []float64, jacobian *mat.Dense, radius float64) ([]float64, error) {
+// solveTrustRegionStep returns the step that minimizes the loss within the trust region, assuming
+// that the simulated statistics are linear in the parameters.
+func (s *hardwareProfileSearch) solveTrustRegionStep(x, simulated []float64, jacobian *mat.Dense, radius float64) ([]float64, error) {
 	extrapolated := make([]float64, len(simulated))
 	linear := optimize.Problem{
 		Func: func(step []float64) float64 {
-			extrapolate(extrapolated, simulated, jacobian, step)
-			cost := s.cost(addScaled(x, step, 1), extrapolated)
+			extrapolateLinearly(extrapolated, simulated, jacobian, step)
+			cost := s.fitLoss(addScaled(x, step, 1), extrapolated)
 			for _, d := range step {
 				outside := max(0, math.Abs(d)-radius)
 				cost += float64(trustRegionPenalty * outside * outside)
@@ -267,7 +275,7 @@ func (s *profileSearch) solveStep(x, simulated []float64, jacobian *mat.Dense, r
 			return cost
 		},
 		Grad: func(grad, step []float64) {
-			extrapolate(extrapolated, simulated, jacobian, step)
+			extrapolateLinearly(extrapolated, simulated, jacobian, step)
 			_, descent := s.normalEquations(addScaled(x, step, 1), extrapolated, jacobian)
 			for i, d := range step {
 				outside := math.Copysign(max(0, math.Abs(d)-radius), d)
@@ -292,9 +300,9 @@ func (s *profileSearch) solveStep(x, simulated []float64, jacobian *mat.Dense, r
 // region.
 const trustRegionPenalty = 1e4
 
-// extrapolate stores in extrapolated the linear prediction of the log targets after step: simulated +
-// jacobian*step.
-func extrapolate(extrapolated, simulated []float64, jacobian *mat.Dense, step []float64) {
+// extrapolateLinearly sets extrapolated to simulated + jacobian*step, which predicts the simulated
+// statistics after the parameters move by step.
+func extrapolateLinearly(extrapolated, simulated []float64, jacobian *mat.Dense, step []float64) {
 	for k := range extrapolated {
 		extrapolated[k] = simulated[k]
 		for i := range step {
@@ -303,17 +311,17 @@ func extrapolate(extrapolated, simulated []float64, jacobian *mat.Dense, step []
 	}
 }
 
-// normalEquations returns half the Gauss-Newton Hessian and half the negative gradient of the cost
-// at x, given the Jacobian of the targets.
-func (s *profileSearch) normalEquations(x, simulated []float64, jacobian *mat.Dense) (hessian *mat.SymDense, descent *mat.VecDense) {
+// normalEquations returns half the Gauss-Newton Hessian and half the negative gradient of the loss
+// function at x, given the Jacobian of the simulated statistics.
+func (s *hardwareProfileSearch) normalEquations(x, simulated []float64, jacobian *mat.Dense) (hessian *mat.SymDense, descent *mat.VecDense) {
 	n := len(x)
 	hessian, descent = mat.NewSymDense(n, nil), mat.NewVecDense(n, nil)
 	for k := range simulated {
-		if math.IsNaN(s.measured[k]) {
+		if math.IsNaN(s.measuredLogValues[k]) {
 			continue
 		}
-		weight := s.robustWeight(k, simulated[k])
-		residual := s.sigma[k] * s.standardizedResidual(k, simulated[k])
+		weight := s.huberWeight(k, simulated[k])
+		residual := s.residualStdDevs[k] * s.standardizedResidual(k, simulated[k])
 		for a := range n {
 			descent.SetVec(a, descent.AtVec(a)-float64(weight*residual*jacobian.At(k, a)))
 			for b := range a + 1 {
@@ -321,18 +329,18 @@ func (s *profileSearch) normalEquations(x, simulated []float64, jacobian *mat.De
 			}
 		}
 	}
-	for i, c := range s.coordinates {
-		priorPrecision := 1 / (c.priorSD * c.priorSD)
+	for i, c := range s.fittedParams {
+		priorPrecision := 1 / (c.priorStdDev * c.priorStdDev)
 		hessian.SetSym(i, i, hessian.At(i, i)+priorPrecision)
-		descent.SetVec(i, descent.AtVec(i)+float64(priorPrecision*(s.priorMean[i]-x[i])))
+		descent.SetVec(i, descent.AtVec(i)+float64(priorPrecision*(s.priorLogMeans[i]-x[i])))
 	}
 	return hessian, descent
 }
 
-// robustWeight returns the weight of the squared log residual of target k. The weight is reduced
-// for residuals beyond huberThreshold standard deviations.
-func (s *profileSearch) robustWeight(k int, simulated float64) float64 {
-	weight := s.weights[k] / (s.sigma[k] * s.sigma[k])
+// huberWeight returns the least-squares weight of measured statistic k. The weight is reduced if
+// the residual exceeds huberThreshold standard deviations.
+func (s *hardwareProfileSearch) huberWeight(k int, simulated float64) float64 {
+	weight := s.targetWeights[k] / (s.residualStdDevs[k] * s.residualStdDevs[k])
 	if d := math.Abs(s.standardizedResidual(k, simulated)); d > huberThreshold {
 		weight *= huberThreshold / d
 	}
@@ -340,25 +348,25 @@ func (s *profileSearch) robustWeight(k int, simulated float64) float64 {
 }
 
 // parameterCovariance returns the covariance of the fitted parameters. It is the inverse of the
-// cost's Hessian, which combines the measurements (through the Jacobian) and the prior. If the fit
-// is worse than sampling error and model error explain, the measurements are given proportionally
-// less weight.
-func (s *profileSearch) parameterCovariance(simulated []float64, jacobian *mat.Dense) (*mat.SymDense, error) {
-	n := len(s.coordinates)
+// loss function's Hessian, which combines the measurements (through the Jacobian) and the prior. If
+// the residuals are larger than sampling error and model error can explain, the measurements get
+// proportionally less weight.
+func (s *hardwareProfileSearch) parameterCovariance(simulated []float64, jacobian *mat.Dense) (*mat.SymDense, error) {
+	n := len(s.fittedParams)
 	used, misfit := 0.0, 0.0
 	for i := range simulated {
-		if !math.IsNaN(s.measured[i]) {
-			used += s.weights[i]
-			misfit += s.weights[i] * huberLoss(s.standardizedResidual(i, simulated[i]))
+		if !math.IsNaN(s.measuredLogValues[i]) {
+			used += s.targetWeights[i]
+			misfit += s.targetWeights[i] * huberLoss(s.standardizedResidual(i, simulated[i]))
 		}
 	}
 	excess := max(1, misfit/max(1, used-float64(n)))
-	hessian, _ := s.normalEquations(s.priorMean, simulated, jacobian)
+	hessian, _ := s.normalEquations(s.priorLogMeans, simulated, jacobian)
 	for a := range n {
 		for b := range a + 1 {
 			priorPrecision := 0.0
 			if a == b {
-				priorPrecision = 1 / (s.coordinates[a].priorSD * s.coordinates[a].priorSD)
+				priorPrecision = 1 / (s.fittedParams[a].priorStdDev * s.fittedParams[a].priorStdDev)
 			}
 			hessian.SetSym(a, b, (hessian.At(a, b)-priorPrecision)/excess+priorPrecision)
 		}

@@ -32,9 +32,9 @@ func containerHardware(t *testing.T) scenario.Hardware {
 	return *h
 }
 
-// trueHardware returns the hardware that the tests' fits should recover. It differs clearly from
+// groundTruthHardware returns the hardware that the tests' fits should recover. It differs clearly from
 // containerHardware.
-func trueHardware(t *testing.T) scenario.Hardware {
+func groundTruthHardware(t *testing.T) scenario.Hardware {
 	t.Helper()
 	h := containerHardware(t)
 	h.CPUPerRequest, h.CPUPerMB = 250*time.Microsecond, 25*time.Millisecond
@@ -75,7 +75,7 @@ func simulateMeasurement(t *testing.T, simulate SimulateFunc, spec *scenario.Spe
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Measurement{Spec: spec.WithHardware(&h), Set: set}
+	return Measurement{Spec: spec.WithHardware(&h), Results: set}
 }
 
 // A measured result reports each broker's own CPU usage as a fraction of the scenario's cores. A
@@ -84,25 +84,25 @@ func TestCoresInUseForMeasuredAndSimulatedResults(t *testing.T) {
 	t.Parallel()
 	h := containerHardware(t)
 	spec := HealthyScenario().WithHardware(&h) // the hardware has 2 cores
-	header := resulttest.SampleHeader()
+	header := resulttest.NewExampleHeader()
 	header.Origin = result.Measured
-	run := resulttest.NewRunBuilder().Value("broker.utilization{broker=1}", 0.2).Value("broker.utilization{broker=2}", 0.25).
-		Value("broker.utilization{broker=3}", 0.3).Value("broker.utilization{resource=cpu}", 0.3)
-	if got := coresInUse(spec, resulttest.NewSet(t, header, run)); math.Abs(got-1.5) > 1e-9 {
+	run := resulttest.NewRunBuilder().WithValue("broker.utilization{broker=1}", 0.2).WithValue("broker.utilization{broker=2}", 0.25).
+		WithValue("broker.utilization{broker=3}", 0.3).WithValue("broker.utilization{resource=cpu}", 0.3)
+	if got := coresInUse(spec, resulttest.NewResultSet(t, header, run)); math.Abs(got-1.5) > 1e-9 {
 		t.Errorf("measured: %g, want 2·(0.2+0.25+0.3)", got)
 	}
 	header.Origin = result.Simulated
-	run = resulttest.NewRunBuilder().Value("broker.utilization{broker=1}", 0.5).Value("broker.utilization{resource=cpu}", 0.5)
-	if got := coresInUse(spec, resulttest.NewSet(t, header, run)); math.Abs(got-1) > 1e-9 {
+	run = resulttest.NewRunBuilder().WithValue("broker.utilization{broker=1}", 0.5).WithValue("broker.utilization{resource=cpu}", 0.5)
+	if got := coresInUse(spec, resulttest.NewResultSet(t, header, run)); math.Abs(got-1) > 1e-9 {
 		t.Errorf("simulated: %g, want 2·0.5", got)
 	}
-	if got := coresInUse(spec, resulttest.NewSet(t, header, resulttest.NewRunBuilder())); !math.IsNaN(got) {
+	if got := coresInUse(spec, resulttest.NewResultSet(t, header, resulttest.NewRunBuilder())); !math.IsNaN(got) {
 		t.Errorf("nothing known: %g", got)
 	}
 }
 
 // fakeSimulate replaces the simulator in tests where realism does not matter. Every latency is a
-// weighted sum of the hardware parameters, with different weights at each operating point.
+// weighted sum of the hardware parameters, with different weights for each latency metric.
 func fakeSimulate(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 	h := spec.Clusters[0].Brokers[0].Hardware
 	b := result.NewBuilder(result.Header{Origin: result.Simulated, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed})
@@ -122,14 +122,14 @@ func fakeSimulate(_ context.Context, spec *scenario.Spec, _ models.Options) (*re
 					client(stream.Norm())*float64(2*(i%5)) + replica(stream.Norm())*float64(i%7)/2 +
 					float64(h.ClientCPU)*float64(i/4))
 			}
-			run.Distribution(name, values...)
+			run.WithDistribution(name, values...)
 		}
-		run.Value("broker.utilization{resource=cpu}", (3*h.CPUIdle+1000*h.CPUPerRequest.Seconds()+10*h.CPUPerMB.Seconds())/float64(h.Cores))
-		if err := b.Add(run.Replication(r)); err != nil {
+		run.WithValue("broker.utilization{resource=cpu}", (3*h.CPUIdle+1000*h.CPUPerRequest.Seconds()+10*h.CPUPerMB.Seconds())/float64(h.Cores))
+		if err := b.Add(run.Build(r)); err != nil {
 			return nil, err
 		}
 	}
-	return b.Set(), nil
+	return b.Build(), nil
 }
 
 // latencyMetrics returns the names of the latency distributions that the fit compares.
@@ -145,8 +145,8 @@ func latencyMetrics(spec *scenario.Spec) (names []string) {
 func testOptions(t *testing.T, simulate SimulateFunc, workers int) Options {
 	t.Helper()
 	return Options{
-		Base: containerHardware(t), Simulate: simulate, Seed: 1, Workers: workers,
-		Provenance: Provenance{Date: "2026-01-31", ProgramVersion: "0.1.0", Machine: Machine{Cores: 2, System: "linux/amd64"}},
+		InitialHardware: containerHardware(t), Simulate: simulate, Seed: 1, Workers: workers,
+		Provenance: Provenance{Date: "2026-01-31", ProgramVersion: "0.1.0", Machine: Machine{Cores: 2, OSArch: "linux/amd64"}},
 	}
 }
 
@@ -159,66 +159,68 @@ func mustFit(t *testing.T, o Options, m ...Measurement) *Profile {
 	return p
 }
 
-// checkRecovered checks that each fitted parameter is within four standard errors of its true
+// checkFitMatchesGroundTruth checks that each fitted parameter is within four standard errors of its true
 // value. With eleven parameters, this fails by chance about once in 1,400 runs.
-func checkRecovered(t *testing.T, p *Profile, truth scenario.Hardware) {
+func checkFitMatchesGroundTruth(t *testing.T, p *Profile, truth scenario.Hardware) {
 	t.Helper()
 	for _, q := range p.Parameters {
-		c, _ := coordinateByName(q.Name)
-		want := c.get(&truth)
-		if zScore := (math.Log(q.Value) - want) / q.StdError; math.Abs(zScore) > 4 {
+		c, _ := logParameterByName(q.Name)
+		want := c.getLogValue(&truth)
+		if zScore := (math.Log(q.Value) - want) / q.LogStdError; math.Abs(zScore) > 4 {
 			t.Errorf("%s is %s where it was %s: %.1f standard errors off", q.Name, formatParameter(q.Name, q.Value), formatParameter(q.Name, math.Exp(want)), zScore)
 		}
 	}
 }
 
-// TestFitRecoversSimulatedHardware fits to latencies from the real simulator and checks that the
-// fit finds the simulated hardware, starting from parameters that are at most half as large.
+// TestFitRecoversSimulatedHardware treats the output of the real simulator as a measurement, and
+// checks that the fit finds the hardware that was simulated. The search starts from parameters that
+// are at most half the true values.
 func TestFitRecoversSimulatedHardware(t *testing.T) {
 	effort.SkipUnlessLong(t, "fits to imagined measurements, and TestCalibrateWritesFittedProfile")
 	t.Parallel()
-	truth := trueHardware(t)
+	truth := groundTruthHardware(t)
 	p := mustFit(t, testOptions(t, models.Simulate, 2), simulateMeasurement(t, models.Simulate, shortScenario(t), truth))
-	checkRecovered(t, p, truth)
+	checkFitMatchesGroundTruth(t, p, truth)
 	// Broker thread wake-up and client delay are both part of every latency, so their sum is better
 	// determined than either one. Check only the CPU costs.
 	for _, name := range []string{"cpu_per_request", "cpu_per_mb"} {
 		q := p.Parameters[slices.IndexFunc(p.Parameters, func(q Parameter) bool { return q.Name == name })]
-		c, _ := coordinateByName(name)
+		c, _ := logParameterByName(name)
 		// The initial and true values differ by a factor of 2. After the fit, the 95% uncertainty
 		// must be at most a factor of 1.5, and the estimate must be closer to the true value than
 		// to the initial one.
-		if !q.Identified || q.UncertaintyFactor() > 1.5 || math.Abs(math.Log(q.Value)-c.get(&truth)) > math.Ln2/2 {
+		if !q.DeterminedByData || q.UncertaintyFactor() > 1.5 || math.Abs(math.Log(q.Value)-c.getLogValue(&truth)) > math.Ln2/2 {
 			t.Errorf("%s: %+v", name, q)
 		}
 	}
 	if before := containerHardware(t); p.Hardware.CleanLoad != before.CleanLoad || p.Hardware.DiskWrite != before.DiskWrite || p.Hardware.Cores != 2 {
 		t.Errorf("a figure that nothing was fitted to was changed: %+v", p.Hardware)
 	}
-	if len(p.Points) != 61 {
-		t.Errorf("%d points of 10 producers and 5 topics with 4 figures each and the processors", len(p.Points))
+	if len(p.Comparisons) != 61 {
+		t.Errorf("%d points of 10 producers and 5 topics with 4 figures each and the processors", len(p.Comparisons))
 	}
-	for _, q := range p.Points {
+	for _, q := range p.Comparisons {
 		// Just under three seconds at 50 records/s give 140 records, of which one or two lie above
-		// the 99th percentile. Sampling error alone is 10 to 20% there.
-		limit := 0.1 + 4*q.StdError
+		// the 99th percentile. The sampling error of that percentile alone is 10 to 20%.
+		limit := 0.1 + 4*q.LogStdError
 		if q.Statistic == "p99" {
-			// On busy shared CPUs, about one request in a hundred falls into a slow phase, and the
-			// number of such phases varies by one between runs.
+			// Allow more error for the p99. On busy shared CPUs, about one request in a hundred
+			// arrives during a temporary slowdown, and the number of slowdowns varies by one
+			// between runs.
 			limit += 0.15
 		}
-		if math.Abs(q.Residual()) > limit {
-			t.Errorf("%s of %s: measured %.3g, fitted %.3g, more than %.2f off", q.Statistic, q.Metric, q.Measured, q.Fitted, limit)
+		if math.Abs(q.RelativeError()) > limit {
+			t.Errorf("%s of %s: measured %.3g, fitted %.3g, more than %.2f off", q.Statistic, q.Metric, q.Measured, q.FittedPrediction, limit)
 		}
 	}
 }
 
-func TestFitIsDeterministicAndSamplesMatchUncertainty(t *testing.T) {
+func TestFitIsDeterministicAndSampledHardwareMatchesStdErrors(t *testing.T) {
 	t.Parallel()
-	truth := trueHardware(t)
+	truth := groundTruthHardware(t)
 	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), truth)
 	one, two := mustFit(t, testOptions(t, fakeSimulate, 1), m), mustFit(t, testOptions(t, fakeSimulate, 7), m)
-	checkRecovered(t, one, truth)
+	checkFitMatchesGroundTruth(t, one, truth)
 	if a, b := profileFileText(t, one), profileFileText(t, two); a != b {
 		t.Error("the profile depends on the number of workers")
 	}
@@ -235,15 +237,15 @@ func TestFitIsDeterministicAndSamplesMatchUncertainty(t *testing.T) {
 		t.Error("another seed gave the same draw")
 	}
 	for i, q := range one.Parameters {
-		c, _ := coordinateByName(q.Name)
+		c, _ := logParameterByName(q.Name)
 		x := make([]float64, len(samples))
 		for k := range samples {
-			x[k] = c.get(&samples[k])
+			x[k] = c.getLogValue(&samples[k])
 		}
 		mean, sd := meanAndStdDev(x)
-		deviation := q.StdError
+		deviation := q.LogStdError
 		if variesBetweenRuns(q.Name) {
-			deviation = math.Hypot(deviation, one.newRunDeviation())
+			deviation = math.Hypot(deviation, one.predictionLogStdDev())
 		}
 		// The tolerances are five standard errors of the mean and of the standard deviation of 4000
 		// samples. Clamping the samples at three standard errors reduces the standard deviation by
@@ -251,8 +253,8 @@ func TestFitIsDeterministicAndSamplesMatchUncertainty(t *testing.T) {
 		if math.Abs(mean-math.Log(q.Value)) > 5*deviation/math.Sqrt(4000) || math.Abs(sd/deviation-0.986) > 5/math.Sqrt(8000) {
 			t.Errorf("%s: draws have the mean %.3f and the deviation %.3f, the fit and the lives %.3f and %.3f", q.Name, mean, sd, math.Log(q.Value), deviation)
 		}
-		if got := math.Sqrt(one.Covariance[i][i]); math.Abs(got-q.StdError) > 1e-9 {
-			t.Errorf("%s: deviation %g, covariance says %g", q.Name, q.StdError, got)
+		if got := math.Sqrt(one.Covariance[i][i]); math.Abs(got-q.LogStdError) > 1e-9 {
+			t.Errorf("%s: deviation %g, covariance says %g", q.Name, q.LogStdError, got)
 		}
 	}
 	for k := range samples {
@@ -262,17 +264,18 @@ func TestFitIsDeterministicAndSamplesMatchUncertainty(t *testing.T) {
 	}
 }
 
-// TestFitCombinesRepeatedMeasurements fits to a slow and a fast run of one machine. The profile
-// must lie between them and report their spread. The second measurement must not reduce the
-// uncertainty due to model error, and each point must be simulated only once.
+// TestFitCombinesRepeatedMeasurements fits a profile to a slow and a fast measurement of one
+// machine. The profile must lie between the two and report how much they differ. The second
+// measurement must not reduce the uncertainty due to model error, and each candidate profile must
+// be simulated only once.
 func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 	t.Parallel()
-	const logOffset = 0.2 // applied in both directions, on the logarithmic scale
+	const logOffset = 0.2 // the slow run is e^0.2 times slower, the fast run e^0.2 times faster
 	measureRun := func(x float64) Measurement {
-		h := trueHardware(t)
-		for _, c := range fittedCoordinates() {
+		h := groundTruthHardware(t)
+		for _, c := range fittedLogParameters() {
 			if variesBetweenRuns(c.name) {
-				c.set(&h, c.get(&h)+x)
+				c.setLogValue(&h, c.getLogValue(&h)+x)
 			}
 		}
 		return simulateMeasurement(t, fakeSimulate, HealthyScenario(), h)
@@ -284,34 +287,35 @@ func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 	}
 	slow, fast := measureRun(logOffset), measureRun(-logOffset)
 	one, both := mustFit(t, testOptions(t, fakeSimulate, 2), slow), mustFit(t, testOptions(t, counting, 2), slow, fast)
-	if extra := simulated.Load() - int64(both.Provenance.Simulations); extra != 2 { // the initial scatter estimate and the final prediction
-		t.Errorf("%d simulations for %d places", simulated.Load(), both.Provenance.Simulations)
+	if extra := simulated.Load() - int64(both.Provenance.SimulationCount); extra != 2 { // the two uncounted simulations: variance estimate and final prediction
+		t.Errorf("%d simulations for %d places", simulated.Load(), both.Provenance.SimulationCount)
 	}
-	if off := float64(both.Hardware.CPUPerRequest)/float64(trueHardware(t).CPUPerRequest) - 1; math.Abs(off) > 0.1 {
+	if off := float64(both.Hardware.CPUPerRequest)/float64(groundTruthHardware(t).CPUPerRequest) - 1; math.Abs(off) > 0.1 {
 		t.Errorf("cpu_per_request is %.0f %% off the mean of both", 100*off)
 	}
-	// Two runs add one degree of freedom to the prior.
-	want := math.Sqrt((priorRunCount*priorRunToRunSpread*priorRunToRunSpread + 2*logOffset*logOffset) / (priorRunCount + 1))
-	if math.Abs(one.RunToRunSpread-priorRunToRunSpread) > 1e-9 || math.Abs(both.RunToRunSpread/want-1) > 0.1 {
-		t.Errorf("lives differ by %.3f after one and by %.3f after two, want %.3f and %.3f", one.RunToRunSpread, both.RunToRunSpread, priorRunToRunSpread, want)
+	// The expected value pools the prior variance with the variance of the two runs, which add one
+	// degree of freedom.
+	want := math.Sqrt((priorWeightInRuns*priorRunToRunLogStdDev*priorRunToRunLogStdDev + 2*logOffset*logOffset) / (priorWeightInRuns + 1))
+	if math.Abs(one.RunToRunLogStdDev-priorRunToRunLogStdDev) > 1e-9 || math.Abs(both.RunToRunLogStdDev/want-1) > 0.1 {
+		t.Errorf("lives differ by %.3f after one and by %.3f after two, want %.3f and %.3f", one.RunToRunLogStdDev, both.RunToRunLogStdDev, priorRunToRunLogStdDev, want)
 	}
 	for i, q := range both.Parameters {
-		if q.StdError < 0.7*one.Parameters[i].StdError {
-			t.Errorf("%s: two measurements say it within %.3f, one within %.3f", q.Name, q.StdError, one.Parameters[i].StdError)
+		if q.LogStdError < 0.7*one.Parameters[i].LogStdError {
+			t.Errorf("%s: two measurements say it within %.3f, one within %.3f", q.Name, q.LogStdError, one.Parameters[i].LogStdError)
 		}
 	}
 }
 
 // TestFitWarnsAboutUnidentifiedParameters checks that a parameter with almost no effect on latency
-// is reported as not identified and keeps a wide uncertainty.
+// is reported as not determined by the measurements, and keeps a wide uncertainty.
 func TestFitWarnsAboutUnidentifiedParameters(t *testing.T) {
 	t.Parallel()
-	truth := trueHardware(t)
+	truth := groundTruthHardware(t)
 	p := mustFit(t, testOptions(t, fakeSimulate, 2), simulateMeasurement(t, fakeSimulate, HealthyScenario(), truth))
 	for _, q := range p.Parameters {
 		unobservable := strings.HasPrefix(q.Name, "rtt")
-		if q.Identified == unobservable {
-			t.Errorf("%s: identified %v", q.Name, q.Identified)
+		if q.DeterminedByData == unobservable {
+			t.Errorf("%s: identified %v", q.Name, q.DeterminedByData)
 		}
 		if unobservable && (q.UncertaintyFactor() < 1.5 || !slices.ContainsFunc(p.Warnings, func(w string) bool {
 			return strings.HasPrefix(w, q.Name+" is not identified by the measurements")
@@ -323,7 +327,7 @@ func TestFitWarnsAboutUnidentifiedParameters(t *testing.T) {
 
 func TestPoorFitProducesWarning(t *testing.T) {
 	t.Parallel()
-	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), trueHardware(t))
+	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), groundTruthHardware(t))
 	slow := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		set, err := fakeSimulate(ctx, spec, o)
 		if err != nil {
@@ -344,20 +348,20 @@ func TestPoorFitProducesWarning(t *testing.T) {
 		!strings.Contains(p.Warnings[0], "of produce.latency{producer=large-all}, measured") {
 		t.Errorf("warnings %q", p.Warnings)
 	}
-	checkRecovered(t, p, trueHardware(t)) // one outlier must not distort the estimated parameters
+	checkFitMatchesGroundTruth(t, p, groundTruthHardware(t)) // one outlier must not distort the estimated parameters
 	goodFit := mustFit(t, testOptions(t, fakeSimulate, 2), m)
-	if p.Parameters[0].StdError <= goodFit.Parameters[0].StdError {
+	if p.Parameters[0].LogStdError <= goodFit.Parameters[0].LogStdError {
 		t.Error("a poor fit is as certain as a good one")
 	}
 }
 
-func TestDisturbedMeasurementProducesWarnings(t *testing.T) {
+func TestFitWarnsAboutInterferenceDuringMeasurement(t *testing.T) {
 	t.Parallel()
-	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), trueHardware(t))
-	m.Set.Warnings = []string{
+	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), groundTruthHardware(t))
+	m.Results.Warnings = []string{
 		"repetition 1 was disturbed: the clock jumped", "repetition 1 was disturbed: a generator was late", "the JVM compiles in one tier",
 	}
-	m.BackgroundLoad = 0.87
+	m.BackgroundCPUUtilization = 0.87
 	o := testOptions(t, fakeSimulate, 1)
 	p := mustFit(t, o, m)
 	want := []string{
@@ -374,15 +378,15 @@ func TestCPUContentionProducesWarning(t *testing.T) {
 	t.Parallel()
 	const wantPrefix = "brokers alone kept 1.4 of 2 processors busy: "
 	for _, test := range []struct {
-		cores int
-		warns bool
+		cores       int
+		wantWarning bool
 	}{{2, true}, {4, false}} {
 		p := Profile{
-			Points:     []Point{{Metric: coresInUseMetric, Measured: 0.9, Fitted: 0.9}, {Metric: coresInUseMetric, Measured: 1.4, Fitted: 1.4}},
-			Provenance: Provenance{Machine: Machine{Cores: test.cores}},
+			Comparisons: []MetricComparison{{Metric: coresInUseMetric, Measured: 0.9, FittedPrediction: 0.9}, {Metric: coresInUseMetric, Measured: 1.4, FittedPrediction: 1.4}},
+			Provenance:  Provenance{Machine: Machine{Cores: test.cores}},
 		}
 		p.addFitWarnings()
-		if warns := len(p.Warnings) == 1 && strings.HasPrefix(p.Warnings[0], wantPrefix); warns != test.warns {
+		if wantWarning := len(p.Warnings) == 1 && strings.HasPrefix(p.Warnings[0], wantPrefix); wantWarning != test.wantWarning {
 			t.Errorf("%d cores: warnings %q", test.cores, p.Warnings)
 		}
 	}
@@ -390,20 +394,20 @@ func TestCPUContentionProducesWarning(t *testing.T) {
 
 func TestFitRejectsUnhealthyOrEmptyMeasurements(t *testing.T) {
 	t.Parallel()
-	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), trueHardware(t))
+	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), groundTruthHardware(t))
 	faulty := *m.Spec
 	faulty.Faults = []scenario.Fault{{Kind: scenario.BrokerCrash}}
-	_, err := Fit(t.Context(), []Measurement{{Spec: &faulty, Set: m.Set}}, testOptions(t, fakeSimulate, 1))
+	_, err := Fit(t.Context(), []Measurement{{Spec: &faulty, Results: m.Results}}, testOptions(t, fakeSimulate, 1))
 	if err == nil || !strings.Contains(err.Error(), "has faults; a profile is fitted to healthy runs only") {
 		t.Errorf("a scenario with faults: %v", err)
 	}
-	broken := resulttest.NewSet(t, resulttest.SampleHeader(), resulttest.NewRunBuilder().Value("isr.shrinks", 2))
-	_, err = Fit(t.Context(), []Measurement{{Spec: m.Spec, Set: broken}}, testOptions(t, fakeSimulate, 1))
+	broken := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithValue("isr.shrinks", 2))
+	_, err = Fit(t.Context(), []Measurement{{Spec: m.Spec, Results: broken}}, testOptions(t, fakeSimulate, 1))
 	if err == nil || !strings.Contains(err.Error(), "was not healthy while calibration was measured (isr.shrinks 2)") {
 		t.Errorf("a run whose ISR shrank: %v", err)
 	}
-	empty := resulttest.NewSet(t, resulttest.SampleHeader(), resulttest.NewRunBuilder())
-	_, err = Fit(t.Context(), []Measurement{{Spec: m.Spec, Set: empty}}, testOptions(t, fakeSimulate, 1))
+	empty := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder())
+	_, err = Fit(t.Context(), []Measurement{{Spec: m.Spec, Results: empty}}, testOptions(t, fakeSimulate, 1))
 	if err == nil || !strings.Contains(err.Error(), "has 0 figures to fit to where 11 are needed") {
 		t.Errorf("a run without latencies: %v", err)
 	}
@@ -414,23 +418,23 @@ func TestFitRejectsUnhealthyOrEmptyMeasurements(t *testing.T) {
 
 func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	t.Parallel()
-	truth := trueHardware(t)
+	truth := groundTruthHardware(t)
 	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), truth)
 	m.Readings = DirectReadings{
-		TimeToFollow:  []time.Duration{2730 * time.Millisecond, 3640 * time.Millisecond, 4550 * time.Millisecond}, // 0.91 times 3, 4 and 5 s
-		MetadataApply: []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond, 20 * time.Millisecond},
-		Fsync:         []time.Duration{time.Millisecond}, // too few readings, so fsync keeps its initial value
-		IdleCores:     []float64{0.12, 0.14, 0.14, 0.16},
-		JavaClientCPU: []time.Duration{time.Millisecond, 2 * time.Millisecond, 4 * time.Millisecond},
-		OtherCores:    []float64{0.08, 0.12},
-		GCInterval:    []time.Duration{time.Second, 2 * time.Second, 3 * time.Second},
-		GCPause:       []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond},
-		RTT:           []time.Duration{60 * time.Microsecond, 60 * time.Microsecond, 50 * time.Microsecond, 72 * time.Microsecond},
+		StartToFirstFetch:       []time.Duration{2730 * time.Millisecond, 3640 * time.Millisecond, 4550 * time.Millisecond}, // 91% of full startup times of 3, 4 and 5 s
+		MetadataApplyDelays:     []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond, 20 * time.Millisecond},
+		FsyncDurations:          []time.Duration{time.Millisecond}, // too few readings, so fsync keeps its initial value
+		IdleBrokerCores:         []float64{0.12, 0.14, 0.14, 0.16},
+		JavaClientCPUPerRequest: []time.Duration{time.Millisecond, 2 * time.Millisecond, 4 * time.Millisecond},
+		BackgroundCores:         []float64{0.08, 0.12},
+		GCIntervals:             []time.Duration{time.Second, 2 * time.Second, 3 * time.Second},
+		GCPauses:                []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond},
+		RoundTripTimes:          []time.Duration{60 * time.Microsecond, 60 * time.Microsecond, 50 * time.Microsecond, 72 * time.Microsecond},
 	}
 	p := mustFit(t, testOptions(t, fakeSimulate, 2), m)
 	var read, fitted []string
 	for _, q := range p.Parameters {
-		if q.Source == SourceDirect {
+		if q.Source == SourceMeasuredDirectly {
 			read = append(read, q.Name)
 		} else {
 			fitted = append(fitted, q.Name)
@@ -469,7 +473,7 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	}
 	// The mean of the logarithms of 3, 4 and 5 has a standard error of 0.256/√3.
 	for _, q := range p.Parameters {
-		if q.Name == "clean_load" && (math.Abs(q.StdError-0.148) > 0.001 || q.ReadingCount != 3 || !q.Identified) {
+		if q.Name == "clean_load" && (math.Abs(q.LogStdError-0.148) > 0.001 || q.ReadingCount != 3 || !q.DeterminedByData) {
 			t.Errorf("clean_load: %+v", q)
 		}
 	}

@@ -12,21 +12,21 @@ import (
 
 // measurementFile is the JSON form of a Measurement.
 type measurementFile struct {
-	BackgroundLoad float64         `json:"busy"`
-	Readings       DirectReadings  `json:"direct"`
-	Result         json.RawMessage `json:"measured"` // a result in the format that the measure command writes
+	BackgroundCPUUtilization float64         `json:"busy"`
+	Readings                 DirectReadings  `json:"direct"`
+	Result                   json.RawMessage `json:"measured"` // a result in the format that the measure command writes
 }
 
-// WriteJSON writes all the data that a profile is fitted to, in the format that ReadMeasurement
-// reads.
+// WriteJSON writes the measurement as JSON in the format that ReadMeasurement reads. The output
+// holds everything needed to fit a hardware profile.
 func (m *Measurement) WriteJSON(w io.Writer) error {
 	var set bytes.Buffer
-	if err := m.Set.WriteJSON(&set); err != nil {
+	if err := m.Results.WriteJSON(&set); err != nil {
 		return err
 	}
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
-	return encoder.Encode(measurementFile{m.BackgroundLoad, m.Readings, set.Bytes()})
+	return encoder.Encode(measurementFile{m.BackgroundCPUUtilization, m.Readings, set.Bytes()})
 }
 
 // ReadMeasurement parses a measurement of the calibration scenario written by WriteJSON. It returns
@@ -49,5 +49,5 @@ func ReadMeasurement(text []byte) (Measurement, error) {
 	case spec == nil:
 		return Measurement{}, errors.New("this was measured by another version of kafkasim, whose calibration had another scenario")
 	}
-	return Measurement{Spec: spec, Set: set, Readings: k.Readings, BackgroundLoad: k.BackgroundLoad}, nil
+	return Measurement{Spec: spec, Results: set, Readings: k.Readings, BackgroundCPUUtilization: k.BackgroundCPUUtilization}, nil
 }

@@ -12,13 +12,13 @@ import (
 func (p *Profile) Plot() *plot.Figure {
 	var pairs []plot.FitPoint
 	for _, s := range statisticNames() {
-		for i := range p.Points {
-			q := &p.Points[i]
+		for i := range p.Comparisons {
+			q := &p.Comparisons[i]
 			if q.Statistic != s || q.Metric == coresInUseMetric {
 				continue
 			}
 			kind, _, _ := strings.Cut(q.Metric, "{")
-			pairs = append(pairs, plot.FitPoint{Group: kind + " " + q.Statistic, Measured: q.Measured, Fitted: q.Fitted, LogStdErr: q.StdError})
+			pairs = append(pairs, plot.FitPoint{Category: kind + " " + q.Statistic, Measured: q.Measured, Fitted: q.FittedPrediction, LogStdErr: q.LogStdError})
 		}
 	}
 	title := "Latencies of a healthy cluster: measured, and simulated with the fitted profile"

@@ -15,13 +15,13 @@ type Profile struct {
 	Hardware   scenario.Hardware
 	Parameters []Parameter
 	// Covariance is the covariance matrix of the logarithms of Parameters, in the same order.
-	Covariance [][]float64
-	Points     []Point
-	// RunToRunSpread is how much one run of a cluster differs from the next, as the standard
+	Covariance  [][]float64
+	Comparisons []MetricComparison
+	// RunToRunLogStdDev is how much one run of a cluster differs from the next, as the standard
 	// deviation of the logarithm of the CPU-bound parameters (see variesBetweenRuns).
-	RunToRunSpread float64
-	Provenance     Provenance
-	Warnings       []string
+	RunToRunLogStdDev float64
+	Provenance        Provenance
+	Warnings          []string
 }
 
 // A Parameter is a hardware parameter that the calibration estimated. Its value is a duration in
@@ -31,28 +31,28 @@ type Parameter struct {
 	Name         string  `json:"name"`
 	InitialValue float64 `json:"before"` // 0 if the initial profile did not have this parameter
 	Value        float64 `json:"after"`
-	// StdError is the standard error of the logarithm of Value.
-	StdError     float64 `json:"deviation"`
-	Source       Source  `json:"source"`
-	ReadingCount int     `json:"readings,omitempty"` // set only for directly measured parameters
-	// Identified reports whether the value is determined by the measurements rather than by the
-	// prior. This requires the measurements to remove at least three quarters of the prior
+	// LogStdError is the standard error of the logarithm of Value.
+	LogStdError  float64         `json:"deviation"`
+	Source       ParameterSource `json:"source"`
+	ReadingCount int             `json:"readings,omitempty"` // set only for directly measured parameters
+	// DeterminedByData reports whether the value is determined by the measurements rather than by
+	// the prior. This requires the measurements to remove at least three quarters of the prior
 	// variance.
-	Identified bool `json:"identified"`
+	DeterminedByData bool `json:"identified"`
 }
 
-// Source describes how a parameter's value was obtained.
-type Source string
+// ParameterSource describes how a parameter's value was obtained.
+type ParameterSource string
 
-// Possible values of Source.
+// A hardware parameter is either fitted by simulation or measured directly.
 const (
-	SourceFitted Source = "fitted" // fitted to the latencies of a healthy cluster by simulation
-	SourceDirect Source = "read"   // measured directly on the cluster, without a model
+	SourceFitted           ParameterSource = "fitted" // fitted to the latencies of a healthy cluster by simulation
+	SourceMeasuredDirectly ParameterSource = "read"   // measured directly on the cluster, without a model
 )
 
 // UncertaintyFactor returns the half-width of the parameter's 95% confidence interval as a factor.
 // A value of 1.2 means 20% in either direction.
-func (p *Parameter) UncertaintyFactor() float64 { return math.Exp(1.96 * p.StdError) }
+func (p *Parameter) UncertaintyFactor() float64 { return math.Exp(1.96 * p.LogStdError) }
 
 // formatReadingCount returns the number of readings as text, such as "read 3 times".
 func (p *Parameter) formatReadingCount() string {
@@ -62,36 +62,35 @@ func (p *Parameter) formatReadingCount() string {
 	return fmt.Sprintf("read %d times", p.ReadingCount)
 }
 
-// maxSampleDeviations limits how many standard errors a hardware sample may lie from the profile.
-// Values beyond that were never simulated during the fit.
-const maxSampleDeviations = 3
+// maxSampledStdErrors limits how many standard errors a randomly drawn hardware parameter may lie
+// from its estimate. Values farther out were never simulated during the fit.
+const maxSampledStdErrors = 3
 
-// SampleHardware returns n hardware profiles that are consistent with the measurements, drawn from
-// the joint normal distribution of the parameters' logarithms. Predictions made with them reflect
-// both the calibration error and the run-to-run variation of the measured clusters and the
-// predicted one.
+// SampleHardware returns n random hardware profiles that are consistent with the measurements,
+// drawn from the joint normal distribution of the parameters' logarithms. Their variation covers
+// the calibration error and the run-to-run variation of a real cluster.
 //
-// The same seed gives the same samples. For a profile without calibration data, every sample equals
-// the profile.
+// The same seed gives the same profiles. If p has no calibration data, every returned profile
+// equals p.Hardware.
 func (p *Profile) SampleHardware(n int, seed uint64) []scenario.Hardware {
 	samples := make([]scenario.Hardware, n)
-	coordinates := make([]coordinate, len(p.Parameters))
+	params := make([]logParameter, len(p.Parameters))
 	for i := range p.Parameters {
-		c, found := coordinateByName(p.Parameters[i].Name)
+		c, found := logParameterByName(p.Parameters[i].Name)
 		if !found {
 			panic("calibrate: a profile with the unknown parameter " + p.Parameters[i].Name)
 		}
-		coordinates[i] = c
+		params[i] = c
 	}
 	factor := p.choleskyFactor()
 	stream := rng.New(seed, "calibration", "draws")
 	for i := range samples {
-		z := make([]float64, len(coordinates))
+		z := make([]float64, len(params))
 		for k := range z {
-			z[k] = min(max(stream.Norm(), -maxSampleDeviations), maxSampleDeviations)
+			z[k] = min(max(stream.Norm(), -maxSampledStdErrors), maxSampledStdErrors)
 		}
-		x := make([]float64, len(coordinates))
-		runOffset := p.newRunDeviation() * min(max(stream.Norm(), -maxSampleDeviations), maxSampleDeviations)
+		x := make([]float64, len(params))
+		runOffset := p.predictionLogStdDev() * min(max(stream.Norm(), -maxSampledStdErrors), maxSampledStdErrors)
 		for k := range x {
 			x[k] = math.Log(p.Parameters[k].Value)
 			if variesBetweenRuns(p.Parameters[k].Name) {
@@ -101,7 +100,7 @@ func (p *Profile) SampleHardware(n int, seed uint64) []scenario.Hardware {
 				x[k] += float64(factor.At(k, l) * z[l])
 			}
 		}
-		samples[i] = decodeHardware(p.Hardware, coordinates, x)
+		samples[i] = hardwareWithLogValues(p.Hardware, params, x)
 	}
 	return samples
 }
@@ -127,7 +126,7 @@ func (p *Profile) choleskyFactor() mat.Matrix {
 	}
 	d := mat.NewDense(n, n, nil)
 	for i := range n {
-		d.Set(i, i, p.Parameters[i].StdError)
+		d.Set(i, i, p.Parameters[i].LogStdError)
 	}
 	return d
 }

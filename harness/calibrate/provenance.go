@@ -12,25 +12,25 @@ import (
 
 // Provenance records where, how and when a profile was calibrated.
 type Provenance struct {
-	Date           string  `json:"date"` // date of the measurement, such as 2026-01-31
-	ProgramVersion string  `json:"kafkasim"`
-	Machine        Machine `json:"machine"`
-	KafkaVersion   string  `json:"kafka,omitempty"`
-	Image          string  `json:"image,omitempty"`       // name of the brokers' container image
-	JVMOptions     string  `json:"jvm,omitempty"`         // JVM options of the brokers
-	BaseProfile    string  `json:"base"`                  // name of the profile that the fit started from
-	Seed           uint64  `json:"seed"`                  // random seed of the simulations
-	Simulations    int     `json:"simulations,omitempty"` // number of simulations that the fit ran
-	Runs           []Run   `json:"runs"`
+	Date               string            `json:"date"` // date of the measurement, such as 2026-01-31
+	ProgramVersion     string            `json:"kafkasim"`
+	Machine            Machine           `json:"machine"`
+	KafkaVersion       string            `json:"kafka,omitempty"`
+	Image              string            `json:"image,omitempty"`       // name of the brokers' container image
+	JVMOptions         string            `json:"jvm,omitempty"`         // JVM options of the brokers
+	InitialProfileName string            `json:"base"`                  // name of the profile that the fit started from
+	Seed               uint64            `json:"seed"`                  // random seed of the simulations
+	SimulationCount    int               `json:"simulations,omitempty"` // number of simulations that the fit ran
+	Measurements       []MeasurementInfo `json:"runs"`
 }
 
-// A Run identifies one measurement that a profile was fitted to.
-type Run struct {
-	Scenario    string   `json:"scenario"`
-	SpecSHA256  string   `json:"spec_sha256"`
-	Repetitions int      `json:"repetitions"`
-	SHA256      string   `json:"sha256"` // hash of the measured result's JSON
-	Warnings    []string `json:"warnings,omitempty"`
+// A MeasurementInfo identifies one measurement that a profile was fitted to.
+type MeasurementInfo struct {
+	Scenario     string   `json:"scenario"`
+	SpecSHA256   string   `json:"spec_sha256"`
+	Repetitions  int      `json:"repetitions"`
+	ResultSHA256 string   `json:"sha256"` // hash of the measured result's JSON
+	Warnings     []string `json:"warnings,omitempty"`
 }
 
 // Machine describes the computer on which the brokers and clients ran.
@@ -39,11 +39,11 @@ type Machine struct {
 	Cores           int    `json:"cores"`
 	Memory          string `json:"memory,omitempty"`
 	Kernel          string `json:"kernel,omitempty"`
-	System          string `json:"system"` // operating system and architecture
+	OSArch          string `json:"system"` // operating system and architecture
 	ContainerEngine string `json:"engine,omitempty"`
-	// BackgroundLoad is the fraction of CPU time, from 0 to 1, that other processes used when the
+	// BackgroundCPUUtilization is the fraction of CPU time, from 0 to 1, that other processes used when the
 	// measurement began.
-	BackgroundLoad float64 `json:"busy"`
+	BackgroundCPUUtilization float64 `json:"busy"`
 }
 
 // SummaryLines describes the profile's origin and parameters for display, with one fact per line.
@@ -59,19 +59,19 @@ func (p *Profile) SummaryLines() []string {
 	if kafka := provenance.describeKafka(); kafka != "" {
 		lines = append(lines, kafka)
 	}
-	for i := range provenance.Runs {
-		r := &provenance.Runs[i]
-		lines = append(lines, fmt.Sprintf("%d × %s, result %.16s", r.Repetitions, r.Scenario, r.SHA256))
+	for i := range provenance.Measurements {
+		r := &provenance.Measurements[i]
+		lines = append(lines, fmt.Sprintf("%d × %s, result %.16s", r.Repetitions, r.Scenario, r.ResultSHA256))
 	}
 	for i := range p.Parameters {
 		q := &p.Parameters[i]
 		line := fmt.Sprintf("%s %s within a factor of %.2f", q.Name, formatParameter(q.Name, q.Value), q.UncertaintyFactor())
-		if !q.Identified {
+		if !q.DeterminedByData {
 			line += ", not identified"
 		}
 		lines = append(lines, line)
 	}
-	lines = append(lines, fmt.Sprintf("one life of a cluster is up to %.0f %% slower or faster than the next", 100*1.96*p.RunToRunSpread))
+	lines = append(lines, fmt.Sprintf("one life of a cluster is up to %.0f %% slower or faster than the next", 100*1.96*p.RunToRunLogStdDev))
 	for _, w := range p.Warnings {
 		lines = append(lines, "warning: "+w)
 	}
@@ -80,7 +80,7 @@ func (p *Profile) SummaryLines() []string {
 
 // String returns a one-line description of the machine.
 func (m Machine) String() string {
-	return strings.Join(nonEmpty(m.CPUModel, fmt.Sprintf("%d cores", m.Cores), m.Memory, m.Kernel, m.System, m.ContainerEngine), ", ")
+	return strings.Join(nonEmpty(m.CPUModel, fmt.Sprintf("%d cores", m.Cores), m.Memory, m.Kernel, m.OSArch, m.ContainerEngine), ", ")
 }
 
 // describeKafka returns the Kafka version, image and JVM options on one line, or "" if none is
@@ -100,7 +100,7 @@ func nonEmpty(values ...string) []string {
 // LocalMachine describes the machine that the program runs on, as far as the kernel exposes the
 // details.
 func LocalMachine() Machine {
-	m := Machine{Cores: runtime.NumCPU(), System: runtime.GOOS + "/" + runtime.GOARCH}
+	m := Machine{Cores: runtime.NumCPU(), OSArch: runtime.GOOS + "/" + runtime.GOARCH}
 	m.CPUModel = readProcField("/proc/cpuinfo", "model name")
 	if kibibytes, err := strconv.ParseFloat(strings.TrimSuffix(readProcField("/proc/meminfo", "MemTotal"), " kB"), 64); err == nil {
 		m.Memory = fmt.Sprintf("%.1f GiB", kibibytes/(1<<20))

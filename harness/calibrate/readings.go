@@ -14,138 +14,140 @@ import (
 // DirectReadings holds the values that can be measured on a healthy cluster without a model. If a
 // list is empty, its parameter keeps the value from the initial profile.
 type DirectReadings struct {
-	// TimeToFollow holds the time from the start of a broker process until it follows the leaders
-	// of its partitions, for each start with clean logs on an otherwise idle machine. This time is
-	// the fraction batch.FetchStartFraction of clean_load.
-	TimeToFollow []time.Duration `json:"follows_ns,omitempty"`
-	// ClientCPU holds the CPU time per request of each client process that ran on the brokers'
+	// StartToFirstFetch holds the time from the start of a broker process until it fetches from the
+	// leaders of its partitions. There is one reading per start with clean logs on an otherwise
+	// idle machine. This time equals batch.FetchStartFraction times the hardware parameter
+	// clean_load, which is the full startup time.
+	StartToFirstFetch []time.Duration `json:"follows_ns,omitempty"`
+	// ClientCPUPerRequest holds the CPU time per request of each client process that ran on the brokers'
 	// machine, including all other work of the process.
-	ClientCPU []time.Duration `json:"client_cpu_ns,omitempty"`
-	// JavaClientCPU holds the CPU time per request of each Java client process, excluding its
+	ClientCPUPerRequest []time.Duration `json:"client_cpu_ns,omitempty"`
+	// JavaClientCPUPerRequest holds the CPU time per request of each Java client process, excluding its
 	// startup.
-	JavaClientCPU []time.Duration `json:"java_client_cpu_ns,omitempty"`
-	// GCInterval holds the CPU time that a broker used between consecutive garbage collections, and
-	// GCPause the length of each collection's pause.
-	GCInterval []time.Duration `json:"gc_every_ns,omitempty"`
-	GCPause    []time.Duration `json:"gc_pause_ns,omitempty"`
-	// MetadataApply holds the time from the commit of a metadata change until a broker acted on it,
+	JavaClientCPUPerRequest []time.Duration `json:"java_client_cpu_ns,omitempty"`
+	// GCIntervals holds the CPU time that a broker used between consecutive garbage collections,
+	// and GCPauses holds the length of each collection's pause.
+	GCIntervals []time.Duration `json:"gc_every_ns,omitempty"`
+	GCPauses    []time.Duration `json:"gc_pause_ns,omitempty"`
+	// MetadataApplyDelays holds the time from the commit of a metadata change until a broker acted on it,
 	// for each change and broker.
-	MetadataApply []time.Duration `json:"metadata_apply_ns,omitempty"`
-	// Fsync holds the durations of fdatasync calls for a few KiB on the brokers' disk.
-	Fsync []time.Duration `json:"fsync_ns,omitempty"`
-	// IdleCores holds the number of CPU cores that a broker uses while it receives no requests,
+	MetadataApplyDelays []time.Duration `json:"metadata_apply_ns,omitempty"`
+	// FsyncDurations holds the durations of fdatasync calls for a few KiB on the brokers' disk.
+	FsyncDurations []time.Duration `json:"fsync_ns,omitempty"`
+	// IdleBrokerCores holds the number of CPU cores that a broker uses while it receives no requests,
 	// with one reading per broker or time period.
-	IdleCores []float64 `json:"cpu_idle,omitempty"`
-	// OtherCores holds the number of CPU cores used by everything except brokers and clients, with
+	IdleBrokerCores []float64 `json:"cpu_idle,omitempty"`
+	// BackgroundCores holds the number of CPU cores used by everything except brokers and clients, with
 	// one reading per cluster run.
-	OtherCores []float64 `json:"cpu_other,omitempty"`
-	// RTT holds round-trip times between two cluster nodes that involve no application thread at
-	// the remote end, such as TCP handshakes.
-	RTT []time.Duration `json:"rtt_ns,omitempty"`
+	BackgroundCores []float64 `json:"cpu_other,omitempty"`
+	// RoundTripTimes holds network round-trip times between two cluster nodes. They are taken from
+	// exchanges that the remote kernel answers by itself, such as TCP handshakes.
+	RoundTripTimes []time.Duration `json:"rtt_ns,omitempty"`
 }
 
 // merge appends the readings from another measurement of the same machine.
 func (d *DirectReadings) merge(o DirectReadings) {
-	d.TimeToFollow = append(d.TimeToFollow, o.TimeToFollow...)
-	d.ClientCPU = append(d.ClientCPU, o.ClientCPU...)
-	d.JavaClientCPU = append(d.JavaClientCPU, o.JavaClientCPU...)
-	d.GCInterval = append(d.GCInterval, o.GCInterval...)
-	d.GCPause = append(d.GCPause, o.GCPause...)
-	d.MetadataApply = append(d.MetadataApply, o.MetadataApply...)
-	d.Fsync = append(d.Fsync, o.Fsync...)
-	d.RTT = append(d.RTT, o.RTT...)
-	d.IdleCores = append(d.IdleCores, o.IdleCores...)
-	d.OtherCores = append(d.OtherCores, o.OtherCores...)
+	d.StartToFirstFetch = append(d.StartToFirstFetch, o.StartToFirstFetch...)
+	d.ClientCPUPerRequest = append(d.ClientCPUPerRequest, o.ClientCPUPerRequest...)
+	d.JavaClientCPUPerRequest = append(d.JavaClientCPUPerRequest, o.JavaClientCPUPerRequest...)
+	d.GCIntervals = append(d.GCIntervals, o.GCIntervals...)
+	d.GCPauses = append(d.GCPauses, o.GCPauses...)
+	d.MetadataApplyDelays = append(d.MetadataApplyDelays, o.MetadataApplyDelays...)
+	d.FsyncDurations = append(d.FsyncDurations, o.FsyncDurations...)
+	d.RoundTripTimes = append(d.RoundTripTimes, o.RoundTripTimes...)
+	d.IdleBrokerCores = append(d.IdleBrokerCores, o.IdleBrokerCores...)
+	d.BackgroundCores = append(d.BackgroundCores, o.BackgroundCores...)
 }
 
-// otherCoresSD is the uncertainty of one reading in DirectReadings.OtherCores, as the standard
-// deviation of its logarithm. It is an estimate that reflects that a reading is a small difference
-// between large numbers.
-const otherCoresSD = 0.3
+// backgroundCoresLogStdDev is the uncertainty of one reading in DirectReadings.BackgroundCores, as
+// the standard deviation of its logarithm. The estimate is high because each reading is a small
+// difference between large CPU times.
+const backgroundCoresLogStdDev = 0.3
 
-// minReadings is the smallest number of readings from which a spread is estimated.
-const minReadings = 3
+// minReadingsForStdDev is the smallest number of readings from which a standard deviation is
+// estimated.
+const minReadingsForStdDev = 3
 
-// apply sets the directly measured parameters in h and returns the parameters that it changed.
+// applyToHardware sets the directly measured parameters in h and returns the parameters that it changed.
 //
 // The uncertainty of a distribution is that of the moments of a normal sample: sd/√n for the mean
 // and 1/√(2(n−1)) for the logarithm of the standard deviation.
-func (d *DirectReadings) apply(h *scenario.Hardware) []Parameter {
+func (d *DirectReadings) applyToHardware(h *scenario.Hardware) []Parameter {
 	var params []Parameter
 	hadGC, hadJavaCPU := h.GCEvery.Median > 0, h.JavaClientCPU > 0
 	addParameter := func(name string, before, sd float64, readings int) {
-		c, _ := coordinateByName(name)
+		c, _ := logParameterByName(name)
 		if !hadGC && strings.HasPrefix(name, "gc_") || !hadJavaCPU && name == "java_client_cpu" {
 			before = math.Inf(-1) // the initial profile did not have this parameter
 		}
 		params = append(params, Parameter{
-			Name: name, InitialValue: math.Exp(before), Value: math.Exp(c.get(h)), StdError: sd, Source: SourceDirect, ReadingCount: readings, Identified: true,
+			Name: name, InitialValue: math.Exp(before), Value: math.Exp(c.getLogValue(h)), LogStdError: sd, Source: SourceMeasuredDirectly, ReadingCount: readings, DeterminedByData: true,
 		})
 	}
 	for _, param := range []struct {
 		name     string
 		readings []float64
-	}{{"cpu_idle", d.IdleCores}, {"client_cpu", toNanoseconds(d.ClientCPU)}, {"java_client_cpu", toNanoseconds(d.JavaClientCPU)}} {
+	}{{"cpu_idle", d.IdleBrokerCores}, {"client_cpu", toNanoseconds(d.ClientCPUPerRequest)}, {"java_client_cpu", toNanoseconds(d.JavaClientCPUPerRequest)}} {
 		mean, sd, known := logMoments(param.readings)
 		if !known {
 			continue
 		}
-		c, _ := coordinateByName(param.name)
-		before := c.get(h)
-		c.set(h, mean)
+		c, _ := logParameterByName(param.name)
+		before := c.getLogValue(h)
+		c.setLogValue(h, mean)
 		addParameter(c.name, before, sd/math.Sqrt(float64(len(param.readings))), len(param.readings))
 	}
-	if n := len(d.OtherCores); n > 0 {
-		c, _ := coordinateByName("cpu_other")
+	if n := len(d.BackgroundCores); n > 0 {
+		c, _ := logParameterByName("cpu_other")
 		before := math.Inf(-1) // stays -Inf if the initial profile did not have this parameter
 		if h.CPUOther > 0 {
-			before = c.get(h)
+			before = c.getLogValue(h)
 		}
-		c.set(h, math.Log(max(stat.Mean(d.OtherCores, nil), minIdleCores)))
-		addParameter(c.name, before, otherCoresSD/math.Sqrt(float64(n)), n)
+		c.setLogValue(h, math.Log(max(stat.Mean(d.BackgroundCores, nil), minIdleCores)))
+		addParameter(c.name, before, backgroundCoresLogStdDev/math.Sqrt(float64(n)), n)
 	}
 	for _, dist := range []struct {
 		name     string
 		readings []time.Duration
 	}{
-		{"clean_load", d.cleanLoadTimes()},
-		{"metadata_apply", d.MetadataApply},
-		{"fsync", d.Fsync},
-		{"rtt", d.RTT},
-		{"gc_every", d.GCInterval},
-		{"gc_pause", d.GCPause},
+		{"clean_load", d.cleanStartupTimes()},
+		{"metadata_apply", d.MetadataApplyDelays},
+		{"fsync", d.FsyncDurations},
+		{"rtt", d.RoundTripTimes},
+		{"gc_every", d.GCIntervals},
+		{"gc_pause", d.GCPauses},
 	} {
 		mean, sd, known := logMoments(toNanoseconds(dist.readings))
 		if !known {
 			continue
 		}
 		if dist.name == "gc_every" { // match the arithmetic mean, which determines the GC frequency
-			sd = min(sd, maxSpread)
+			sd = min(sd, maxLognormalSigma)
 			mean = math.Log(stat.Mean(toNanoseconds(dist.readings), nil)) - sd*sd/2
 		}
 		n := float64(len(dist.readings))
-		median, _ := coordinateByName(dist.name)
-		spread, _ := coordinateByName(dist.name + "_spread")
-		before, beforeSpread := median.get(h), spread.get(h)
-		median.set(h, mean)
-		spread.set(h, math.Log(max(sd, minSpread)))
+		median, _ := logParameterByName(dist.name)
+		spread, _ := logParameterByName(dist.name + "_spread")
+		before, beforeSpread := median.getLogValue(h), spread.getLogValue(h)
+		median.setLogValue(h, mean)
+		spread.setLogValue(h, math.Log(max(sd, minLognormalSigma)))
 		addParameter(median.name, before, sd/math.Sqrt(n), len(dist.readings))
 		addParameter(spread.name, beforeSpread, 1/math.Sqrt(2*(n-1)), len(dist.readings))
 	}
 	return params
 }
 
-// cleanLoadTimes extrapolates the full broker startup times from the TimeToFollow readings.
-func (d *DirectReadings) cleanLoadTimes() []time.Duration {
+// cleanStartupTimes extrapolates the full broker startup times from the StartToFirstFetch readings.
+func (d *DirectReadings) cleanStartupTimes() []time.Duration {
 	var times []time.Duration
-	for _, t := range d.TimeToFollow {
+	for _, t := range d.StartToFirstFetch {
 		times = append(times, time.Duration(float64(t)/batch.FetchStartFraction))
 	}
 	return times
 }
 
 // logMoments returns the mean and the standard deviation of the logarithms of readings. known is
-// false if there are fewer than minReadings or if any reading is not positive.
+// false if there are fewer than minReadingsForStdDev or if any reading is not positive.
 func logMoments(readings []float64) (mean, sd float64, known bool) {
 	x := make([]float64, len(readings))
 	for i, v := range readings {
@@ -154,7 +156,7 @@ func logMoments(readings []float64) (mean, sd float64, known bool) {
 		}
 		x[i] = math.Log(v)
 	}
-	if len(x) < minReadings {
+	if len(x) < minReadingsForStdDev {
 		return 0, 0, false
 	}
 	mean, sd = meanAndStdDev(x)
@@ -164,7 +166,7 @@ func logMoments(readings []float64) (mean, sd float64, known bool) {
 func toNanoseconds(times []time.Duration) []float64 {
 	x := make([]float64, len(times))
 	for i, t := range times {
-		x[i] = float64(max(t, minDuration))
+		x[i] = float64(max(t, minParameterDuration))
 	}
 	return x
 }

@@ -12,7 +12,7 @@ import (
 // error if the profile has no calibration data or was calibrated with an unknown version of the
 // calibration scenario.
 func Refit(ctx context.Context, old *Profile, o Options) (*Profile, error) {
-	if len(old.Points) == 0 {
+	if len(old.Comparisons) == 0 {
 		return nil, errors.New("the profile does not say what it was fitted to")
 	}
 	if o.Progress == nil {
@@ -22,52 +22,53 @@ func Refit(ctx context.Context, old *Profile, o Options) (*Profile, error) {
 	p.Provenance.ProgramVersion, p.Provenance.Seed = o.Provenance.ProgramVersion, o.Seed
 	var directParams []Parameter
 	for _, q := range old.Parameters {
-		c, _ := coordinateByName(q.Name)
-		if q.Source == SourceDirect {
+		c, _ := logParameterByName(q.Name)
+		if q.Source == SourceMeasuredDirectly {
 			directParams = append(directParams, q)
 			continue
 		}
-		c.set(&p.Hardware, math.Log(q.InitialValue)) // relies on each median being listed before its spread
+		c.setLogValue(&p.Hardware, math.Log(q.InitialValue)) // setting parameters in order is safe: each median precedes its sigma
 	}
-	s := newSearch(o, p.Hardware, directParams)
+	s := newProfileSearch(o, p.Hardware, directParams)
 	stdErrors, err := s.loadMeasuredTargets(old)
 	if err != nil {
 		return nil, err
 	}
-	before, err := s.predict(ctx, s.priorMean, scatterReplications, s.seed+2)
+	before, err := s.simulateScenarios(ctx, s.priorLogMeans, varianceEstimateRunCount, s.seed+2)
 	if err != nil {
 		return nil, err
 	}
-	return s.fitProfile(ctx, p, directParams, s.logTargetValues(before), stdErrors)
+	return s.fitHardwareProfile(ctx, p, directParams, s.logTargetValues(before), stdErrors)
 }
 
-// loadMeasuredTargets restores the measured targets from a profile's points and returns the
-// standard error of each. The points are ordered by measurement and then by target.
-func (s *profileSearch) loadMeasuredTargets(old *Profile) (stdErrors []float64, err error) {
-	for _, run := range old.Provenance.Runs {
+// loadMeasuredTargets restores the measured statistics from old.Comparisons and returns the
+// standard error of each. The comparisons are ordered by measurement, and within a measurement as
+// in fitTargets.
+func (s *hardwareProfileSearch) loadMeasuredTargets(old *Profile) (stdErrors []float64, err error) {
+	for _, run := range old.Provenance.Measurements {
 		spec := healthyScenarioByHash(run.SpecSHA256)
 		if spec == nil {
 			return nil, errors.New("the profile is of another version of kafkasim, whose calibration had another scenario: measure again")
 		}
-		s.specs = append(s.specs, spec.WithHardware(&s.base))
-		s.repetitions = append(s.repetitions, run.Repetitions)
+		s.specs = append(s.specs, spec.WithHardware(&s.initialHardware))
+		s.repetitionsBySpec = append(s.repetitionsBySpec, run.Repetitions)
 	}
-	points := old.Points
+	points := old.Comparisons
 	for i := range s.specs {
 		for _, f := range fitTargets(s.specs[i]) {
 			measured, deviation := math.NaN(), 1.0
 			if len(points) > 0 && points[0].Metric == f.metric && points[0].Statistic == f.statistic {
-				measured, deviation = math.Log(points[0].Measured), points[0].StdError
+				measured, deviation = math.Log(points[0].Measured), points[0].LogStdError
 				points = points[1:]
 			}
-			s.measured = append(s.measured, measured)
+			s.measuredLogValues = append(s.measuredLogValues, measured)
 			stdErrors = append(stdErrors, deviation)
-			s.addTargetWeight(i, f, deviation*math.Sqrt(float64(s.repetitions[i])))
+			s.addTargetWeight(i, f, deviation*math.Sqrt(float64(s.repetitionsBySpec[i])))
 		}
 	}
 	if len(points) > 0 {
 		return nil, fmt.Errorf("the profile's points are not those of its %d measurements: the %s of %s is not where it belongs",
 			len(s.specs), points[0].Statistic, points[0].Metric)
 	}
-	return stdErrors, s.checkEnoughData()
+	return stdErrors, s.checkEnoughMeasuredValues()
 }

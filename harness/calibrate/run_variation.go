@@ -6,16 +6,17 @@ import (
 	"gonum.org/v1/gonum/mat"
 )
 
-// priorRunToRunSpread is the prior estimate of how much one run of a cluster differs from the next
-// on the same machine, as the standard deviation of the logarithm of request costs. JIT
-// compilation, thread and memory placement, and other load on the host stay fixed for a run. The
-// prior weighs as much as priorRunCount measured runs. It is based on three calibrations on two
-// cores of a shared host: their medians differed by a few percent, or by 20% when the host was
-// busy, and latencies excluding linger time differed by up to 17% between two runs of the same
-// scenario.
+// priorRunToRunLogStdDev is the prior estimate of how much one run of a cluster differs from the
+// next on the same machine, as the standard deviation of the logarithm of the CPU time per request.
+// Runs differ because JIT compilation, thread and memory placement, and other load on the host stay
+// fixed within a run. The prior weighs as much as priorWeightInRuns measured runs.
+//
+// The value is based on three calibrations on two cores of a shared host. Their medians differed by
+// a few percent, or by 20% when the host was busy. Latencies excluding linger time differed by up
+// to 17% between two runs of the same scenario.
 const (
-	priorRunToRunSpread = 0.1
-	priorRunCount       = 4
+	priorRunToRunLogStdDev = 0.1
+	priorWeightInRuns      = 4
 )
 
 // variesBetweenRuns reports whether the named parameter changes from one cluster run to the next.
@@ -28,19 +29,19 @@ func variesBetweenRuns(name string) bool {
 	return false
 }
 
-// estimateRunToRunSpread updates priorRunToRunSpread with the variation between repeated
+// estimateRunToRunLogStdDev updates priorRunToRunLogStdDev with the variation between repeated
 // measurements of a scenario. Each measurement comes from a separate run of the cluster.
-func (s *profileSearch) estimateRunToRunSpread(simulated []float64, jacobian *mat.Dense) float64 {
-	squares, degrees := priorRunCount*priorRunToRunSpread*priorRunToRunSpread, float64(priorRunCount)
-	offsets := s.cpuCostOffsets(simulated, jacobian)
+func (s *hardwareProfileSearch) estimateRunToRunLogStdDev(simulated []float64, jacobian *mat.Dense) float64 {
+	squares, degrees := priorWeightInRuns*priorRunToRunLogStdDev*priorRunToRunLogStdDev, float64(priorWeightInRuns)
+	offsets := s.logSlowdownByMeasurement(simulated, jacobian)
 	for first := range s.specs {
-		if s.firstSpecIndex(first) != first {
+		if s.firstIndexOfSameScenario(first) != first {
 			continue
 		}
 		sum, runs := 0.0, 0.0
 		for i := range s.specs {
-			if s.firstSpecIndex(i) == first {
-				n := float64(s.repetitions[i])
+			if s.firstIndexOfSameScenario(i) == first {
+				n := float64(s.repetitionsBySpec[i])
 				sum += n * offsets[i]
 				runs += n
 				squares += n * offsets[i] * offsets[i]
@@ -53,19 +54,20 @@ func (s *profileSearch) estimateRunToRunSpread(simulated []float64, jacobian *ma
 	return math.Sqrt(squares / degrees)
 }
 
-// cpuCostOffsets returns, for each measurement, the logarithm of the common factor by which its
-// CPU-bound costs exceeded the profile's. The offset is estimated from the residuals of the targets
-// and their sensitivity to those costs.
-func (s *profileSearch) cpuCostOffsets(simulated []float64, jacobian *mat.Dense) []float64 {
+// logSlowdownByMeasurement returns, for each measurement, the logarithm of the factor by which the
+// machine was slower than the fitted profile. One factor applies to all CPU-bound parameters. It is
+// estimated from the residuals of the measured statistics and their sensitivity to those
+// parameters.
+func (s *hardwareProfileSearch) logSlowdownByMeasurement(simulated []float64, jacobian *mat.Dense) []float64 {
 	all := make([]float64, len(s.specs))
 	k := 0
 	for i, spec := range s.specs {
 		numerator, precision := 0.0, 0.0
 		for range fitTargets(spec) {
-			if !math.IsNaN(s.measured[k]) && !math.IsNaN(simulated[k]) {
-				slope := s.cpuCostSlope(jacobian, k)
-				weight := s.weights[k] / (s.sigma[k] * s.sigma[k])
-				numerator += weight * slope * (s.measured[k] - simulated[k])
+			if !math.IsNaN(s.measuredLogValues[k]) && !math.IsNaN(simulated[k]) {
+				slope := s.sensitivityToCPUSpeed(jacobian, k)
+				weight := s.targetWeights[k] / (s.residualStdDevs[k] * s.residualStdDevs[k])
+				numerator += weight * slope * (s.measuredLogValues[k] - simulated[k])
 				precision += weight * slope * slope
 			}
 			k++
@@ -75,23 +77,23 @@ func (s *profileSearch) cpuCostOffsets(simulated []float64, jacobian *mat.Dense)
 	return all
 }
 
-// cpuCostSlope returns the derivative of a target when all parameters that vary between runs change
-// together.
-func (s *profileSearch) cpuCostSlope(jacobian *mat.Dense, targetIndex int) (slope float64) {
-	for c := range s.coordinates {
-		if variesBetweenRuns(s.coordinates[c].name) {
+// sensitivityToCPUSpeed returns the derivative of one simulated statistic when all CPU-bound
+// hardware parameters grow by the same factor. Both are on the logarithmic scale.
+func (s *hardwareProfileSearch) sensitivityToCPUSpeed(jacobian *mat.Dense, targetIndex int) (slope float64) {
+	for c := range s.fittedParams {
+		if variesBetweenRuns(s.fittedParams[c].name) {
 			slope += jacobian.At(targetIndex, c)
 		}
 	}
 	return slope
 }
 
-// newRunDeviation returns the standard deviation of a new cluster run's log costs from the mean of
-// the measured runs.
-func (p *Profile) newRunDeviation() float64 {
+// predictionLogStdDev returns how far a future cluster run is expected to differ from the mean of
+// the measured runs, as the standard deviation of the logarithms of the CPU-bound parameters.
+func (p *Profile) predictionLogStdDev() float64 {
 	runs := 0
-	for i := range p.Provenance.Runs {
-		runs += p.Provenance.Runs[i].Repetitions
+	for i := range p.Provenance.Measurements {
+		runs += p.Provenance.Measurements[i].Repetitions
 	}
-	return p.RunToRunSpread * math.Sqrt(1+1/float64(max(1, runs)))
+	return p.RunToRunLogStdDev * math.Sqrt(1+1/float64(max(1, runs)))
 }

@@ -17,9 +17,9 @@ func (p *Profile) WriteText(w io.Writer) error {
 		q := &p.Parameters[i]
 		source := string(q.Source)
 		switch {
-		case q.Source == SourceDirect:
+		case q.Source == SourceMeasuredDirectly:
 			source = q.formatReadingCount()
-		case !q.Identified:
+		case !q.DeterminedByData:
 			source = "not identified"
 		}
 		before := formatParameter(q.Name, q.InitialValue)
@@ -33,7 +33,7 @@ func (p *Profile) WriteText(w io.Writer) error {
 	}
 	writeTable(&out, rows)
 	out.WriteByte('\n')
-	writeTable(&out, p.residualRows())
+	writeTable(&out, p.relativeErrorTable())
 	for _, warning := range p.Warnings {
 		fmt.Fprintf(&out, "\nwarning: %s\n", warning)
 	}
@@ -41,21 +41,21 @@ func (p *Profile) WriteText(w io.Writer) error {
 	return err
 }
 
-// residualRows returns a table of the measured values and the profile's relative errors, with one
-// row per operating point.
-func (p *Profile) residualRows() [][]string {
+// relativeErrorTable returns a table of the measured values and the fitted profile's relative
+// errors, with one row per metric of each measurement.
+func (p *Profile) relativeErrorTable() [][]string {
 	kinds := statisticNames()
 	head := []string{"measured, simulated more"}
 	for _, k := range kinds {
 		head = append(head, k, "")
 	}
 	rows := [][]string{head}
-	for i := 0; i < len(p.Points); {
-		first := &p.Points[i]
+	for i := 0; i < len(p.Comparisons); {
+		first := &p.Comparisons[i]
 		row := []string{first.Metric}
 		for _, k := range kinds {
-			if i < len(p.Points) && p.Points[i].Metric == first.Metric && p.Points[i].Scenario == first.Scenario && p.Points[i].Statistic == k {
-				row = append(row, p.Points[i].formatValue(p.Points[i].Measured), fmt.Sprintf("%+.0f %%", 100*p.Points[i].Residual()))
+			if i < len(p.Comparisons) && p.Comparisons[i].Metric == first.Metric && p.Comparisons[i].Scenario == first.Scenario && p.Comparisons[i].Statistic == k {
+				row = append(row, p.Comparisons[i].formatValue(p.Comparisons[i].Measured), fmt.Sprintf("%+.0f %%", 100*p.Comparisons[i].RelativeError()))
 				i++
 			} else {
 				row = append(row, "–", "")

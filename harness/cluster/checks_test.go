@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-func (s *clusterFixture) checkNodes() {
+func (s *clusterFixture) checkNodeRolesAndConfig() {
 	s.Helper()
 	var ids []int
 	for _, n := range s.cluster.Nodes() {
@@ -75,7 +75,7 @@ func (s *clusterFixture) checkELRFeatureLevel(want int16) {
 	}
 }
 
-func (s *clusterFixture) checkUsage() {
+func (s *clusterFixture) checkResourceUsageGrows() {
 	s.Helper()
 	n := s.node(1)
 	before := s.usage(n)
@@ -85,23 +85,23 @@ func (s *clusterFixture) checkUsage() {
 		}
 	}
 	after := s.usage(n)
-	if after.ClientIn <= before.ClientIn || after.ClientOut <= before.ClientOut || after.CPU <= 0 || after.DiskWritten <= 0 ||
-		after.InternalIn < before.InternalIn || after.InternalOut < before.InternalOut {
+	if after.ClientBytesIn <= before.ClientBytesIn || after.ClientBytesOut <= before.ClientBytesOut || after.CPUTime <= 0 || after.DiskBytesWritten <= 0 ||
+		after.InternalBytesIn < before.InternalBytesIn || after.InternalBytesOut < before.InternalBytesOut {
 		s.Errorf("used %+v, and after 40 requests %+v", before, after)
 	}
-	pid := n.podPID
-	n.podPID = 0 // simulate an engine on another machine
+	pid := n.sidecarPID
+	n.sidecarPID = 0 // simulate an engine on another machine
 	fromEngine := s.usage(n)
-	n.podPID = pid
+	n.sidecarPID = pid
 	last := s.usage(n)
-	if fromEngine.ClientIn < after.ClientIn || fromEngine.ClientIn > last.ClientIn || fromEngine.InternalOut < after.InternalOut || fromEngine.InternalOut > last.InternalOut {
+	if fromEngine.ClientBytesIn < after.ClientBytesIn || fromEngine.ClientBytesIn > last.ClientBytesIn || fromEngine.InternalBytesOut < after.InternalBytesOut || fromEngine.InternalBytesOut > last.InternalBytesOut {
 		s.Errorf("the engine says %+v, between %+v and %+v", fromEngine, after, last)
 	}
 }
 
-func (s *clusterFixture) usage(n *Node) Usage {
+func (s *clusterFixture) usage(n *Node) ResourceUsage {
 	s.Helper()
-	u, err := n.Usage(s.Context())
+	u, err := n.ResourceUsage(s.Context())
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -114,17 +114,17 @@ func (s *clusterFixture) checkKillAndStart() {
 	used := s.usage(n)
 	before := time.Now()
 	at, err := n.Kill(s.Context())
-	s.checkActionTime("the kill", before, at, err)
+	s.checkReportedActionTime("the kill", before, at, err)
 	ended, err := n.WaitForExit(s.Context())
-	s.checkActionTime("the end", at, ended, err)
+	s.checkReportedActionTime("the end", at, ended, err)
 	if n.IsRunning() {
 		s.Error("a killed broker runs")
 	}
 	if _, err := n.Kill(s.Context()); err == nil {
 		s.Error("a dead process was killed")
 	}
-	s.checkPortState(peer, n, internalPort, "refused")
-	if !s.cluster.IsProxied() {
+	s.checkPortState(peer, n, interBrokerPort, "refused")
+	if !s.cluster.UsesPortProxy() {
 		if err := s.dial(n); err == nil {
 			s.Error("a killed broker's published port accepts a connection")
 		}
@@ -134,12 +134,12 @@ func (s *clusterFixture) checkKillAndStart() {
 	}
 	before = time.Now()
 	at, err = n.Start(s.Context())
-	s.checkActionTime("the start", before, at, err)
+	s.checkReportedActionTime("the start", before, at, err)
 	if _, err := n.Start(s.Context()); err == nil {
 		s.Error("a running broker was started")
 	}
 	s.awaitReady()
-	if now := s.usage(n); now.CPU <= used.CPU || now.DiskWritten < used.DiskWritten {
+	if now := s.usage(n); now.CPUTime <= used.CPUTime || now.DiskBytesWritten < used.DiskBytesWritten {
 		s.Errorf("a process that started again has used %+v, the one before it %+v", now, used)
 	}
 	text := s.nodeLog(n)
@@ -148,12 +148,12 @@ func (s *clusterFixture) checkKillAndStart() {
 	}
 }
 
-func (s *clusterFixture) checkPause() {
+func (s *clusterFixture) checkPauseAndResume() {
 	s.Helper()
 	n := s.node(2)
 	before := time.Now()
 	at, err := n.Pause(s.Context())
-	s.checkActionTime("the pause", before, at, err)
+	s.checkReportedActionTime("the pause", before, at, err)
 	if !n.IsRunning() {
 		s.Error("a frozen process does not run, it is said")
 	}
@@ -164,14 +164,14 @@ func (s *clusterFixture) checkPause() {
 		s.Error("a frozen process answers")
 	}
 	at, err = n.Resume(s.Context())
-	s.checkActionTime("the resumption", at, at, err)
+	s.checkReportedActionTime("the resumption", at, at, err)
 	s.awaitReady()
 	// Pause the process again and kill it. It must die without being resumed first.
 	if _, err := n.Pause(s.Context()); err != nil {
 		s.Fatal(err)
 	}
 	at, err = n.Kill(s.Context())
-	s.checkActionTime("the kill of a frozen process", at, at, err)
+	s.checkReportedActionTime("the kill of a frozen process", at, at, err)
 	if _, err := n.Start(s.Context()); err != nil { // no wait is needed: Start waits for the killed process to exit
 		s.Fatal(err)
 	}
@@ -186,11 +186,11 @@ func (s *clusterFixture) checkNetworkPartitions() {
 	if err != nil {
 		s.Fatal(err)
 	}
-	s.checkActionTime("the cut", before, partition.EffectiveAt, nil)
-	s.checkPortState(one, two, internalPort, "silence")
-	s.checkPortState(two, one, internalPort, "silence")
-	s.checkPortState(one, three, internalPort, "open")
-	s.checkPortState(three, two, internalPort, "open")
+	s.checkReportedActionTime("the cut", before, partition.FullyAppliedAt, nil)
+	s.checkPortState(one, two, interBrokerPort, "silence")
+	s.checkPortState(two, one, interBrokerPort, "silence")
+	s.checkPortState(one, three, interBrokerPort, "open")
+	s.checkPortState(three, two, interBrokerPort, "open")
 	if err := s.dial(one); err != nil {
 		s.Errorf("clients are cut off from %s by a cut between brokers: %v", one, err)
 	}
@@ -198,18 +198,18 @@ func (s *clusterFixture) checkNetworkPartitions() {
 	if err != nil {
 		s.Fatal(err)
 	}
-	if err := s.dial(one); !s.cluster.IsProxied() && !isTimeout(err) {
+	if err := s.dial(one); !s.cluster.UsesPortProxy() && !isTimeout(err) {
 		s.Errorf("clients that are cut off from %s get %v, want silence", one, err)
 	}
 	for _, fault := range []*NetworkFault{partition, clients} {
 		before = time.Now()
 		at, err := fault.Heal(s.Context())
-		s.checkActionTime("the healing", before, at, err)
+		s.checkReportedActionTime("the healing", before, at, err)
 	}
 	if _, err := partition.Heal(s.Context()); err != nil {
 		s.Errorf("healing again: %v", err)
 	}
-	s.checkPortState(one, two, internalPort, "open")
+	s.checkPortState(one, two, interBrokerPort, "open")
 	if err := s.dial(one); err != nil {
 		s.Errorf("after the healing: %v", err)
 	}
@@ -243,7 +243,7 @@ func (s *clusterFixture) checkPacketLoss() {
 
 func (s *clusterFixture) iptablesRules(n *Node) string {
 	s.Helper()
-	out, err := n.exec(s.Context(), "iptables", "-S")
+	out, err := n.execInSidecar(s.Context(), "iptables", "-S")
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -258,9 +258,9 @@ func (s *clusterFixture) checkShutdownAndDiskLoss() {
 	}
 	before := time.Now()
 	at, err := n.Terminate(s.Context())
-	s.checkActionTime("the termination", before, at, err)
+	s.checkReportedActionTime("the termination", before, at, err)
 	ended, err := n.WaitForExit(s.Context())
-	s.checkActionTime("the end", at, ended, err)
+	s.checkReportedActionTime("the end", at, ended, err)
 	if text := s.nodeLog(n); !strings.Contains(text, "Beginning controlled shutdown.") {
 		s.Error("the broker did not shut down in a controlled way")
 	}
@@ -326,14 +326,14 @@ func (s *clusterFixture) createTopic(name string) {
 
 func (s *clusterFixture) checkNoResourcesLeft() {
 	s.Helper()
-	left, err := listResources(s.Context(), s.cluster.engine, runLabel+"="+s.cluster.runID)
+	left, err := listResources(s.Context(), s.cluster.engine, runIDLabel+"="+s.cluster.runID)
 	if err != nil {
 		s.Fatal(err)
 	}
 	if !left.isEmpty() {
 		s.Errorf("left behind: %+v", left)
 	}
-	if names := resourcesByName(s.T, s.cluster); len(names) > 0 {
+	if names := resourceNamesWithClusterPrefix(s.T, s.cluster); len(names) > 0 {
 		s.Errorf("left behind without labels: %v", names)
 	}
 }

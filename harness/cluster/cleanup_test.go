@@ -14,9 +14,9 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 )
 
-// resourcesByName lists the volumes and containers whose names have the cluster's prefix,
+// resourceNamesWithClusterPrefix lists the volumes and containers whose names have the cluster's prefix,
 // regardless of their labels.
-func resourcesByName(t *testing.T, c *Cluster) []string {
+func resourceNamesWithClusterPrefix(t *testing.T, c *Cluster) []string {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context())
 	filter := make(client.Filters).Add("name", c.resourceName(""))
@@ -39,7 +39,7 @@ func resourcesByName(t *testing.T, c *Cluster) []string {
 }
 
 // mustCurrentOwner returns the identity of the test process.
-func mustCurrentOwner(t *testing.T) owner {
+func mustCurrentOwner(t *testing.T) ownerProcess {
 	t.Helper()
 	process, err := currentOwner()
 	if err != nil {
@@ -50,10 +50,10 @@ func mustCurrentOwner(t *testing.T) owner {
 
 // newClusterWithNetworks returns a cluster owned by process that has its networks but no
 // containers.
-func newClusterWithNetworks(t *testing.T, o Options, process owner) *Cluster {
+func newClusterWithNetworks(t *testing.T, o Options, process ownerProcess) *Cluster {
 	t.Helper()
 	c := newUnstartedCluster(t)
-	c.engine, c.options, c.owner, c.runID = o.Engine, o, process, randomRunID()
+	c.engine, c.options, c.ownerProcess, c.runID = o.Engine, o, process, randomRunID()
 	t.Cleanup(func() {
 		if err := c.Close(); err != nil {
 			t.Error(err)
@@ -119,40 +119,41 @@ func TestRealRemoveOrphansKeepsLiveClusters(t *testing.T) {
 		t.Fatal(err)
 	}
 	dead := mustCurrentOwner(t)
-	dead.pid, dead.startTime = strconv.Itoa(child.Process.Pid), "1"
+	dead.pid, dead.startTimeTicks = strconv.Itoa(child.Process.Pid), "1"
 	clusters := make([]*Cluster, 2)
-	for i, process := range []owner{mustCurrentOwner(t), dead} {
+	for i, process := range []ownerProcess{mustCurrentOwner(t), dead} {
 		clusters[i] = newClusterWithNetworks(t, o, process)
-		if err := clusters[i].nodes[0].createPod(t.Context()); err != nil {
+		if err := clusters[i].nodes[0].startSidecar(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := o.Engine.Client().ContainerPause(t.Context(), clusters[1].nodes[0].pod.GetContainerID(), client.ContainerPauseOptions{}); err != nil {
+	if _, err := o.Engine.Client().ContainerPause(t.Context(), clusters[1].nodes[0].sidecar.GetContainerID(), client.ContainerPauseOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := RemoveOrphans(t.Context(), o.Engine, o.Log); err != nil {
+	if err := RemoveOrphans(t.Context(), o.Engine, o.ProgressLog); err != nil {
 		t.Fatal(err)
 	}
 	for i, want := range []int{4, 0} { // the live cluster keeps a container, two networks and a volume
-		found, err := listResources(t.Context(), o.Engine, runLabel+"="+clusters[i].runID)
+		found, err := listResources(t.Context(), o.Engine, runIDLabel+"="+clusters[i].runID)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := len(found.containers) + len(found.networks) + len(found.volumes); got != want {
+		if got := len(found.containers) + len(found.networkIDs) + len(found.volumeNames); got != want {
 			t.Errorf("%d things of cluster %d are there after the sweep, want %d", got, i, want)
 		}
 	}
 }
 
-// TestRealUnremovableNetworkIsLogged imitates an engine that still counts the endpoints of removed
-// containers, by attaching another cluster's container to the network.
+// TestRealUnremovableNetworkIsLogged attaches another cluster's container to a network, so that the
+// network cannot be removed. This imitates a container engine that treats removed containers as
+// still attached.
 func TestRealUnremovableNetworkIsLogged(t *testing.T) {
 	o := realKafkaOptions(t)
 	c, other := newClusterWithNetworks(t, o, mustCurrentOwner(t)), newClusterWithNetworks(t, o, mustCurrentOwner(t))
-	if err := other.nodes[0].createPod(t.Context()); err != nil {
+	if err := other.nodes[0].startSidecar(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := o.Engine.Client().NetworkConnect(t.Context(), c.networks[0].ID, client.NetworkConnectOptions{Container: other.nodes[0].pod.GetContainerID()}); err != nil {
+	if _, err := o.Engine.Client().NetworkConnect(t.Context(), c.networks[0].ID, client.NetworkConnectOptions{Container: other.nodes[0].sidecar.GetContainerID()}); err != nil {
 		t.Fatal(err)
 	}
 	var logOutput strings.Builder

@@ -38,8 +38,8 @@ func (c *Cluster) ContainerBootstrapServers() []string {
 	return addresses
 }
 
-// CheckJavaClients returns an error if no image with the Java clients is available.
-func (c *Cluster) CheckJavaClients() error {
+// CheckJavaClientImage returns an error if no image with the Java clients is available.
+func (c *Cluster) CheckJavaClientImage() error {
 	if c.options.Image.JavaClientImage != "" {
 		return nil
 	}
@@ -50,22 +50,22 @@ func (c *Cluster) CheckJavaClients() error {
 	return fmt.Errorf("the image %s has no Java clients; `make kafka-image%s` builds one that has, which serves them whatever brokers run from", c.options.Image.Name, version)
 }
 
-// StartJavaClient starts a Java client with the plan in file. The file's directory is mounted at
-// the same path in the container. The client is killed when ctx is done and exits when this process
-// does.
+// StartJavaClient starts a Java client whose workload is described in file. The file's directory is
+// mounted at the same path in the container. The client is killed when ctx is done, and it exits
+// when the current process exits.
 func (c *Cluster) StartJavaClient(ctx context.Context, file string, stderr io.Writer) (*JavaClient, io.WriteCloser, io.Reader, error) {
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
 	created, err := c.engine.CreateContainer(engineCtx, c.javaClientRequest(file))
 	if err != nil {
-		return nil, nil, nil, engine.Explain(err)
+		return nil, nil, nil, engine.ExplainError(err)
 	}
 	streams, err := c.engine.Client().ContainerAttach(ctx, created.GetContainerID(), client.ContainerAttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: true})
 	if err == nil {
 		err = created.Start(engineCtx)
 	}
 	if err != nil {
-		return nil, nil, nil, errors.Join(engine.Explain(err), created.Terminate(engineCtx))
+		return nil, nil, nil, errors.Join(engine.ExplainError(err), created.Terminate(engineCtx))
 	}
 	j := &JavaClient{cluster: c, container: created, outputDone: make(chan error, 1)}
 	if state, err := created.State(engineCtx); err == nil {
@@ -100,7 +100,7 @@ func (c *Cluster) javaClientRequest(file string) testcontainers.ContainerRequest
 
 // Signal sends a signal to the client process.
 func (j *JavaClient) Signal(s syscall.Signal) error {
-	_, err := j.cluster.signal(context.Background(), j.process, j.container.GetContainerID(), s)
+	_, err := j.cluster.signalContainerProcess(context.Background(), j.process, j.container.GetContainerID(), s)
 	return err
 }
 
@@ -112,7 +112,7 @@ func (j *JavaClient) Wait() error {
 	ended := j.cluster.engine.Client().ContainerWait(ctx, j.container.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
 	select {
 	case waitErr := <-ended.Error:
-		err = errors.Join(err, engine.Explain(waitErr))
+		err = errors.Join(err, engine.ExplainError(waitErr))
 	case end := <-ended.Result:
 		if end.StatusCode != 0 {
 			err = errors.Join(err, fmt.Errorf("exit status %d", end.StatusCode))

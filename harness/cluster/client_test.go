@@ -7,16 +7,16 @@ import (
 	"github.com/kafkasim/kafkasim/harness/image"
 )
 
-// TestCheckJavaClientsNamesMissingImage checks that the error explains how to build the image that
+// TestMissingJavaClientImageErrorShowsBuildCommand checks that the error explains how to build the image that
 // Java clients need.
-func TestCheckJavaClientsNamesMissingImage(t *testing.T) {
+func TestMissingJavaClientImageErrorShowsBuildCommand(t *testing.T) {
 	t.Parallel()
 	c := &Cluster{options: Options{Image: image.Image{Name: "apache/kafka:4.2.1", KafkaVersion: "4.2.1"}}}
-	if err := c.CheckJavaClients(); err == nil || !strings.Contains(err.Error(), "`make kafka-image KAFKA_VERSION=4.2.1`") {
+	if err := c.CheckJavaClientImage(); err == nil || !strings.Contains(err.Error(), "`make kafka-image KAFKA_VERSION=4.2.1`") {
 		t.Errorf("from the official image alone: %v", err)
 	}
 	c.options.Image.JavaClientImage = "kafkasim/kafka:4.2.1"
-	if err := c.CheckJavaClients(); err != nil {
+	if err := c.CheckJavaClientImage(); err != nil {
 		t.Errorf("with the image that has them: %v", err)
 	}
 }

@@ -27,23 +27,24 @@ func (c *Cluster) Close() error {
 	if c.closed {
 		return nil
 	}
-	c.closeQueues()
+	c.closeDelayQueues()
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
-	c.terminate(ctx)
-	if err := removeRunResources(ctx, c.engine, c.runID, c.options.Log); err != nil {
-		return fmt.Errorf("not all of the cluster could be removed (docker ps -a --filter label=%s=%s shows it): %w", runLabel, c.runID, err)
+	c.removeContainersAndNetworks(ctx)
+	if err := removeRunResources(ctx, c.engine, c.runID, c.options.ProgressLog); err != nil {
+		return fmt.Errorf("not all of the cluster could be removed (docker ps -a --filter label=%s=%s shows it): %w", runIDLabel, c.runID, err)
 	}
 	c.closed = true
 	return nil
 }
 
-// terminate removes the containers and networks that testcontainers created. It misses volumes and
-// may miss resources of an aborted start; removeRunResources finds those by label.
-func (c *Cluster) terminate(ctx context.Context) {
+// removeContainersAndNetworks removes the containers and networks that testcontainers created. It
+// does not remove volumes, and may overlook resources of an aborted start. removeRunResources finds
+// the remaining resources by label.
+func (c *Cluster) removeContainersAndNetworks(ctx context.Context) {
 	var wg bug.WaitGroup
 	for _, n := range c.nodes {
-		for _, resource := range []testcontainers.Container{n.kafka, n.pod} {
+		for _, resource := range []testcontainers.Container{n.kafkaContainer, n.sidecar} {
 			if resource != nil {
 				wg.Go(func() { _ = resource.Terminate(ctx) })
 			}
@@ -84,8 +85,8 @@ func orphanedRunIDs(ctx context.Context, e *engine.Engine) ([]string, error) {
 	}
 	var orphans []string
 	seen := make(map[string]bool)
-	for _, labels := range found.labels {
-		runID := labels[runLabel]
+	for _, labels := range found.labelsByResource {
+		runID := labels[runIDLabel]
 		process, ok := parseOwner(labels[ownerLabel])
 		if runID == "" || seen[runID] || !ok || !process.hasExited() {
 			continue
@@ -98,15 +99,15 @@ func orphanedRunIDs(ctx context.Context, e *engine.Engine) ([]string, error) {
 
 // labeledResources holds the containers, networks and volumes that match a label.
 type labeledResources struct {
-	containers []container.Summary
-	networks   []string
-	volumes    []string
-	labels     []map[string]string // the labels of every listed resource
+	containers       []container.Summary
+	networkIDs       []string
+	volumeNames      []string
+	labelsByResource []map[string]string // the labels of every listed resource
 }
 
 // isEmpty reports whether there are no containers, networks or volumes.
-func (b *labeledResources) isEmpty() bool {
-	return len(b.containers) == 0 && len(b.networks) == 0 && len(b.volumes) == 0
+func (r *labeledResources) isEmpty() bool {
+	return len(r.containers) == 0 && len(r.networkIDs) == 0 && len(r.volumeNames) == 0
 }
 
 // listResources returns all containers, networks and volumes with a label, given as NAME or
@@ -116,43 +117,43 @@ func listResources(ctx context.Context, e *engine.Engine, label string) (*labele
 	filter := make(client.Filters).Add("label", label)
 	containers, err := e.Client().ContainerList(ctx, client.ContainerListOptions{All: true, Filters: filter})
 	if err != nil {
-		return nil, engine.Explain(err)
+		return nil, engine.ExplainError(err)
 	}
 	found.containers = containers.Items
 	for i := range containers.Items {
-		found.labels = append(found.labels, containers.Items[i].Labels)
+		found.labelsByResource = append(found.labelsByResource, containers.Items[i].Labels)
 	}
 	networks, err := e.Client().NetworkList(ctx, client.NetworkListOptions{Filters: filter})
 	if err != nil {
-		return nil, engine.Explain(err)
+		return nil, engine.ExplainError(err)
 	}
 	for i := range networks.Items {
-		found.networks = append(found.networks, networks.Items[i].ID)
-		found.labels = append(found.labels, networks.Items[i].Labels)
+		found.networkIDs = append(found.networkIDs, networks.Items[i].ID)
+		found.labelsByResource = append(found.labelsByResource, networks.Items[i].Labels)
 	}
 	volumes, err := e.Client().VolumeList(ctx, client.VolumeListOptions{Filters: filter})
 	if err != nil {
-		return nil, engine.Explain(err)
+		return nil, engine.ExplainError(err)
 	}
 	for i := range volumes.Items {
-		found.volumes = append(found.volumes, volumes.Items[i].Name)
-		found.labels = append(found.labels, volumes.Items[i].Labels)
+		found.volumeNames = append(found.volumeNames, volumes.Items[i].Name)
+		found.labelsByResource = append(found.labelsByResource, volumes.Items[i].Labels)
 	}
 	return &found, nil
 }
 
-// networkRemovalTimeout is how long to retry removing a run's networks after its containers are
-// gone. The engine sometimes keeps counting the endpoints of removed containers until it is
-// restarted.
+// networkRemovalTimeout is how long to retry removing a cluster's networks after its containers are
+// gone. The container engine sometimes treats removed containers as still attached to a network
+// until the engine is restarted.
 const networkRemovalTimeout = 3 * time.Second
 
-// removeRunResources removes all resources of a run. It repeats until none are listed, because the
-// engine may respond before a removal is complete. A network that the engine fails to remove is
-// harmless, so it is logged and left behind.
+// removeRunResources removes all containers, networks and volumes labeled with runID. It repeats
+// until none are listed, because the container engine may respond before a removal is complete. A
+// network that the engine fails to remove is harmless, so it is logged and left behind.
 func removeRunResources(ctx context.Context, e *engine.Engine, runID string, log io.Writer) error {
 	var onlyNetworksSince time.Time // when networks became the only remaining resources
 	for {
-		found, err := listResources(ctx, e, runLabel+"="+runID)
+		found, err := listResources(ctx, e, runIDLabel+"="+runID)
 		if err != nil || found.isEmpty() {
 			return err
 		}
@@ -161,7 +162,7 @@ func removeRunResources(ctx context.Context, e *engine.Engine, runID string, log
 			continue
 		}
 		switch {
-		case len(found.containers)+len(found.volumes) > 0:
+		case len(found.containers)+len(found.volumeNames) > 0:
 			onlyNetworksSince = time.Time{}
 		case onlyNetworksSince.IsZero():
 			onlyNetworksSince = time.Now()
@@ -198,11 +199,11 @@ func removeResources(ctx context.Context, e *engine.Engine, found *labeledResour
 		return err
 	}
 	var failures []error
-	for _, id := range found.networks {
+	for _, id := range found.networkIDs {
 		_, err := e.Client().NetworkRemove(ctx, id, client.NetworkRemoveOptions{})
 		failures = append(failures, ignoreNotFound(err))
 	}
-	for _, name := range found.volumes {
+	for _, name := range found.volumeNames {
 		_, err := e.Client().VolumeRemove(ctx, name, client.VolumeRemoveOptions{Force: true})
 		failures = append(failures, ignoreNotFound(err))
 	}
@@ -215,5 +216,5 @@ func ignoreNotFound(err error) error {
 	if errdefs.IsNotFound(err) {
 		return nil
 	}
-	return engine.Explain(err)
+	return engine.ExplainError(err)
 }

@@ -42,30 +42,30 @@ var log4jProperties string
 type Options struct {
 	Engine       *engine.Engine
 	Image        image.Image
-	Log          io.Writer     // receives progress messages; nil discards them
+	ProgressLog  io.Writer     // receives progress messages; nil discards them
 	JavaOptions  []string      // JVM options for every node; they override the defaults
 	ReadyTimeout time.Duration // how long to wait for the cluster to be ready; 0 means 2 minutes
 	// SecurityProtocol, if not empty, is the security.protocol of an additional listener named
 	// SECURED on each broker.
-	SecurityProtocol string
-	Settings         map[string]string // extra server.properties for all nodes, beyond the scenario's
+	SecurityProtocol      string
+	ExtraServerProperties map[string]string // extra server.properties for all nodes, beyond the scenario's
 }
 
 // A Cluster is a Kafka cluster running in containers.
 type Cluster struct {
-	engine    *engine.Engine
-	options   Options
-	layout    *layout
-	runID     string // random ID used in all resource names and labels
-	owner     owner
-	clusterID string // Kafka's cluster ID
-	nodes     []*Node
-	networks  [2]*testcontainers.DockerNetwork // the client network and the internal network
-	proxied   bool
+	engine        *engine.Engine
+	options       Options
+	layout        *clusterLayout
+	runID         string // random ID used in all resource names and labels
+	ownerProcess  ownerProcess
+	clusterID     string // Kafka's cluster ID
+	nodes         []*Node
+	networks      [2]*testcontainers.DockerNetwork // the client network and the internal network
+	usesPortProxy bool
 
-	delayMu         sync.Mutex
-	delayQueues     map[delayQueueKey]*delayQueue // packet queues of the active network delays
-	lastQueueNumber uint16                        // the most recently allocated NFQUEUE number
+	delayMu           sync.Mutex
+	delayQueues       map[delayQueueKey]*delayQueue // packet queues of the active network delays
+	lastNFQueueNumber uint16                        // the most recently allocated NFQUEUE number
 
 	closeMu sync.Mutex
 	closed  bool
@@ -80,12 +80,12 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 	if err != nil {
 		return nil, err
 	}
-	lay.securityProtocol, lay.extraSettings = o.SecurityProtocol, o.Settings
-	if releaseLine := releaseVersion(lay.spec.Version); o.Image.KafkaVersion != "" && !strings.HasPrefix(o.Image.KafkaVersion, releaseLine+".") {
+	lay.securityProtocol, lay.extraServerProperties = o.SecurityProtocol, o.ExtraServerProperties
+	if releaseLine := kafkaMinorVersion(lay.spec.Version); o.Image.KafkaVersion != "" && !strings.HasPrefix(o.Image.KafkaVersion, releaseLine+".") {
 		return nil, fmt.Errorf("the scenario is of Kafka %s and the image %s has %s; take an image of the same line", releaseLine, o.Image.Name, o.Image.KafkaVersion)
 	}
-	if o.Log == nil {
-		o.Log = io.Discard
+	if o.ProgressLog == nil {
+		o.ProgressLog = io.Discard
 	}
 	if o.ReadyTimeout == 0 {
 		o.ReadyTimeout = 2 * time.Minute
@@ -94,7 +94,7 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{engine: o.Engine, options: o, layout: lay, owner: process, runID: randomRunID(), clusterID: randomClusterID()}
+	c := &Cluster{engine: o.Engine, options: o, layout: lay, ownerProcess: process, runID: randomRunID(), clusterID: randomClusterID()}
 	if err := c.start(ctx); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
@@ -104,7 +104,7 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 // start creates the networks and containers and waits until the cluster is ready.
 func (c *Cluster) start(ctx context.Context) error {
 	began := time.Now()
-	if err := RemoveOrphans(ctx, c.engine, c.options.Log); err != nil {
+	if err := RemoveOrphans(ctx, c.engine, c.options.ProgressLog); err != nil {
 		return err
 	}
 	if err := c.createNetworks(ctx); err != nil {
@@ -113,10 +113,10 @@ func (c *Cluster) start(ctx context.Context) error {
 	for i := range c.layout.nodes {
 		c.nodes = append(c.nodes, &Node{cluster: c, config: &c.layout.nodes[i]})
 	}
-	if err := forEachNode(c.nodes, func(n *Node) error { return n.createPod(ctx) }); err != nil {
+	if err := forEachNode(c.nodes, func(n *Node) error { return n.startSidecar(ctx) }); err != nil {
 		return err
 	}
-	c.proxied = c.detectPortProxy(ctx)
+	c.usesPortProxy = c.detectPortProxy(ctx)
 	if err := forEachNode(c.nodes, func(n *Node) error { return n.createKafkaContainer(ctx) }); err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func (c *Cluster) start(ctx context.Context) error {
 	if err := c.AwaitReady(ctx, c.options.ReadyTimeout); err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintf(c.options.Log, "cluster %s of %d nodes is ready after %.1f s (containers %.1f s)\n",
+	_, _ = fmt.Fprintf(c.options.ProgressLog, "cluster %s of %d nodes is ready after %.1f s (containers %.1f s)\n",
 		c.runID, len(c.nodes), time.Since(began).Seconds(), containerTime.Seconds())
 	return nil
 }
@@ -154,10 +154,10 @@ func (c *Cluster) Node(id int) (*Node, bool) {
 // Nodes returns the brokers in ID order, followed by the dedicated controllers.
 func (c *Cluster) Nodes() []*Node { return append([]*Node(nil), c.nodes...) }
 
-// IsProxied reports whether the container engine publishes ports through a user-space proxy. Such a
+// UsesPortProxy reports whether the container engine publishes ports through a user-space proxy. Such a
 // proxy accepts connections even while the broker is down, so clients see a broker that drops
 // connections instead of one that refuses them (kafka.md J.10).
-func (c *Cluster) IsProxied() bool { return c.proxied }
+func (c *Cluster) UsesPortProxy() bool { return c.usesPortProxy }
 
 // jvmOptions returns the JVM options of a node. They select Kafka's default garbage collector
 // settings (kafka-run-class.sh), log GC pauses and keep the heap small enough to leave room for the
@@ -172,17 +172,19 @@ func (c *Cluster) jvmOptions(broker bool) []string {
 	return append(append(options, c.jitOptions()...), c.options.JavaOptions...)
 }
 
-// jitOptions returns the JVM options that select the JIT compilers for this machine's size.
+// jitOptions returns the JVM options that select the JIT compilers. On a machine with few cores,
+// they disable the C2 compiler.
 func (c *Cluster) jitOptions() []string {
 	const minCoresForC2 = 8
-	if c.engine.CPUs < minCoresForC2 {
+	if c.engine.CPUCount < minCoresForC2 {
 		return []string{"-XX:TieredStopAtLevel=1"}
 	}
 	return nil
 }
 
-// resourceName returns the container engine name for one of this cluster's resources.
-func (c *Cluster) resourceName(part string) string { return "kafkasim-" + c.runID + "-" + part }
+// resourceName returns the name under which the container engine lists one of this cluster's
+// containers or volumes.
+func (c *Cluster) resourceName(suffix string) string { return "kafkasim-" + c.runID + "-" + suffix }
 
 // forEachNode runs work concurrently for all nodes and joins the errors in node order.
 func forEachNode(nodes []*Node, work func(*Node) error) error {

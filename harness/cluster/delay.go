@@ -10,52 +10,52 @@ import (
 // A delayQueueKey identifies a delay queue by its node and the iptables match that selects its
 // packets.
 type delayQueueKey struct {
-	node  *Node
-	match string
+	node          *Node
+	iptablesMatch string
 }
 
-// Delay delays every packet between the endpoints in a and those in b, in both directions, so a
-// round trip grows by twice the delay. Each packet's delay varies randomly by up to jitter, which
+// InjectDelay delays every packet between the endpoints in a and those in b, in both directions, so
+// a round trip grows by twice the delay. Each packet's delay varies randomly by up to jitter, which
 // must not exceed delay. Existing connections stay open, and new ones are delayed from their first
 // packet. Several delays on the same packets add up.
 //
-// Delay does not use netem, which is missing from the kernels of many small virtual machines and
-// delays all traffic leaving an interface regardless of its destination. Instead, iptables rules
-// send the packets to queues that this process reads (see delayQueue). If this process dies, the
-// kernel lets all packets through.
-func (c *Cluster) Delay(ctx context.Context, a, b []Endpoint, delay, jitter time.Duration) (*NetworkFault, error) {
+// InjectDelay does not use netem, which is missing from the kernels of many small virtual machines
+// and delays all traffic leaving an interface regardless of its destination. Instead, iptables
+// rules send the packets to queues that this process reads (see delayQueue). If this process dies,
+// the kernel lets all packets through.
+func (c *Cluster) InjectDelay(ctx context.Context, a, b []Endpoint, delay, jitter time.Duration) (*NetworkFault, error) {
 	if delay <= 0 || jitter < 0 || jitter > delay {
 		return nil, fmt.Errorf("packets cannot be held back for %v ± %v", delay, jitter)
 	}
 	if err := c.CheckNetworkTools(); err != nil {
 		return nil, err
 	}
-	matches, err := c.inboundMatches(a, b)
+	matches, err := c.iptablesMatchesAtReceivers(a, b)
 	if err != nil {
 		return nil, err
 	}
 	c.delayMu.Lock()
 	defer c.delayMu.Unlock()
-	queues, err := c.acquireQueues(matches)
+	queues, err := c.acquireDelayQueues(matches)
 	rules := make(map[*Node][]string)
 	for _, q := range queues {
 		rules[q.node] = append(rules[q.node], q.iptablesRule())
 	}
 	if err == nil {
-		_, _, err = c.applyRules(ctx, delayTable, rules, "-A")
+		_, _, err = c.applyIptablesRules(ctx, iptablesDelayTable, rules, "-A")
 	}
 	if err != nil {
-		return nil, errors.Join(err, c.releaseQueues(queues))
+		return nil, errors.Join(err, c.releaseDelayQueues(queues))
 	}
-	// The rules were installed one after another, but the delay starts and ends on all queues at
-	// the same time.
+	// The iptables rules were installed one after another and so far add no delay. Set the delay on
+	// all queues now, so that it starts everywhere at the same time. It is removed in the same way.
 	added := packetDelay{delay, jitter}
 	at := time.Now()
 	for _, q := range queues {
 		q.updateDelay(added.plus)
 	}
 	var endedAt time.Time
-	return &NetworkFault{StartedAt: at, EffectiveAt: at, undo: func(ctx context.Context) (time.Time, error) {
+	return &NetworkFault{StartedAt: at, FullyAppliedAt: at, undo: func(ctx context.Context) (time.Time, error) {
 		if endedAt.IsZero() {
 			endedAt = time.Now()
 			for _, q := range queues {
@@ -66,9 +66,9 @@ func (c *Cluster) Delay(ctx context.Context, a, b []Endpoint, delay, jitter time
 	}}, nil
 }
 
-// CheckDelay returns an error if packets cannot be delayed on this machine. It allows a measurement
+// CheckDelaySupported returns an error if packets cannot be delayed on this machine. It allows a measurement
 // to be rejected before it starts instead of failing halfway.
-func (c *Cluster) CheckDelay() error {
+func (c *Cluster) CheckDelaySupported() error {
 	if err := c.CheckNetworkTools(); err != nil {
 		return err
 	}
@@ -88,19 +88,19 @@ func (c *Cluster) removeDelay(ctx context.Context, queues []*delayQueue, rules m
 	}
 	c.delayMu.Lock()
 	defer c.delayMu.Unlock()
-	if _, _, err := c.applyRules(ctx, delayTable, rules, "-D"); err != nil {
+	if _, _, err := c.applyIptablesRules(ctx, iptablesDelayTable, rules, "-D"); err != nil {
 		return time.Time{}, err
 	}
 	var errs []error
 	for _, q := range queues {
 		errs = append(errs, q.deliveryError())
 	}
-	return endedAt, errors.Join(append(errs, c.releaseQueues(queues))...)
+	return endedAt, errors.Join(append(errs, c.releaseDelayQueues(queues))...)
 }
 
-// acquireQueues returns a delay queue for each match, opening it if necessary. The caller must hold
-// c.delayMu.
-func (c *Cluster) acquireQueues(matches map[*Node][]string) (queues []*delayQueue, err error) {
+// acquireDelayQueues returns a delay queue for each iptables match of each node, opening queues as
+// needed. The caller must hold c.delayMu.
+func (c *Cluster) acquireDelayQueues(matches map[*Node][]string) (queues []*delayQueue, err error) {
 	if c.delayQueues == nil {
 		c.delayQueues = make(map[delayQueueKey]*delayQueue)
 	}
@@ -108,8 +108,8 @@ func (c *Cluster) acquireQueues(matches map[*Node][]string) (queues []*delayQueu
 		for _, match := range matches[n] {
 			q := c.delayQueues[delayQueueKey{n, match}]
 			if q == nil {
-				c.lastQueueNumber++
-				if q, err = n.openDelayQueue(c.lastQueueNumber, match); err != nil {
+				c.lastNFQueueNumber++
+				if q, err = n.openDelayQueue(c.lastNFQueueNumber, match); err != nil {
 					return queues, err
 				}
 				c.delayQueues[delayQueueKey{n, match}] = q
@@ -121,9 +121,9 @@ func (c *Cluster) acquireQueues(matches map[*Node][]string) (queues []*delayQueu
 	return queues, nil
 }
 
-// releaseQueues drops a reference to each queue and closes the queues that no other delay uses. The
+// releaseDelayQueues drops a reference to each queue and closes the queues that no other delay uses. The
 // caller must hold c.delayMu.
-func (c *Cluster) releaseQueues(queues []*delayQueue) error {
+func (c *Cluster) releaseDelayQueues(queues []*delayQueue) error {
 	var failures []error
 	for _, q := range queues {
 		if q.refCount--; q.refCount == 0 {
@@ -134,8 +134,8 @@ func (c *Cluster) releaseQueues(queues []*delayQueue) error {
 	return errors.Join(failures...)
 }
 
-// closeQueues closes all delay queues and discards the packets in them.
-func (c *Cluster) closeQueues() {
+// closeDelayQueues closes all delay queues and discards the packets in them.
+func (c *Cluster) closeDelayQueues() {
 	c.delayMu.Lock()
 	defer c.delayMu.Unlock()
 	for _, q := range c.delayQueues {

@@ -69,7 +69,7 @@ func dialFrom(t *testing.T, from *Node, address string) (conn net.Conn) {
 
 // internalAddress returns the address at which other nodes reach n.
 func internalAddress(n *Node) string {
-	return fmt.Sprintf("%v:%d", nodeAddress(n.cluster.layout.internalSubnet, n.ID()), internalPort)
+	return fmt.Sprintf("%v:%d", nodeAddress(n.cluster.layout.internalSubnet, n.ID()), interBrokerPort)
 }
 
 // measureRoundTrips sends count bytes, one per interval, and returns their round-trip times in
@@ -103,9 +103,9 @@ func measureRoundTrips(t *testing.T, conn net.Conn, count int, interval time.Dur
 	return trips
 }
 
-// bestOfRetries repeats measure until the result is within limit, at most maxAttempts times, and
+// shortestOfAttempts repeats measure until the result is within limit, at most maxAttempts times, and
 // returns the shortest result. Retries are needed because other tests may briefly occupy the CPUs.
-func bestOfRetries(limit time.Duration, maxAttempts int, measure func() time.Duration) time.Duration {
+func shortestOfAttempts(limit time.Duration, maxAttempts int, measure func() time.Duration) time.Duration {
 	got := measure()
 	for tries := 1; got > limit && tries < maxAttempts; tries++ {
 		time.Sleep(100 * time.Millisecond)
@@ -120,7 +120,7 @@ func bestOfRetries(limit time.Duration, maxAttempts int, measure func() time.Dur
 func checkRoundTripTime(t *testing.T, what string, conn net.Conn, want time.Duration) {
 	t.Helper()
 	const tolerance = 15 * time.Millisecond
-	got := bestOfRetries(want+tolerance, 20, func() time.Duration { return measureRoundTrips(t, conn, 10, time.Millisecond)[0] })
+	got := shortestOfAttempts(want+tolerance, 20, func() time.Duration { return measureRoundTrips(t, conn, 10, time.Millisecond)[0] })
 	if got < want || got > want+tolerance {
 		t.Errorf("%s: a round trip takes %v, want %v to %v", what, got, want, want+tolerance)
 	}
@@ -129,12 +129,12 @@ func checkRoundTripTime(t *testing.T, what string, conn net.Conn, want time.Dura
 // TestRealDelayAffectsExistingAndNewConnections delays traffic between two nodes and between a node
 // and its clients, including on connections that were already open.
 func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
-	c := startPods(t, 2)
-	if err := c.CheckDelay(); err != nil {
+	c := startSidecarsOnly(t, 2)
+	if err := c.CheckDelaySupported(); err != nil {
 		t.Fatal(err)
 	}
 	one, two := c.nodes[0], c.nodes[1]
-	startEchoServer(t, two, internalPort)
+	startEchoServer(t, two, interBrokerPort)
 	startEchoServer(t, one, clientPort)
 	peer, client := dialFrom(t, one, internalAddress(two)), dialFrom(t, nil, one.Address())
 	checkRoundTripTime(t, "between nodes, before", peer, 0)
@@ -144,18 +144,18 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 	delay := func(target Endpoint, by time.Duration) *NetworkFault {
 		t.Helper()
 		before := time.Now()
-		fault, err := c.Delay(t.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{target}, by, 0)
+		fault, err := c.InjectDelay(t.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{target}, by, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.checkActionTime("the delay", before, fault.EffectiveAt, nil)
+		s.checkReportedActionTime("the delay", before, fault.FullyAppliedAt, nil)
 		return fault
 	}
 	heal := func(fault *NetworkFault) {
 		t.Helper()
 		before := time.Now()
 		at, err := fault.Heal(t.Context())
-		s.checkActionTime("the healing", before, at, err)
+		s.checkReportedActionTime("the healing", before, at, err)
 	}
 	between := delay(Endpoint{NodeID: 2}, 60*time.Millisecond)
 	checkRoundTripTime(t, "between nodes, 60 ms each way", peer, 120*time.Millisecond)
@@ -170,10 +170,11 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 	extra, clients := delay(Endpoint{NodeID: 2}, 20*time.Millisecond), delay(Endpoint{AllClients: true}, 100*time.Millisecond)
 	checkRoundTripTime(t, "between nodes, 60 and 20 ms", peer, 160*time.Millisecond)
 	checkRoundTripTime(t, "from a client, 100 ms each way", client, 200*time.Millisecond)
-	// A response must not wait for earlier responses to arrive. When outbound packets stayed in the
-	// kernel's queue, the median was consistently 250 ms.
+	// A delayed response must not wait for earlier responses to arrive. If it did, as happens when
+	// outbound packets stay in the kernel's queue, the median round trip would be 250 ms instead of
+	// 200 ms.
 	const maxMedian = 225 * time.Millisecond
-	if got := bestOfRetries(maxMedian, 10, func() time.Duration { return measureRoundTrips(t, client, 100, 2*time.Millisecond)[50] }); got > maxMedian {
+	if got := shortestOfAttempts(maxMedian, 10, func() time.Duration { return measureRoundTrips(t, client, 100, 2*time.Millisecond)[50] }); got > maxMedian {
 		t.Errorf("of 100 round trips under way together the median takes %v, want 200 ms", got)
 	}
 
@@ -184,7 +185,7 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 	checkRoundTripTime(t, "between nodes, after", peer, 0)
 	checkRoundTripTime(t, "from a client, after", client, 0)
 	for _, n := range c.nodes {
-		out, err := n.exec(t.Context(), "iptables", "-t", delayTable, "-S")
+		out, err := n.execInSidecar(t.Context(), "iptables", "-t", iptablesDelayTable, "-S")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -200,10 +201,10 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 // TestRealDelayReportsQueueFailureOnHeal makes the delay queues stop reading while a delay is
 // active. Packets must then pass without delay, and Heal must return an error.
 func TestRealDelayReportsQueueFailureOnHeal(t *testing.T) {
-	c := startPods(t, 2)
-	startEchoServer(t, c.nodes[1], internalPort)
+	c := startSidecarsOnly(t, 2)
+	startEchoServer(t, c.nodes[1], interBrokerPort)
 	peer := dialFrom(t, c.nodes[0], internalAddress(c.nodes[1]))
-	fault, err := c.Delay(t.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{{NodeID: 2}}, 50*time.Millisecond, 10*time.Millisecond)
+	fault, err := c.InjectDelay(t.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{{NodeID: 2}}, 50*time.Millisecond, 10*time.Millisecond)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,43 +18,43 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// Limits of a delay queue in the kernel. They are not reached as long as this process keeps
-// reading. Packets beyond them are dropped and counted.
+// These constants size the kernel side of a delay queue. The limits are not reached as long as this
+// process keeps reading. The kernel drops and counts packets that exceed them.
 const (
 	maxQueuedPackets   = 1 << 20   // packets held at one time
 	netlinkBufferBytes = 16 << 20  // buffer for packet notifications that have not been read yet
-	headerCopyBytes    = 64        // enough to identify a flow: the longest IPv4 header and two ports
+	headerCopyBytes    = 64        // enough to identify a TCP connection: the longest IPv4 header and two ports
 	maxPacketBytes     = 1<<16 - 1 // size of the largest IP packet
 )
 
-// reinjectedMark is the firewall mark on packets that have already been delayed and were sent
+// reinjectedPacketMark is the firewall mark on packets that have already been delayed and were sent
 // again.
-const reinjectedMark = 1
+const reinjectedPacketMark = 1
 
-// A delayQueue delays the packets that one iptables rule of a node sends to the NFQUEUE with the
-// same number, and releases each packet when it is due.
+// A delayQueue delays the packets that one iptables rule of a node sends to an NFQUEUE, and
+// releases each packet when it is due.
 //
 // Outbound packets are dropped from the kernel's queue immediately, and a copy is sent when due. A
 // packet in the kernel's queue would count as unsent, and TCP allows only about two unsent packets
-// per connection (tcp_small_queue_check), so the third response would wait for the first to be
-// released. The kernel's netem orphans packets for the same reason.
+// per connection (tcp_small_queue_check). A broker's third response would then wait for its first
+// to be released. The kernel's netem detaches packets from their socket for the same reason.
 type delayQueue struct {
-	node        *Node
-	match       string // chain and match at the start of the iptables rule
-	queueNumber uint16
-	refCount    int // number of delays using the queue; guarded by Cluster.delayMu
-	kernelQueue *nfqueue.Nfqueue
-	rawSocketFD int // sends copies of outbound packets; -1 for inbound queues
-	alarm       *timer.Alarm
-	stop        context.CancelFunc
-	releaseWG   bug.WaitGroup
+	node          *Node
+	match         string // chain and match at the start of the iptables rule
+	queueNumber   uint16
+	refCount      int // number of delays using the queue; guarded by Cluster.delayMu
+	kernelQueue   *nfqueue.Nfqueue
+	rawSocketFD   int // sends copies of outbound packets; -1 for inbound queues
+	releaseTimer  *timer.Alarm
+	stop          context.CancelFunc
+	releaseLoopWG bug.WaitGroup
 
-	mu      sync.Mutex
-	random  *rand.Rand
-	delay   packetDelay
-	pending packetSchedule
-	err     error // the error that stopped the queue, if any
-	closed  bool
+	mu             sync.Mutex
+	random         *rand.Rand
+	delay          packetDelay
+	pendingPackets packetSchedule
+	err            error // the error that stopped the queue, if any
+	closed         bool
 }
 
 // openDelayQueue opens a delay queue in the node's network namespace. Packets reach it once its
@@ -68,7 +68,7 @@ func (n *Node) openDelayQueue(number uint16, match string) (*delayQueue, error) 
 	if err := q.open(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("the packets of %s cannot be held back: %w", n, err), q.close())
 	}
-	q.releaseWG.Go(q.releaseLoop)
+	q.releaseLoopWG.Go(q.releaseLoop)
 	return q, nil
 }
 
@@ -76,14 +76,14 @@ func (n *Node) openDelayQueue(number uint16, match string) (*delayQueue, error) 
 // while no process is reading it.
 func (q *delayQueue) iptablesRule() string {
 	rule := q.match
-	if q.match == toClientsMatch {
-		rule += fmt.Sprintf(" -m mark ! --mark %d", reinjectedMark)
+	if q.match == outboundClientTrafficMatch {
+		rule += fmt.Sprintf(" -m mark ! --mark %d", reinjectedPacketMark)
 	}
 	return fmt.Sprintf("%s -j NFQUEUE --queue-num %d --queue-bypass", rule, q.queueNumber)
 }
 
 func (q *delayQueue) open(ctx context.Context) (err error) {
-	outbound := q.match == toClientsMatch
+	outbound := q.match == outboundClientTrafficMatch
 	config := nfqueue.Config{
 		NfQueue: q.queueNumber, MaxQueueLen: maxQueuedPackets, Copymode: nfqueue.NfQnlCopyPacket, MaxPacketLen: headerCopyBytes,
 		Flags: nfqueue.NfQaCfgFlagGSO, // do not split GSO packets into segments
@@ -91,7 +91,7 @@ func (q *delayQueue) open(ctx context.Context) (err error) {
 	if outbound {
 		config.MaxPacketLen, config.Flags = maxPacketBytes, 0
 	}
-	if q.alarm, err = timer.New(); err != nil {
+	if q.releaseTimer, err = timer.New(); err != nil {
 		return err
 	}
 	err = q.node.runInNetNamespace(func() (err error) {
@@ -109,14 +109,14 @@ func (q *delayQueue) open(ctx context.Context) (err error) {
 	return q.kernelQueue.RegisterWithErrorFunc(ctx, q.onPacket, q.onError)
 }
 
-// openRawSocket opens a socket for sending complete IP packets. It sets reinjectedMark on them, so
+// openRawSocket opens a socket for sending complete IP packets. It sets reinjectedPacketMark on them, so
 // that they are not delayed again.
 func openRawSocket() (int, error) {
 	s, err := unix.Socket(unix.AF_INET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.IPPROTO_RAW)
 	if err != nil {
 		return -1, os.NewSyscallError("socket", err)
 	}
-	return s, os.NewSyscallError("setsockopt", unix.SetsockoptInt(s, unix.SOL_SOCKET, unix.SO_MARK, reinjectedMark))
+	return s, os.NewSyscallError("setsockopt", unix.SetsockoptInt(s, unix.SOL_SOCKET, unix.SO_MARK, reinjectedPacketMark))
 }
 
 // onPacket is the nfqueue callback that schedules a packet for release. It returns 0 to keep
@@ -126,7 +126,7 @@ func (q *delayQueue) onPacket(a nfqueue.Attribute) int {
 	if a.PacketID == nil || a.Payload == nil {
 		return q.onError(errors.New("the kernel told of a packet without its number or its header"))
 	}
-	p := delayedPacket{id: *a.PacketID, flow: flowKeyOf(*a.Payload)}
+	p := delayedPacket{id: *a.PacketID, flow: tcpFlowKeyOf(*a.Payload)}
 	if q.rawSocketFD >= 0 {
 		p.data = *a.Payload
 		if err := q.kernelQueue.SetVerdict(p.id, nfqueue.NfDrop); err != nil {
@@ -135,19 +135,19 @@ func (q *delayQueue) onPacket(a nfqueue.Attribute) int {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	p.due = now.Add(q.delay.sample(q.random))
-	if q.pending.add(p) {
-		q.alarm.Set(q.pending.nextDue())
+	p.releaseAt = now.Add(q.delay.randomDelay(q.random))
+	if q.pendingPackets.add(p) {
+		q.releaseTimer.Set(q.pendingPackets.firstReleaseTime())
 	}
 	return 0
 }
 
 // releaseLoop releases packets as they become due, until the queue is closed.
 func (q *delayQueue) releaseLoop() {
-	for q.alarm.Wait() {
+	for q.releaseTimer.Wait() {
 		q.mu.Lock()
-		due := q.pending.popDue(time.Now())
-		q.alarm.Set(q.pending.nextDue())
+		due := q.pendingPackets.popDuePackets(time.Now())
+		q.releaseTimer.Set(q.pendingPackets.firstReleaseTime())
 		q.mu.Unlock()
 		for i := range due {
 			if err := q.releasePacket(&due[i]); err != nil {
@@ -162,8 +162,8 @@ func (q *delayQueue) releasePacket(p *delayedPacket) error {
 	if p.data == nil {
 		return q.kernelQueue.SetVerdict(p.id, nfqueue.NfAccept)
 	}
-	const destination = 16 // offset of the destination address in an IPv4 header
-	err := unix.Sendto(q.rawSocketFD, p.data, 0, &unix.SockaddrInet4{Addr: [4]byte(p.data[destination:])})
+	const destinationOffset = 16 // offset of the destination address in an IPv4 header
+	err := unix.Sendto(q.rawSocketFD, p.data, 0, &unix.SockaddrInet4{Addr: [4]byte(p.data[destinationOffset:])})
 	if errors.Is(err, unix.EPERM) { // an iptables rule dropped the packet: the link is partitioned
 		return nil
 	}
@@ -171,7 +171,7 @@ func (q *delayQueue) releasePacket(p *delayedPacket) error {
 }
 
 // onError records the error that stops the queue and returns 1 to stop receiving. ENOBUFS is
-// ignored, because the kernel counts the packets that it could not report.
+// ignored, because the kernel counts the packets lost that way and deliveryError reports them.
 func (q *delayQueue) onError(err error) int {
 	if errors.Is(err, unix.ENOBUFS) {
 		return 0
@@ -194,7 +194,7 @@ func (q *delayQueue) updateDelay(update func(packetDelay) packetDelay) {
 // drain waits until all packets that are currently queued are due, or until ctx is done.
 func (q *delayQueue) drain(ctx context.Context) {
 	q.mu.Lock()
-	end := q.pending.lastDue()
+	end := q.pendingPackets.lastReleaseTime()
 	q.mu.Unlock()
 	select {
 	case <-ctx.Done():
@@ -210,7 +210,7 @@ func (q *delayQueue) deliveryError() error {
 	if err != nil {
 		return fmt.Errorf("packets of %s were held back for a part of the time only: %w", q.node, err)
 	}
-	queues, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/netfilter/nfnetlink_queue", q.node.podPID))
+	queues, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/netfilter/nfnetlink_queue", q.node.sidecarPID))
 	if err != nil {
 		return fmt.Errorf("nobody knows whether all packets of %s went on: %w", q.node, err)
 	}
@@ -249,10 +249,10 @@ func (q *delayQueue) close() error {
 	if q.kernelQueue != nil {
 		failures = append(failures, q.kernelQueue.Close())
 	}
-	if q.alarm != nil {
-		failures = append(failures, q.alarm.Close())
+	if q.releaseTimer != nil {
+		failures = append(failures, q.releaseTimer.Close())
 	}
-	q.releaseWG.Wait()
+	q.releaseLoopWG.Wait()
 	if q.rawSocketFD >= 0 {
 		failures = append(failures, unix.Close(q.rawSocketFD))
 	}

@@ -14,10 +14,10 @@ import (
 // runInNetNamespace runs work in the node's network namespace. Sockets that work opens stay in that
 // namespace after it returns.
 func (n *Node) runInNetNamespace(work func() error) error {
-	if n.podPID == 0 {
+	if n.sidecarPID == 0 {
 		return errors.New("that takes root, on the machine on which the container engine runs")
 	}
-	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", n.podPID))
+	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", n.sidecarPID))
 	if err != nil {
 		return err
 	}

@@ -14,33 +14,33 @@ import (
 const (
 	clientPort          = 9092
 	controllerPort      = 9093
-	internalPort        = 9094
+	interBrokerPort     = 9094
 	securedPort         = 9095
 	containerClientPort = 9096
 )
 
 // Paths of a node's files inside its container.
 const (
-	stateDirectory = "/var/lib/kafkasim" // mount point of the node's volume
-	dataDirectory  = stateDirectory + "/data"
+	volumeMountPath = "/var/lib/kafkasim" // mount point of the node's volume
+	dataDirectory   = volumeMountPath + "/data"
 )
 
-// Limits that let all nodes fit into one /24 subnet. The node IDs of dedicated controllers, which
-// are also the last octets of their addresses, start at firstControllerID.
+// maxBrokers and maxControllers let all nodes fit into one /24 subnet. The node IDs of dedicated
+// controllers start at firstControllerID and are also the last octets of their addresses.
 const (
 	maxBrokers        = 90
 	maxControllers    = 100
 	firstControllerID = 101
 )
 
-// layout describes a cluster's nodes, their roles and their addresses.
-type layout struct {
-	spec             *scenario.Cluster
-	securityProtocol string            // security.protocol of the SECURED listener; "" if there is none
-	extraSettings    map[string]string // server.properties entries in addition to the scenario's
-	clientSubnet     netip.Prefix      // network on which clients reach the brokers
-	internalSubnet   netip.Prefix      // network between brokers and controllers
-	nodes            []nodeConfig
+// clusterLayout describes a cluster's nodes, their roles and their addresses.
+type clusterLayout struct {
+	spec                  *scenario.Cluster
+	securityProtocol      string            // security.protocol of the SECURED listener; "" if there is none
+	extraServerProperties map[string]string // server.properties entries in addition to the scenario's
+	clientSubnet          netip.Prefix      // network on which clients reach the brokers
+	internalSubnet        netip.Prefix      // network between brokers and controllers
+	nodes                 []nodeConfig
 }
 
 // nodeConfig holds the ID, roles and published ports of one node.
@@ -55,15 +55,15 @@ type nodeConfig struct {
 
 // newLayout lists the nodes of a cluster: brokers 1 to n, then dedicated controllers from 101.
 // Without dedicated controllers, some brokers also act as controllers, as in the simulator.
-func newLayout(spec *scenario.Cluster) (*layout, error) {
+func newLayout(spec *scenario.Cluster) (*clusterLayout, error) {
 	if len(spec.Brokers) > maxBrokers || spec.Controllers > maxControllers {
 		return nil, fmt.Errorf("%d brokers and %d controllers are too many for one machine; at most %d and %d are possible",
 			len(spec.Brokers), spec.Controllers, maxBrokers, maxControllers)
 	}
-	l := &layout{spec: spec}
+	l := &clusterLayout{spec: spec}
 	var voting []int
 	if spec.Controllers == 0 {
-		voting = spec.VotingBrokers()
+		voting = spec.VoterBrokerIndexes()
 	}
 	for i, b := range spec.Brokers {
 		l.nodes = append(l.nodes, nodeConfig{id: b.ID, isBroker: true, isController: slices.Contains(voting, i), rack: b.Rack})
@@ -87,52 +87,52 @@ func nodeAddress(network netip.Prefix, id int) netip.Addr {
 
 // containerClientAddress returns the address at which containers on the client network reach a
 // broker.
-func (l *layout) containerClientAddress(m *nodeConfig) netip.AddrPort {
-	return netip.AddrPortFrom(nodeAddress(l.clientSubnet, m.id), containerClientPort)
+func (l *clusterLayout) containerClientAddress(node *nodeConfig) netip.AddrPort {
+	return netip.AddrPortFrom(nodeAddress(l.clientSubnet, node.id), containerClientPort)
 }
 
 // gatewayAddress returns the host's IP address in a subnet.
 func gatewayAddress(network netip.Prefix) netip.Addr { return network.Addr().Next() }
 
 // name returns the node's name as used in container names and messages.
-func (m *nodeConfig) name() string {
-	if m.isBroker {
-		return fmt.Sprintf("broker-%d", m.id)
+func (node *nodeConfig) name() string {
+	if node.isBroker {
+		return fmt.Sprintf("broker-%d", node.id)
 	}
-	return fmt.Sprintf("controller-%d", m.id)
+	return fmt.Sprintf("controller-%d", node.id)
 }
 
 // serverProperties returns a node's server.properties: the settings that the layout requires,
 // followed by the scenario's settings as they were written.
-func (l *layout) serverProperties(m *nodeConfig) string {
+func (l *clusterLayout) serverProperties(node *nodeConfig) string {
 	var b strings.Builder
 	set := func(name, format string, args ...any) {
 		fmt.Fprintf(&b, "%s=%s\n", name, fmt.Sprintf(format, args...))
 	}
-	internalAddr := nodeAddress(l.internalSubnet, m.id)
+	internalAddr := nodeAddress(l.internalSubnet, node.id)
 	var roles, voters, listeners, advertised []string
 	for i := range l.nodes {
 		if other := &l.nodes[i]; other.isController {
 			voters = append(voters, fmt.Sprintf("%d@%v:%d", other.id, nodeAddress(l.internalSubnet, other.id), controllerPort))
 		}
 	}
-	if m.isBroker {
+	if node.isBroker {
 		roles = append(roles, "broker")
-		listeners = append(listeners, fmt.Sprintf("CLIENTS://0.0.0.0:%d", clientPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, internalPort))
-		advertised = append(advertised, fmt.Sprintf("CLIENTS://127.0.0.1:%d", m.hostPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, internalPort))
-		containerListener := fmt.Sprintf("NEAR://%v", l.containerClientAddress(m))
+		listeners = append(listeners, fmt.Sprintf("CLIENTS://0.0.0.0:%d", clientPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, interBrokerPort))
+		advertised = append(advertised, fmt.Sprintf("CLIENTS://127.0.0.1:%d", node.hostPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, interBrokerPort))
+		containerListener := fmt.Sprintf("NEAR://%v", l.containerClientAddress(node))
 		listeners, advertised = append(listeners, containerListener), append(advertised, containerListener)
 	}
-	if m.isBroker && l.securityProtocol != "" {
+	if node.isBroker && l.securityProtocol != "" {
 		listeners = append(listeners, fmt.Sprintf("SECURED://0.0.0.0:%d", securedPort))
-		advertised = append(advertised, fmt.Sprintf("SECURED://127.0.0.1:%d", m.securedHostPort))
+		advertised = append(advertised, fmt.Sprintf("SECURED://127.0.0.1:%d", node.securedHostPort))
 	}
-	if m.isController {
+	if node.isController {
 		roles = append(roles, "controller")
 		listeners = append(listeners, fmt.Sprintf("CONTROLLER://%v:%d", internalAddr, controllerPort))
 	}
 	set("process.roles", "%s", strings.Join(roles, ","))
-	set("node.id", "%d", m.id)
+	set("node.id", "%d", node.id)
 	set("controller.quorum.voters", "%s", strings.Join(voters, ","))
 	set("controller.listener.names", "CONTROLLER")
 	set("listeners", "%s", strings.Join(listeners, ","))
@@ -142,21 +142,21 @@ func (l *layout) serverProperties(m *nodeConfig) string {
 	}
 	set("listener.security.protocol.map", "%s", protocols)
 	set("log.dirs", dataDirectory)
-	if m.isBroker {
+	if node.isBroker {
 		set("advertised.listeners", "%s", strings.Join(advertised, ","))
 		set("inter.broker.listener.name", "INTERNAL")
-		if m.rack != "" {
-			set("broker.rack", "%s", m.rack)
+		if node.rack != "" {
+			set("broker.rack", "%s", node.rack)
 		}
 	}
 	l.setCommonProperties(set)
 	return b.String()
 }
 
-// setCommonProperties sets the properties that all nodes share. It disables automatic topic
-// creation and limits the replication factor of internal topics that scenarios do not configure to
-// the number of brokers.
-func (l *layout) setCommonProperties(set func(name, format string, args ...any)) {
+// setCommonProperties sets the server.properties entries that all nodes share, and disables
+// automatic topic creation. It also caps the replication factor of the transaction and share
+// coordinator topics at the number of brokers, because scenarios do not configure these topics.
+func (l *clusterLayout) setCommonProperties(set func(name, format string, args ...any)) {
 	replicationFactor := min(3, len(l.spec.Brokers))
 	set("auto.create.topics.enable", "false")
 	set("transaction.state.log.replication.factor", "%d", replicationFactor)
@@ -167,11 +167,11 @@ func (l *layout) setCommonProperties(set func(name, format string, args ...any))
 	for _, s := range settings {
 		set(s.Name, "%s", s.Value)
 	}
-	for _, name := range slices.Sorted(maps.Keys(l.extraSettings)) {
-		set(name, "%s", l.extraSettings[name])
+	for _, name := range slices.Sorted(maps.Keys(l.extraServerProperties)) {
+		set(name, "%s", l.extraServerProperties[name])
 	}
 }
 
-// releaseVersion returns the Kafka release line of a scenario version, such as "4.3", in the form
+// kafkaMinorVersion returns the Kafka release line of a scenario version, such as "4.3", in the form
 // that kafka-storage accepts.
-func releaseVersion(v scenario.Version) string { return fmt.Sprintf("4.%d", v-scenario.V40) }
+func kafkaMinorVersion(v scenario.Version) string { return fmt.Sprintf("4.%d", v-scenario.V40) }

@@ -22,7 +22,7 @@ func parseClusterSpec(t *testing.T, cluster string) *scenario.Spec {
 }
 
 // newTestLayout returns a cluster's layout with made-up subnets and host ports.
-func newTestLayout(t *testing.T, cluster string) *layout {
+func newTestLayout(t *testing.T, cluster string) *clusterLayout {
 	t.Helper()
 	l, err := newLayout(&parseClusterSpec(t, cluster).Clusters[0])
 	if err != nil {
@@ -150,11 +150,11 @@ func TestStartRejectsUnsupportedClusters(t *testing.T) {
 	}
 }
 
-func TestDefaultKafkaVersionMatchesReleaseLine(t *testing.T) {
+func TestDefaultKafkaVersionMatchesScenarioMinorVersion(t *testing.T) {
 	t.Parallel()
 	for v := scenario.V40; v <= scenario.V43; v++ {
-		if got := image.DefaultKafkaVersion(v); !strings.HasPrefix(got, releaseVersion(v)+".") {
-			t.Errorf("a scenario of Kafka %s is run with %s", releaseVersion(v), got)
+		if got := image.DefaultKafkaVersion(v); !strings.HasPrefix(got, kafkaMinorVersion(v)+".") {
+			t.Errorf("a scenario of Kafka %s is run with %s", kafkaMinorVersion(v), got)
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 // from Logs starts with: UTC with milliseconds.
 const timestampLayout = "2006-01-02T15:04:05.000Z"
 
-// Logs returns the output of all incarnations of the node's Kafka process, in order. Each line
+// Logs returns the output of the node's Kafka process across all restarts, in order. Each line
 // starts with the time at which Kafka logged it. Lines without their own timestamp, such as stack
 // traces and JVM messages, get the time at which the container engine received them.
 func (n *Node) Logs(ctx context.Context) ([]byte, error) {
@@ -30,14 +30,14 @@ func (n *Node) Logs(ctx context.Context) ([]byte, error) {
 // "all". Each line is prefixed with the time at which the engine received it (RFC 3339 with
 // nanoseconds, UTC) and a space.
 func (n *Node) containerLogs(ctx context.Context, tail string) ([]byte, error) {
-	stream, err := n.dockerClient().ContainerLogs(ctx, n.kafka.GetContainerID(), client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Timestamps: true, Tail: tail})
+	stream, err := n.dockerClient().ContainerLogs(ctx, n.kafkaContainer.GetContainerID(), client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Timestamps: true, Tail: tail})
 	var lines bytes.Buffer
 	if err == nil {
 		_, err = stdcopy.StdCopy(&lines, &lines, stream)
 		err = errors.Join(err, stream.Close())
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the log of %s cannot be read: %w", n, engine.Explain(err))
+		return nil, fmt.Errorf("the log of %s cannot be read: %w", n, engine.ExplainError(err))
 	}
 	return lines.Bytes(), nil
 }
@@ -77,7 +77,7 @@ func hasTimestamp(line []byte) bool {
 // segment yet.
 func (n *Node) MetadataLog(ctx context.Context) ([]byte, error) {
 	const script = `for f in ` + dataDirectory + `/__cluster_metadata-0/*.log; do [ ! -e "$f" ] || cat "$f"; done`
-	raw, err := n.exec(ctx, "sh", "-c", script)
+	raw, err := n.execInSidecar(ctx, "sh", "-c", script)
 	if err != nil {
 		return nil, fmt.Errorf("the metadata log of %s cannot be read: %w", n, err)
 	}

@@ -11,20 +11,20 @@ import (
 	"time"
 )
 
-// Network interfaces of a pod. Their order is fixed by createPod.
+// Network interfaces of a pod. Their order is fixed by startSidecar.
 const (
 	clientInterface   = "eth0"
 	internalInterface = "eth1"
 )
 
-// toClientsMatch is the iptables chain and match for packets that a node sends to clients.
-const toClientsMatch = "OUTPUT -o " + clientInterface
+// outboundClientTrafficMatch is the iptables chain and match for packets that a node sends to clients.
+const outboundClientTrafficMatch = "OUTPUT -o " + clientInterface
 
 // The iptables tables used for delays and for drops. Packets pass the delay table before the filter
 // table, so packets that are still being delayed when a network partition begins are lost.
 const (
-	delayTable  = "mangle"
-	filterTable = "filter"
+	iptablesDelayTable  = "mangle"
+	iptablesFilterTable = "filter"
 )
 
 // An Endpoint is one side of a network fault: either a node or all clients.
@@ -35,26 +35,29 @@ type Endpoint struct {
 
 // A NetworkFault is an injected partition, packet loss or delay. It lasts until Heal is called.
 type NetworkFault struct {
-	StartedAt   time.Time // when the fault took effect on the first node
-	EffectiveAt time.Time // when the fault had taken effect on all nodes
+	StartedAt      time.Time // when the fault took effect on the first node
+	FullyAppliedAt time.Time // when the fault had taken effect on all nodes
 
-	// undo removes the fault and returns when it ended, or the zero time if it is still in effect.
+	// undo removes the network fault and returns the time at which it ended, or the zero time if
+	// the removal failed.
 	undo   func(ctx context.Context) (time.Time, error)
 	healMu sync.Mutex
 	healed bool
 }
 
 // PartitionNetwork silently drops every packet between the endpoints in a and those in b, in both
-// directions, from NetworkFault.EffectiveAt until the fault is healed. Open connections hang
+// directions, from NetworkFault.FullyAppliedAt until the fault is healed. Open connections hang
 // instead of closing, as in a real network partition.
 //
-// Both directions are blocked atomically at the same end. With a rule at each end, one direction
-// would stay open for a few milliseconds, in which a follower fetches repeatedly, and whether its
-// request or the response is lost determines how long TCP stalls afterwards. A node does not treat
-// packets dropped by its own rules as sent, so its TCP stack waits on the probe timer instead of
-// the retransmission timer; both timers behave alike.
+// Both directions are blocked atomically on the same node. With one rule on each node, one
+// direction would stay open for a few milliseconds. A follower fetches several times in that
+// period, and the length of the following TCP stall depends on whether its request or the response
+// is lost.
+//
+// A node does not treat packets dropped by its own rules as sent. Its TCP stack therefore waits on
+// the probe timer instead of the retransmission timer, but both timers behave alike.
 func (c *Cluster) PartitionNetwork(ctx context.Context, a, b []Endpoint) (*NetworkFault, error) {
-	rules, err := c.oneSidedMatches(a, b)
+	rules, err := c.iptablesMatchesOnOneSide(a, b)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +73,7 @@ func (c *Cluster) InjectPacketLoss(ctx context.Context, a, b []Endpoint, loss fl
 	if len(b) == 0 {
 		b = c.endpointsExcept(a)
 	}
-	rules, err := c.inboundMatches(a, b)
+	rules, err := c.iptablesMatchesAtReceivers(a, b)
 	if err != nil {
 		return nil, err
 	}
@@ -100,14 +103,14 @@ func (c *Cluster) installDropRules(ctx context.Context, rules map[*Node][]string
 		}
 	}
 	f := &NetworkFault{undo: func(ctx context.Context) (time.Time, error) {
-		_, last, err := c.applyRules(ctx, filterTable, rules, "-D")
+		_, last, err := c.applyIptablesRules(ctx, iptablesFilterTable, rules, "-D")
 		if err != nil {
 			return time.Time{}, err
 		}
 		return last, nil
 	}}
 	var err error
-	f.StartedAt, f.EffectiveAt, err = c.applyRules(ctx, filterTable, rules, "-A")
+	f.StartedAt, f.FullyAppliedAt, err = c.applyIptablesRules(ctx, iptablesFilterTable, rules, "-A")
 	if err != nil {
 		_, healErr := f.Heal(context.WithoutCancel(ctx))
 		return nil, errors.Join(err, healErr)
@@ -124,32 +127,32 @@ func (c *Cluster) CheckNetworkTools() error {
 	return fmt.Errorf("the image %s has no tools to disturb a network, and no other image with them is there; `make kafka-image` builds one", c.options.Image.SidecarImage)
 }
 
-// oneSidedMatches returns, by node, the iptables chains and matches for the packets between a and
+// iptablesMatchesOnOneSide returns, by node, the iptables chains and matches for the packets between a and
 // b. Both directions are matched on the side that has fewer endpoints.
-func (c *Cluster) oneSidedMatches(a, b []Endpoint) (map[*Node][]string, error) {
+func (c *Cluster) iptablesMatchesOnOneSide(a, b []Endpoint) (map[*Node][]string, error) {
 	if len(b) < len(a) {
 		a, b = b, a
 	}
-	return c.buildMatches(a, b, func(add func(*Node, string), one, other *Node) {
+	return c.buildIptablesMatches(a, b, func(add func(*Node, string), one, other *Node) {
 		peerAddr := nodeAddress(c.layout.internalSubnet, other.ID())
 		add(one, fmt.Sprintf("INPUT -s %v", peerAddr))
 		add(one, fmt.Sprintf("OUTPUT -d %v", peerAddr))
 	})
 }
 
-// inboundMatches returns, by node, the iptables chains and matches for the packets between a and b.
+// iptablesMatchesAtReceivers returns, by node, the iptables chains and matches for the packets between a and b.
 // Packets between nodes are matched at the receiver, so the sender sees them as sent.
-func (c *Cluster) inboundMatches(a, b []Endpoint) (map[*Node][]string, error) {
-	return c.buildMatches(a, b, func(add func(*Node, string), one, other *Node) {
+func (c *Cluster) iptablesMatchesAtReceivers(a, b []Endpoint) (map[*Node][]string, error) {
+	return c.buildIptablesMatches(a, b, func(add func(*Node, string), one, other *Node) {
 		add(one, fmt.Sprintf("INPUT -s %v", nodeAddress(c.layout.internalSubnet, other.ID())))
 		add(other, fmt.Sprintf("INPUT -s %v", nodeAddress(c.layout.internalSubnet, one.ID())))
 	})
 }
 
-// buildMatches calls addPair for each pair of a node in a and a node in b, and returns the
-// collected matches by node. Client traffic is always matched at the node, because the harness does
-// not control the clients' end.
-func (c *Cluster) buildMatches(a, b []Endpoint, addPair func(add func(*Node, string), one, other *Node)) (map[*Node][]string, error) {
+// buildIptablesMatches calls addPair for each pair of a node in a and a node in b, and returns the
+// collected iptables matches by node. Client traffic is always matched at the Kafka node, because
+// the harness does not control the clients' end.
+func (c *Cluster) buildIptablesMatches(a, b []Endpoint, addPair func(add func(*Node, string), one, other *Node)) (map[*Node][]string, error) {
 	matches := make(map[*Node][]string)
 	add := func(n *Node, match string) {
 		if !slices.Contains(matches[n], match) {
@@ -163,7 +166,7 @@ func (c *Cluster) buildMatches(a, b []Endpoint, addPair func(add func(*Node, str
 		}
 		if endpoints[1].AllClients {
 			add(one, "INPUT -i "+clientInterface)
-			add(one, toClientsMatch)
+			add(one, outboundClientTrafficMatch)
 			continue
 		}
 		other, err := c.nodeOf(endpoints[1])
@@ -175,8 +178,8 @@ func (c *Cluster) buildMatches(a, b []Endpoint, addPair func(add func(*Node, str
 	return matches, nil
 }
 
-// endpointPairs returns every pair of distinct endpoints from a and b. If a pair includes the
-// clients, they come second.
+// endpointPairs returns every pair of distinct endpoints from a and b. The AllClients endpoint is
+// always the second element of its pair.
 func endpointPairs(a, b []Endpoint) (all [][2]Endpoint) {
 	for _, p := range a {
 		for _, q := range b {
@@ -200,9 +203,9 @@ func (c *Cluster) nodeOf(p Endpoint) (*Node, error) {
 	return nil, fmt.Errorf("there is no node %d", p.NodeID)
 }
 
-// applyRules adds (-A) or deletes (-D) iptables rules, atomically within each node and concurrently
+// applyIptablesRules adds (-A) or deletes (-D) iptables rules, atomically within each node and concurrently
 // across nodes. It returns the host times at which the first and the last node finished.
-func (c *Cluster) applyRules(ctx context.Context, table string, rules map[*Node][]string, action string) (first, last time.Time, err error) {
+func (c *Cluster) applyIptablesRules(ctx context.Context, table string, rules map[*Node][]string, action string) (first, last time.Time, err error) {
 	var mu sync.Mutex
 	err = forEachNode(c.nodes, func(n *Node) error {
 		if len(rules[n]) == 0 {
@@ -237,7 +240,7 @@ func (n *Node) updateIptables(ctx context.Context, table string, rules []string,
 	text.WriteString("COMMIT\n")
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	out, err := n.exec(engineCtx, "sh", "-c", `printf %s "$1" | iptables-restore -w 5 -n && date +%s%N`, "sh", text.String())
+	out, err := n.execInSidecar(engineCtx, "sh", "-c", `printf %s "$1" | iptables-restore -w 5 -n && date +%s%N`, "sh", text.String())
 	if err != nil {
 		return time.Time{}, fmt.Errorf("the packet filter of %s cannot be changed: %w", n, err)
 	}

@@ -47,10 +47,10 @@ func TestIptablesMatchesBetweenEndpoints(t *testing.T) {
 	t.Parallel()
 	one, two, controller, clients := Endpoint{NodeID: 1}, Endpoint{NodeID: 2}, Endpoint{NodeID: 101}, Endpoint{AllClients: true}
 	for _, c := range []struct {
-		name         string
-		a, b         []Endpoint
-		wantInbound  map[int][]string // matches at the receiving nodes, by node ID
-		wantOneSided map[int][]string // matches for both directions at one end, by node ID
+		name                   string
+		a, b                   []Endpoint
+		wantMatchesAtReceivers map[int][]string // expected iptables matches at the receiving nodes, by node ID
+		wantMatchesOnOneSide   map[int][]string // expected iptables matches for both directions on one side, by node ID
 	}{
 		{
 			"a broker from a peer",
@@ -96,14 +96,14 @@ func TestIptablesMatchesBetweenEndpoints(t *testing.T) {
 			}
 			return got
 		}
-		if diff := cmp.Diff(c.wantInbound, byNode(cluster.inboundMatches(c.a, c.b))); diff != "" {
+		if diff := cmp.Diff(c.wantMatchesAtReceivers, byNode(cluster.iptablesMatchesAtReceivers(c.a, c.b))); diff != "" {
 			t.Errorf("%s, where packets arrive (-want +got):\n%s", c.name, diff)
 		}
-		if diff := cmp.Diff(c.wantOneSided, byNode(cluster.oneSidedMatches(c.a, c.b))); diff != "" {
+		if diff := cmp.Diff(c.wantMatchesOnOneSide, byNode(cluster.iptablesMatchesOnOneSide(c.a, c.b))); diff != "" {
 			t.Errorf("%s, at one end (-want +got):\n%s", c.name, diff)
 		}
 	}
-	if _, err := newUnstartedCluster(t).inboundMatches([]Endpoint{one}, []Endpoint{{NodeID: 7}}); err == nil || err.Error() != "there is no node 7" {
+	if _, err := newUnstartedCluster(t).iptablesMatchesAtReceivers([]Endpoint{one}, []Endpoint{{NodeID: 7}}); err == nil || err.Error() != "there is no node 7" {
 		t.Errorf("a cut from a node that is not there: %v", err)
 	}
 	want := []Endpoint{{AllClients: true}, {NodeID: 3}, {NodeID: 101}}

@@ -23,17 +23,17 @@ import (
 
 // A Node is a broker, a controller, or both. Its methods are safe for concurrent use.
 type Node struct {
-	cluster *Cluster
-	config  *nodeConfig
-	pod     testcontainers.Container // sidecar container that holds the network namespace
-	kafka   testcontainers.Container // container that runs Kafka
+	cluster        *Cluster
+	config         *nodeConfig
+	sidecar        testcontainers.Container // sidecar container that holds the network namespace
+	kafkaContainer testcontainers.Container // container that runs Kafka
 
-	mu      sync.Mutex
-	process *os.Process // the Kafka process; nil unless it is local and can be signaled
-	pid     int         // PID of the Kafka process if it is local, otherwise 0
-	podPID  int         // PID of the sidecar process if it is local, otherwise 0
-	killed  bool        // SIGKILL was sent, but the process may not have exited yet
-	usage   cpuMeter
+	mu             sync.Mutex
+	process        *os.Process // the Kafka process; nil unless it is local and can be signaled
+	pid            int         // PID of the Kafka process if it is local, otherwise 0
+	sidecarPID     int         // PID of the sidecar process if it is local, otherwise 0
+	killSignalSent bool        // SIGKILL was sent, but the process may not have exited yet
+	cpuUsage       cpuMeter
 }
 
 // ID returns the node's Kafka node.id.
@@ -60,7 +60,7 @@ func (n *Node) String() string { return strings.Replace(n.config.name(), "-", " 
 func (n *Node) Start(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.killed {
+	if n.killSignalSent {
 		if _, err := n.WaitForExit(ctx); err != nil {
 			return time.Time{}, err
 		}
@@ -74,15 +74,15 @@ func (n *Node) Start(ctx context.Context) (time.Time, error) {
 	}
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	if err := n.kafka.Start(engineCtx); err != nil {
-		return time.Time{}, fmt.Errorf("%s cannot be started: %w", n, engine.Explain(err))
+	if err := n.kafkaContainer.Start(engineCtx); err != nil {
+		return time.Time{}, fmt.Errorf("%s cannot be started: %w", n, engine.ExplainError(err))
 	}
 	if state, err = n.containerState(ctx); err != nil {
 		return time.Time{}, err
 	}
-	n.killed = false
-	n.usage.recordRestart()
-	n.process, n.pid = findLocalProcess(state.Pid, n.kafka.GetContainerID())
+	n.killSignalSent = false
+	n.cpuUsage.recordRestart()
+	n.process, n.pid = findLocalProcess(state.Pid, n.kafkaContainer.GetContainerID())
 	began, err := time.Parse(time.RFC3339Nano, state.StartedAt)
 	if err != nil {
 		return time.Time{}, fmt.Errorf("the engine does not say when %s was started: %w", n, err)
@@ -96,11 +96,11 @@ func (n *Node) Start(ctx context.Context) (time.Time, error) {
 func (n *Node) Kill(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	at, err := n.signal(ctx, syscall.SIGKILL)
+	at, err := n.sendSignal(ctx, syscall.SIGKILL)
 	if err != nil {
 		return time.Time{}, err
 	}
-	n.killed = true
+	n.killSignalSent = true
 	return at, nil
 }
 
@@ -109,15 +109,15 @@ func (n *Node) Kill(ctx context.Context) (time.Time, error) {
 func (n *Node) Terminate(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.signal(ctx, syscall.SIGTERM)
+	return n.sendSignal(ctx, syscall.SIGTERM)
 }
 
 // WaitForExit waits until the Kafka process has exited and returns the exit time.
 func (n *Node) WaitForExit(ctx context.Context) (time.Time, error) {
-	wait := n.dockerClient().ContainerWait(ctx, n.kafka.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
+	wait := n.dockerClient().ContainerWait(ctx, n.kafkaContainer.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
 	select {
 	case err := <-wait.Error:
-		return time.Time{}, fmt.Errorf("no word of the end of %s: %w", n, engine.Explain(err))
+		return time.Time{}, fmt.Errorf("no word of the end of %s: %w", n, engine.ExplainError(err))
 	case <-wait.Result:
 	}
 	state, err := n.containerState(ctx)
@@ -137,14 +137,14 @@ func (n *Node) WaitForExit(ctx context.Context) (time.Time, error) {
 func (n *Node) Pause(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.signal(ctx, syscall.SIGSTOP)
+	return n.sendSignal(ctx, syscall.SIGSTOP)
 }
 
 // Resume sends SIGCONT to a paused Kafka process.
 func (n *Node) Resume(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.signal(ctx, syscall.SIGCONT)
+	return n.sendSignal(ctx, syscall.SIGCONT)
 }
 
 // WipeData deletes the node's data directory, so that it restarts with an empty disk as after a
@@ -159,15 +159,15 @@ func (n *Node) WipeData(ctx context.Context) error {
 	if state.Running {
 		return fmt.Errorf("%s runs: its data can only be destroyed while it does not", n)
 	}
-	if _, err := n.exec(ctx, "sh", "-c", "rm -rf "+stateDirectory+"/*"); err != nil {
+	if _, err := n.execInSidecar(ctx, "sh", "-c", "rm -rf "+volumeMountPath+"/*"); err != nil {
 		return fmt.Errorf("the data of %s cannot be destroyed: %w", n, err)
 	}
 	return nil
 }
 
-// signal sends a signal to the Kafka process and returns when it was sent.
-func (n *Node) signal(ctx context.Context, s syscall.Signal) (time.Time, error) {
-	at, err := n.cluster.signal(ctx, n.process, n.kafka.GetContainerID(), s)
+// sendSignal sends a signal to the Kafka process and returns when it was sent.
+func (n *Node) sendSignal(ctx context.Context, s syscall.Signal) (time.Time, error) {
+	at, err := n.cluster.signalContainerProcess(ctx, n.process, n.kafkaContainer.GetContainerID(), s)
 	switch {
 	case errors.Is(err, errProcessGone):
 		return time.Time{}, fmt.Errorf("%s does not run", n)
@@ -177,10 +177,11 @@ func (n *Node) signal(ctx context.Context, s syscall.Signal) (time.Time, error) 
 	return at, nil
 }
 
-// signal sends a signal to a container's process. It does so directly if process is not nil, which
-// takes microseconds, and otherwise through the container engine, which takes tens of milliseconds.
-// The returned time is just before a direct signal, or when the engine confirmed the signal.
-func (c *Cluster) signal(ctx context.Context, process *os.Process, container string, s syscall.Signal) (time.Time, error) {
+// signalContainerProcess sends a signal to a container's main process. If process is not nil, it
+// signals the process directly, which takes microseconds, and returns the time just before.
+// Otherwise it goes through the container engine, which takes tens of milliseconds, and returns the
+// time of the engine's confirmation.
+func (c *Cluster) signalContainerProcess(ctx context.Context, process *os.Process, container string, s syscall.Signal) (time.Time, error) {
 	if process != nil {
 		at := time.Now()
 		err := process.Signal(s)
@@ -194,26 +195,26 @@ func (c *Cluster) signal(ctx context.Context, process *os.Process, container str
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
 	if _, err := c.engine.Client().ContainerKill(engineCtx, container, client.ContainerKillOptions{Signal: strconv.Itoa(int(s))}); err != nil {
-		return time.Time{}, engine.Explain(err)
+		return time.Time{}, engine.ExplainError(err)
 	}
 	return time.Now(), nil
 }
 
 // containerState returns the state of the Kafka container.
 func (n *Node) containerState(ctx context.Context) (*container.State, error) {
-	state, err := n.kafka.State(ctx)
+	state, err := n.kafkaContainer.State(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("the engine does not say how %s is: %w", n, engine.Explain(err))
+		return nil, fmt.Errorf("the engine does not say how %s is: %w", n, engine.ExplainError(err))
 	}
 	return state, nil
 }
 
-// exec runs a command in the sidecar and returns its standard output. If the command fails, the
+// execInSidecar runs a command in the sidecar and returns its standard output. If the command fails, the
 // error includes its standard error.
-func (n *Node) exec(ctx context.Context, command ...string) ([]byte, error) {
-	code, multiplexed, err := n.pod.Exec(ctx, command)
+func (n *Node) execInSidecar(ctx context.Context, command ...string) ([]byte, error) {
+	code, multiplexed, err := n.sidecar.Exec(ctx, command)
 	if err != nil {
-		return nil, engine.Explain(err)
+		return nil, engine.ExplainError(err)
 	}
 	var out, stderr bytes.Buffer
 	if _, err := stdcopy.StdCopy(&out, &stderr, multiplexed); err != nil {

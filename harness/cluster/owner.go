@@ -7,41 +7,41 @@ import (
 	"strings"
 )
 
-// An owner identifies the process that started a cluster. It is stored in a label on all of the
+// An ownerProcess identifies the process that started a cluster. It is stored in a label on all of the
 // cluster's resources, so that orphaned resources can be distinguished from those in use.
-type owner struct {
-	host      string // host name; processes on other hosts cannot be checked
-	bootID    string // changes whenever the host reboots
-	pid       string
-	startTime string // process start time in clock ticks; guards against PID reuse
+type ownerProcess struct {
+	host           string // host name; liveness can be checked only for processes on this host
+	bootID         string // changes whenever the host reboots
+	pid            string
+	startTimeTicks string // process start time in clock ticks; guards against PID reuse
 }
 
 // currentOwner returns the identity of the current process.
-func currentOwner() (owner, error) {
+func currentOwner() (ownerProcess, error) {
 	host, err := os.Hostname()
 	if err != nil {
-		return owner{}, fmt.Errorf("this machine's name cannot be had: %w", err)
+		return ownerProcess{}, fmt.Errorf("this machine's name cannot be had: %w", err)
 	}
 	pid := fmt.Sprint(os.Getpid())
-	return owner{host: host, bootID: readBootID(), pid: pid, startTime: processStartTime(pid)}, nil
+	return ownerProcess{host: host, bootID: readBootID(), pid: pid, startTimeTicks: processStartTime(pid)}, nil
 }
 
 // String returns the owner in the form that is stored in the label.
-func (o owner) String() string {
-	return strings.Join([]string{o.host, o.bootID, o.pid, o.startTime}, " ")
+func (o ownerProcess) String() string {
+	return strings.Join([]string{o.host, o.bootID, o.pid, o.startTimeTicks}, " ")
 }
 
 // parseOwner parses an owner label written by owner.String.
-func parseOwner(text string) (owner, bool) {
+func parseOwner(text string) (ownerProcess, bool) {
 	parts := strings.Split(text, " ")
 	if len(parts) != 4 {
-		return owner{}, false
+		return ownerProcess{}, false
 	}
-	return owner{host: parts[0], bootID: parts[1], pid: parts[2], startTime: parts[3]}, true
+	return ownerProcess{host: parts[0], bootID: parts[1], pid: parts[2], startTimeTicks: parts[3]}, true
 }
 
 // hasExited reports whether the owning process is known to have exited.
-func (o owner) hasExited() bool {
+func (o ownerProcess) hasExited() bool {
 	current, err := currentOwner()
 	if err != nil || current.host != o.host {
 		return false
@@ -49,10 +49,10 @@ func (o owner) hasExited() bool {
 	if current.bootID != o.bootID {
 		return true
 	}
-	if current.bootID == "" { // without /proc, the process cannot be checked
+	if current.bootID == "" { // without /proc, there is no way to check whether the process is alive
 		return false
 	}
-	return processStartTime(o.pid) != o.startTime
+	return processStartTime(o.pid) != o.startTimeTicks
 }
 
 // readBootID returns the kernel's boot ID, which changes on every boot. It returns "" on systems

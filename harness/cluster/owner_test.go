@@ -25,11 +25,11 @@ func TestOwnerHasExitedOnlyForDeadProcesses(t *testing.T) {
 		t.Fatal(err)
 	}
 	pid := strconv.Itoa(child.Process.Pid)
-	other := owner{host: current.host, bootID: current.bootID, pid: pid, startTime: processStartTime(pid)}
+	other := ownerProcess{host: current.host, bootID: current.bootID, pid: pid, startTimeTicks: processStartTime(pid)}
 	if other.hasExited() {
 		t.Error("a running process is gone")
 	}
-	remote := owner{host: current.host + "-other", bootID: "x", pid: "1", startTime: "1"}
+	remote := ownerProcess{host: current.host + "-other", bootID: "x", pid: "1", startTimeTicks: "1"}
 	if remote.hasExited() {
 		t.Error("another host's process is gone, though nothing is known of it")
 	}
@@ -46,7 +46,7 @@ func TestOwnerHasExitedOnlyForDeadProcesses(t *testing.T) {
 		t.Error("a process that has ended is not gone")
 	}
 	reusedPID := current
-	reusedPID.startTime = "0"
+	reusedPID.startTimeTicks = "0"
 	if !reusedPID.hasExited() {
 		t.Error("a process whose id another has by now is not gone")
 	}

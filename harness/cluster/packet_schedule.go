@@ -9,32 +9,32 @@ import (
 // A packetDelay is a delay that is uniformly distributed between delay-jitter and delay+jitter.
 type packetDelay struct{ delay, jitter time.Duration }
 
-// plus returns the delay of a packet to which both l and o apply.
-func (l packetDelay) plus(o packetDelay) packetDelay {
-	return packetDelay{l.delay + o.delay, l.jitter + o.jitter}
+// plus returns the combined delay of a packet to which both d and other apply.
+func (d packetDelay) plus(other packetDelay) packetDelay {
+	return packetDelay{d.delay + other.delay, d.jitter + other.jitter}
 }
 
-// minus removes o from a delay to which it was added with plus.
-func (l packetDelay) minus(o packetDelay) packetDelay {
-	return packetDelay{l.delay - o.delay, l.jitter - o.jitter}
+// minus returns d without the delay other, which was added earlier with plus.
+func (d packetDelay) minus(other packetDelay) packetDelay {
+	return packetDelay{d.delay - other.delay, d.jitter - other.jitter}
 }
 
-// sample returns a random delay for one packet.
-func (l packetDelay) sample(random *rand.Rand) time.Duration {
-	if l.jitter == 0 {
-		return l.delay
+// randomDelay returns a random delay for one packet.
+func (d packetDelay) randomDelay(random *rand.Rand) time.Duration {
+	if d.jitter == 0 {
+		return d.delay
 	}
-	return l.delay - l.jitter + time.Duration(random.Int64N(int64(2*l.jitter)+1))
+	return d.delay - d.jitter + time.Duration(random.Int64N(int64(2*d.jitter)+1))
 }
 
-// A flowKey identifies one direction of a TCP connection by its source and destination addresses
+// A tcpFlowKey identifies one direction of a TCP connection by its source and destination addresses
 // and ports.
-type flowKey [12]byte
+type tcpFlowKey [12]byte
 
-// flowKeyOf returns the flow of an IPv4 packet. The header holds both addresses from byte 12, and
-// its own length in 4-byte words in the low half of byte 0 (RFC 791, 3.1). The TCP header that
-// follows starts with both ports.
-func flowKeyOf(packet []byte) (f flowKey) {
+// tcpFlowKeyOf returns the addresses and ports of an IPv4 TCP packet. The IP header holds both
+// addresses from byte 12, and its own length in 4-byte words in the low half of byte 0 (RFC 791,
+// 3.1). The TCP header that follows starts with both ports.
+func tcpFlowKeyOf(packet []byte) (f tcpFlowKey) {
 	const addressOffset, minHeaderLen = 12, 20
 	if len(packet) < minHeaderLen {
 		return f
@@ -48,10 +48,10 @@ func flowKeyOf(packet []byte) (f flowKey) {
 
 // A delayedPacket is a packet that is waiting to be released.
 type delayedPacket struct {
-	flow flowKey
-	due  time.Time
-	id   uint32 // the kernel's NFQUEUE packet ID
-	data []byte // the whole packet if the kernel has dropped its copy, otherwise nil
+	flow      tcpFlowKey
+	releaseAt time.Time
+	id        uint32 // the kernel's NFQUEUE packet ID
+	data      []byte // full copy of an outbound packet; nil if the kernel still holds the packet
 }
 
 // A packetSchedule holds delayed packets, sorted by release time.
@@ -60,54 +60,54 @@ type delayedPacket struct {
 // would treat the late one as lost. Each packet therefore waits for the earlier packets of its
 // flow, even after the delay has been removed.
 type packetSchedule struct {
-	packets       []delayedPacket
-	lastDueByFlow map[flowKey]time.Time // release time of each flow's last queued packet
+	packets               []delayedPacket
+	lastReleaseTimeByFlow map[tcpFlowKey]time.Time // release time of each flow's last queued packet
 }
 
 // add inserts a packet and reports whether it is now the first to be released.
-func (o *packetSchedule) add(p delayedPacket) bool {
-	if last := o.lastDueByFlow[p.flow]; p.due.Before(last) {
-		p.due = last
+func (s *packetSchedule) add(p delayedPacket) bool {
+	if last := s.lastReleaseTimeByFlow[p.flow]; p.releaseAt.Before(last) {
+		p.releaseAt = last
 	}
-	if o.lastDueByFlow == nil {
-		o.lastDueByFlow = make(map[flowKey]time.Time)
+	if s.lastReleaseTimeByFlow == nil {
+		s.lastReleaseTimeByFlow = make(map[tcpFlowKey]time.Time)
 	}
-	o.lastDueByFlow[p.flow] = p.due
-	at, _ := slices.BinarySearchFunc(o.packets, p.due, func(h delayedPacket, due time.Time) int {
-		if h.due.After(due) {
+	s.lastReleaseTimeByFlow[p.flow] = p.releaseAt
+	at, _ := slices.BinarySearchFunc(s.packets, p.releaseAt, func(h delayedPacket, due time.Time) int {
+		if h.releaseAt.After(due) {
 			return 1
 		}
 		return -1 // packets with equal release times keep their arrival order
 	})
-	o.packets = slices.Insert(o.packets, at, p)
+	s.packets = slices.Insert(s.packets, at, p)
 	return at == 0
 }
 
-// popDue removes and returns the packets that are due at now.
-func (o *packetSchedule) popDue(now time.Time) []delayedPacket {
+// popDuePackets removes and returns the packets that are due at now.
+func (s *packetSchedule) popDuePackets(now time.Time) []delayedPacket {
 	n := 0
-	for ; n < len(o.packets) && !o.packets[n].due.After(now); n++ {
-		if p := &o.packets[n]; o.lastDueByFlow[p.flow].Equal(p.due) {
-			delete(o.lastDueByFlow, p.flow)
+	for ; n < len(s.packets) && !s.packets[n].releaseAt.After(now); n++ {
+		if p := &s.packets[n]; s.lastReleaseTimeByFlow[p.flow].Equal(p.releaseAt) {
+			delete(s.lastReleaseTimeByFlow, p.flow)
 		}
 	}
-	due := o.packets[:n:n]
-	o.packets = o.packets[n:]
+	due := s.packets[:n:n]
+	s.packets = s.packets[n:]
 	return due
 }
 
-// nextDue returns the release time of the first packet, or the zero time if the schedule is empty.
-func (o *packetSchedule) nextDue() time.Time {
-	if len(o.packets) == 0 {
+// firstReleaseTime returns the release time of the first packet, or the zero time if the schedule is empty.
+func (s *packetSchedule) firstReleaseTime() time.Time {
+	if len(s.packets) == 0 {
 		return time.Time{}
 	}
-	return o.packets[0].due
+	return s.packets[0].releaseAt
 }
 
-// lastDue returns the release time of the last packet, or the zero time if the schedule is empty.
-func (o *packetSchedule) lastDue() time.Time {
-	if len(o.packets) == 0 {
+// lastReleaseTime returns the release time of the last packet, or the zero time if the schedule is empty.
+func (s *packetSchedule) lastReleaseTime() time.Time {
+	if len(s.packets) == 0 {
 		return time.Time{}
 	}
-	return o.packets[len(o.packets)-1].due
+	return s.packets[len(s.packets)-1].releaseAt
 }

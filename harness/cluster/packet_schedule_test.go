@@ -14,7 +14,7 @@ func TestPacketDelayIsUniformWithinJitter(t *testing.T) {
 	shortest, longest, sum := time.Hour, time.Duration(0), time.Duration(0)
 	const draws = 10_000
 	for range draws {
-		d := l.sample(random)
+		d := l.randomDelay(random)
 		shortest, longest, sum = min(shortest, d), max(longest, d), sum+d
 	}
 	// With 10,000 samples from a range of 8 ms, the extremes lie within 0.01 ms of its bounds.
@@ -26,7 +26,7 @@ func TestPacketDelayIsUniformWithinJitter(t *testing.T) {
 	if mean := sum / draws; (mean - l.delay).Abs() > 92*time.Microsecond {
 		t.Errorf("the mean is %v, want 10 ms", mean)
 	}
-	if d := (packetDelay{delay: time.Second}).sample(nil); d != time.Second {
+	if d := (packetDelay{delay: time.Second}).randomDelay(nil); d != time.Second {
 		t.Errorf("without jitter %v, want 1 s", d)
 	}
 	other := packetDelay{time.Second, time.Millisecond}
@@ -39,71 +39,71 @@ func TestFlowKeyParsesAddressesAndPorts(t *testing.T) {
 	t.Parallel()
 	plain := []byte{0x45, 19: 0, 20: 0x1f, 0x90, 0x23, 0x84, 24: 9}
 	copy(plain[12:], []byte{10, 0, 0, 1, 10, 0, 0, 2})
-	want := flowKey{10, 0, 0, 1, 10, 0, 0, 2, 0x1f, 0x90, 0x23, 0x84}
-	if got := flowKeyOf(plain); got != want {
+	want := tcpFlowKey{10, 0, 0, 1, 10, 0, 0, 2, 0x1f, 0x90, 0x23, 0x84}
+	if got := tcpFlowKeyOf(plain); got != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	options := slices.Insert(slices.Clone(plain), 20, 1, 1, 1, 1)
 	options[0] = 0x46
-	if got := flowKeyOf(options); got != want {
+	if got := tcpFlowKeyOf(options); got != want {
 		t.Errorf("with options %v, want %v", got, want)
 	}
-	if got := flowKeyOf(plain[:20]); got != (flowKey{10, 0, 0, 1, 10, 0, 0, 2}) {
+	if got := tcpFlowKeyOf(plain[:20]); got != (tcpFlowKey{10, 0, 0, 1, 10, 0, 0, 2}) {
 		t.Errorf("without ports %v", got)
 	}
-	if got := flowKeyOf(plain[:19]); got != (flowKey{}) {
+	if got := tcpFlowKeyOf(plain[:19]); got != (tcpFlowKey{}) {
 		t.Errorf("of a part of a header %v", got)
 	}
 }
 
-// TestPacketScheduleKeepsOrderWithinFlow checks the release time of each packet of two connections.
-func TestPacketScheduleKeepsOrderWithinFlow(t *testing.T) {
+// TestPacketScheduleKeepsOrderWithinTCPConnection checks the release time of each packet of two connections.
+func TestPacketScheduleKeepsOrderWithinTCPConnection(t *testing.T) {
 	t.Parallel()
 	start := time.Unix(0, 0)
 	at := func(ms int) time.Time { return start.Add(time.Duration(ms) * time.Millisecond) }
-	one, two := flowKey{1}, flowKey{2}
-	var o packetSchedule
+	one, two := tcpFlowKey{1}, tcpFlowKey{2}
+	var schedule packetSchedule
 	for i, p := range []struct {
-		flow    flowKey
+		flow    tcpFlowKey
 		due     int
 		isFirst bool
 	}{
 		{one, 30, true},
-		{one, 20, false}, // waits for the earlier packet of its flow
-		{two, 20, true},  // belongs to another flow, so it overtakes both packets
+		{one, 20, false}, // waits for the earlier packet of the same TCP connection
+		{two, 20, true},  // belongs to another connection, so it overtakes both earlier packets
 		{two, 40, false},
 		{one, 40, false},
 		{two, 50, false},
 	} {
-		if isFirst := o.add(delayedPacket{id: uint32(i), flow: p.flow, due: at(p.due)}); isFirst != p.isFirst {
+		if isFirst := schedule.add(delayedPacket{id: uint32(i), flow: p.flow, releaseAt: at(p.due)}); isFirst != p.isFirst {
 			t.Errorf("packet %d is the next: %v", i, isFirst)
 		}
 	}
-	if o.nextDue() != at(20) || o.lastDue() != at(50) {
-		t.Errorf("from %v to %v, want 20 to 50 ms", o.nextDue().Sub(start), o.lastDue().Sub(start))
+	if schedule.firstReleaseTime() != at(20) || schedule.lastReleaseTime() != at(50) {
+		t.Errorf("from %v to %v, want 20 to 50 ms", schedule.firstReleaseTime().Sub(start), schedule.lastReleaseTime().Sub(start))
 	}
 	for _, want := range []struct {
 		at  int
 		ids []uint32
 	}{{19, nil}, {20, []uint32{2}}, {35, []uint32{0, 1}}, {40, []uint32{3, 4}}} {
 		var ids []uint32
-		for _, p := range o.popDue(at(want.at)) {
+		for _, p := range schedule.popDuePackets(at(want.at)) {
 			ids = append(ids, p.id)
 		}
 		if !slices.Equal(ids, want.ids) {
 			t.Errorf("at %d ms packets %v go on, want %v", want.at, ids, want.ids)
 		}
 	}
-	// The first flow has no queued packets left, but the second still has one.
-	o.add(delayedPacket{id: 6, flow: one, due: at(45)})
-	o.add(delayedPacket{id: 7, flow: two, due: at(45)})
-	if due := o.popDue(at(45)); len(due) != 1 || due[0].id != 6 {
+	// The first TCP connection has no queued packets left, but the second still has one.
+	schedule.add(delayedPacket{id: 6, flow: one, releaseAt: at(45)})
+	schedule.add(delayedPacket{id: 7, flow: two, releaseAt: at(45)})
+	if due := schedule.popDuePackets(at(45)); len(due) != 1 || due[0].id != 6 {
 		t.Errorf("at 45 ms %v go on, want packet 6", due)
 	}
-	if due := o.popDue(at(50)); len(due) != 2 || due[0].id != 5 || due[1].id != 7 {
+	if due := schedule.popDuePackets(at(50)); len(due) != 2 || due[0].id != 5 || due[1].id != 7 {
 		t.Errorf("at 50 ms %v go on, want packets 5 and 7", due)
 	}
-	if len(o.lastDueByFlow) != 0 || !o.nextDue().IsZero() || !o.lastDue().IsZero() {
-		t.Errorf("nothing is held, and yet %+v", o)
+	if len(schedule.lastReleaseTimeByFlow) != 0 || !schedule.firstReleaseTime().IsZero() || !schedule.lastReleaseTime().IsZero() {
+		t.Errorf("nothing is held, and yet %+v", schedule)
 	}
 }

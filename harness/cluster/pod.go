@@ -20,21 +20,21 @@ import (
 
 // Label keys on the resources of a cluster.
 const (
-	runLabel   = "kafkasim.run"   // the cluster's random run ID
-	ownerLabel = "kafkasim.owner" // the process that started the cluster
-	nodeLabel  = "kafkasim.node"  // the Kafka node ID
+	runIDLabel  = "kafkasim.run"   // the cluster's random run ID
+	ownerLabel  = "kafkasim.owner" // the process that started the cluster
+	nodeIDLabel = "kafkasim.node"  // the Kafka node ID
 )
 
-// detachedContext returns a context for creating and removing resources that ignores the
-// cancellation of ctx and times out after a minute. The engine completes a request even if the
-// caller stops waiting, so the response that names the new resource must not be lost.
+// detachedContext returns a context that ignores the cancellation of ctx and times out after a
+// minute. It is used to create and remove containers and networks. The container engine completes a
+// request even if the caller stops waiting, so canceling would lose the ID of the new resource.
 func detachedContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 }
 
 // labels returns the labels for a resource of this cluster.
 func (c *Cluster) labels() map[string]string {
-	return map[string]string{runLabel: c.runID, ownerLabel: c.owner.String()}
+	return map[string]string{runIDLabel: c.runID, ownerLabel: c.ownerProcess.String()}
 }
 
 // createNetworks creates the client network and the internal network. The internal network has no
@@ -71,30 +71,30 @@ func (c *Cluster) createNetwork(ctx context.Context, options ...network.NetworkC
 			break
 		}
 	}
-	return nil, netip.Prefix{}, engine.Explain(lastErr)
+	return nil, netip.Prefix{}, engine.ExplainError(lastErr)
 }
 
-// createPod starts a node's sidecar on the client network and then connects it to the internal
+// startSidecar starts a node's sidecar on the client network and then connects it to the internal
 // network. This order makes eth0 the client interface and eth1 the internal one.
-func (n *Node) createPod(ctx context.Context) error {
+func (n *Node) startSidecar(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 	ctx, cancel := detachedContext(ctx)
 	defer cancel()
 	var err error
-	if n.pod, err = n.cluster.engine.RunContainer(ctx, n.sidecarRequest()); err == nil {
-		err = n.inspectPod(ctx)
+	if n.sidecar, err = n.cluster.engine.RunContainer(ctx, n.sidecarContainerRequest()); err == nil {
+		err = n.inspectSidecar(ctx)
 	}
 	if err != nil {
-		return fmt.Errorf("the pod of %s cannot be made: %w", n, engine.Explain(err))
+		return fmt.Errorf("the pod of %s cannot be made: %w", n, engine.ExplainError(err))
 	}
 	return nil
 }
 
-// sidecarRequest returns the request for the container that holds a node's IP addresses and, for a
+// sidecarContainerRequest returns the request for the container that holds a node's IP addresses and, for a
 // broker, the ports published on the host's loopback interface.
-func (n *Node) sidecarRequest() testcontainers.ContainerRequest {
+func (n *Node) sidecarContainerRequest() testcontainers.ContainerRequest {
 	c := n.cluster
 	request := n.baseContainerRequest(n.config.name()+"-pod", c.options.Image.SidecarImage, "sleep", "2147483647")
 	ports := make(dockernet.PortMap)
@@ -142,16 +142,16 @@ func endpointSettings(subnet netip.Prefix, n *Node) *dockernet.EndpointSettings 
 	return &dockernet.EndpointSettings{IPAMConfig: &dockernet.EndpointIPAMConfig{IPv4Address: nodeAddress(subnet, n.config.id)}}
 }
 
-// inspectPod records the host ports that the engine has published and the PID of the sidecar.
-func (n *Node) inspectPod(ctx context.Context) error {
-	pod, err := n.pod.Inspect(ctx)
+// inspectSidecar records the host ports that the engine has published and the PID of the sidecar.
+func (n *Node) inspectSidecar(ctx context.Context) error {
+	pod, err := n.sidecar.Inspect(ctx)
 	if err != nil {
 		return err
 	}
 	if n.config.isBroker {
 		hostPorts := []*int{&n.config.hostPort, &n.config.securedHostPort}
 		for i, containerPort := range n.cluster.publishedPorts() {
-			port, err := n.pod.MappedPort(ctx, containerPort.String())
+			port, err := n.sidecar.MappedPort(ctx, containerPort.String())
 			if err != nil {
 				return err
 			}
@@ -159,7 +159,7 @@ func (n *Node) inspectPod(ctx context.Context) error {
 		}
 	}
 	if process, pid := findLocalProcess(pod.State.Pid, pod.ID); process != nil {
-		n.podPID = pid
+		n.sidecarPID = pid
 		_ = process.Release()
 	}
 	return nil
@@ -173,24 +173,24 @@ func (n *Node) createKafkaContainer(ctx context.Context) error {
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
 	var err error
-	if n.kafka, err = n.cluster.engine.CreateContainer(engineCtx, n.kafkaRequest()); err != nil {
-		return fmt.Errorf("the container of %s cannot be made: %w", n, engine.Explain(err))
+	if n.kafkaContainer, err = n.cluster.engine.CreateContainer(engineCtx, n.kafkaContainerRequest()); err != nil {
+		return fmt.Errorf("the container of %s cannot be made: %w", n, engine.ExplainError(err))
 	}
 	_, err = n.Start(ctx)
 	return err
 }
 
-// kafkaRequest returns the request for the container that runs Kafka.
-func (n *Node) kafkaRequest() testcontainers.ContainerRequest {
+// kafkaContainerRequest returns the request for the container that runs Kafka.
+func (n *Node) kafkaContainerRequest() testcontainers.ContainerRequest {
 	c := n.cluster
 	elr := "0"
 	if c.layout.spec.ELR {
 		elr = "1"
 	}
-	command := append([]string{"/bin/sh", "-c", startScript, "start.sh", c.clusterID, releaseVersion(c.layout.spec.Version), elr}, c.jvmOptions(n.config.isBroker)...)
+	command := append([]string{"/bin/sh", "-c", startScript, "start.sh", c.clusterID, kafkaMinorVersion(c.layout.spec.Version), elr}, c.jvmOptions(n.config.isBroker)...)
 	request := n.baseContainerRequest(n.config.name(), c.options.Image.Name, command...)
 	request.HostConfigModifier = func(h *container.HostConfig) {
-		h.NetworkMode, h.LogConfig = container.NetworkMode("container:"+n.pod.GetContainerID()), readableLogConfig()
+		h.NetworkMode, h.LogConfig = container.NetworkMode("container:"+n.sidecar.GetContainerID()), readableLogConfig()
 	}
 	// The configuration is passed in environment variables. Copying files with testcontainers would
 	// start an engine process for each file, just when all nodes are starting.
@@ -198,12 +198,13 @@ func (n *Node) kafkaRequest() testcontainers.ContainerRequest {
 	return request
 }
 
-// baseContainerRequest returns the settings that both containers of a pod share: the node's volume,
-// which the engine creates with the first container, and SIGKILL as the stop signal.
+// baseContainerRequest returns the settings that a node's Kafka and sidecar containers share: the
+// node's volume, and SIGKILL as the stop signal. The engine creates the volume with the first
+// container.
 //
-// The volume is in memory and lasts as long as the pod. On a single disk, all brokers, controllers
-// and clients would wait for each other's fsyncs. Brokers on separate machines do not, because they
-// acknowledge records from the page cache.
+// The volume is in memory and lasts as long as the containers. On a single shared disk, all
+// brokers, controllers and clients would wait for each other's fsyncs. Brokers on separate machines
+// have no such waits, because they acknowledge records from the page cache.
 func (n *Node) baseContainerRequest(name, image string, command ...string) testcontainers.ContainerRequest {
 	volume := testcontainers.DockerVolumeMountSource{Name: n.cluster.resourceName(n.config.name()), VolumeOptions: &mount.VolumeOptions{
 		NoCopy: true, Labels: n.labels(),
@@ -211,7 +212,7 @@ func (n *Node) baseContainerRequest(name, image string, command ...string) testc
 	}}
 	return testcontainers.ContainerRequest{
 		Name: n.cluster.resourceName(name), Image: image, Labels: n.labels(), Entrypoint: command,
-		Mounts: testcontainers.Mounts(testcontainers.ContainerMount{Source: volume, Target: stateDirectory}),
+		Mounts: testcontainers.Mounts(testcontainers.ContainerMount{Source: volume, Target: volumeMountPath}),
 		ConfigModifier: func(c *container.Config) {
 			c.User, c.StopSignal, c.Healthcheck = "0:0", "SIGKILL", &container.HealthConfig{Test: []string{"NONE"}}
 		},
@@ -225,7 +226,7 @@ func readableLogConfig() container.LogConfig { return container.LogConfig{Type: 
 // labels returns the labels for a node's containers and volume.
 func (n *Node) labels() map[string]string {
 	labels := n.cluster.labels()
-	labels[nodeLabel] = strconv.Itoa(n.config.id)
+	labels[nodeIDLabel] = strconv.Itoa(n.config.id)
 	return labels
 }
 

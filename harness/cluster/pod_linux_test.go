@@ -7,16 +7,16 @@ import (
 	"github.com/moby/moby/client"
 )
 
-// startPods returns a cluster in which the sidecars of the first count nodes are running, without
+// startSidecarsOnly returns a cluster in which the sidecars of the first count nodes are running, without
 // Kafka.
-func startPods(t *testing.T, count int) *Cluster {
+func startSidecarsOnly(t *testing.T, count int) *Cluster {
 	t.Helper()
 	c := newClusterWithNetworks(t, realKafkaOptions(t), mustCurrentOwner(t))
 	c.nodes = c.nodes[:count]
-	if err := forEachNode(c.nodes, func(n *Node) error { return n.createPod(t.Context()) }); err != nil {
+	if err := forEachNode(c.nodes, func(n *Node) error { return n.startSidecar(t.Context()) }); err != nil {
 		t.Fatal(err)
 	}
-	if c.nodes[0].podPID == 0 {
+	if c.nodes[0].sidecarPID == 0 {
 		t.Skip("the nodes' networks can only be entered by root on the engine's machine")
 	}
 	return c
@@ -25,20 +25,20 @@ func startPods(t *testing.T, count int) *Cluster {
 // TestRealOnlyBrokerPortsArePublished starts nodes from an image that exposes a port of its own, as
 // the official Kafka image does, and checks that this port is not published.
 func TestRealOnlyBrokerPortsArePublished(t *testing.T) {
-	c := startPods(t, 1)
+	c := startSidecarsOnly(t, 1)
 	docker := c.engine.Client()
-	exposing, err := docker.ContainerCommit(t.Context(), c.nodes[0].pod.GetContainerID(), client.ContainerCommitOptions{Changes: []string{"EXPOSE 7777"}})
+	exposing, err := docker.ContainerCommit(t.Context(), c.nodes[0].sidecar.GetContainerID(), client.ContainerCommitOptions{Changes: []string{"EXPOSE 7777"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.options.Image.SidecarImage = exposing.ID
-	for i, want := range map[int]string{1: "[9092/tcp 127.0.0.1]", 3: "[]"} { // the indexes of a broker and of a dedicated controller
+	for i, want := range map[int]string{1: "[9092/tcp 127.0.0.1]", 3: "[]"} { // node index 1 is a broker, and index 3 is a dedicated controller
 		n := &Node{cluster: c, config: &c.layout.nodes[i]}
 		c.nodes = append(c.nodes, n)
-		if err := n.createPod(t.Context()); err != nil {
+		if err := n.startSidecar(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		inspected, err := n.pod.Inspect(t.Context())
+		inspected, err := n.sidecar.Inspect(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -96,7 +96,7 @@ func (n *Node) checkReady(ctx context.Context) error {
 	request.Topics = []kmsg.MetadataRequestTopic{}
 	response, err := broker.RetriableRequest(ctx, request)
 	if err != nil {
-		return engine.Explain(err)
+		return engine.ExplainError(err)
 	}
 	metadata, ok := response.(*kmsg.MetadataResponse)
 	if want := len(n.cluster.layout.spec.Brokers); !ok || len(metadata.Brokers) != want {

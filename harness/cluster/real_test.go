@@ -17,13 +17,13 @@ import (
 // lock until the test ends.
 func realKafkaOptions(t *testing.T) Options {
 	t.Helper()
-	e, found := imagetest.RealKafka(t)
+	e, found := imagetest.RequireEngineAndImage(t)
 	release, err := AcquireMachineLock(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(release)
-	return Options{Engine: e, Image: found, Log: testLogWriter{t}}
+	return Options{Engine: e, Image: found, ProgressLog: testLogWriter{t}}
 }
 
 // testLogWriter is an io.Writer that writes to a test's log.
@@ -56,11 +56,11 @@ func TestRealCluster(t *testing.T) {
 	o := realKafkaOptions(t)
 	c := startTestCluster(t, `{brokers: 3, controllers: 1, racks: 3, config: {broker.session.timeout.ms: 3000, broker.heartbeat.interval.ms: 500}}`, o)
 	s := &clusterFixture{T: t, cluster: c}
-	s.checkNodes()
+	s.checkNodeRolesAndConfig()
 	s.checkELRFeatureLevel(1)
-	s.checkUsage()
+	s.checkResourceUsageGrows()
 	s.checkKillAndStart()
-	s.checkPause()
+	s.checkPauseAndResume()
 	s.checkNetworkPartitions()
 	s.checkPacketLoss()
 	s.checkShutdownAndDiskLoss()
@@ -77,7 +77,7 @@ func TestRealCluster(t *testing.T) {
 // TestRealCombinedMode runs a single combined broker and controller with eligible leader replicas
 // disabled.
 func TestRealCombinedMode(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestRealInterrupt, which starts the same cluster")
+	effort.SkipUnlessLong(t, "TestRealInterruptReturnsPartialResults, which starts the same cluster")
 	c := startTestCluster(t, `{brokers: 1, controllers: 0, features: {eligible_leader_replicas: false}}`, realKafkaOptions(t))
 	s := &clusterFixture{T: t, cluster: c}
 	n := s.node(1)
@@ -103,9 +103,9 @@ func (s *clusterFixture) node(id int) *Node {
 	return n
 }
 
-// checkActionTime checks that an action succeeded and that its reported time lies between before
+// checkReportedActionTime checks that an action succeeded and that its reported time lies between before
 // and now.
-func (s *clusterFixture) checkActionTime(action string, before time.Time, at time.Time, err error) {
+func (s *clusterFixture) checkReportedActionTime(action string, before time.Time, at time.Time, err error) {
 	s.Helper()
 	if err != nil {
 		s.Fatalf("%s: %v", action, err)
@@ -145,7 +145,7 @@ func isTimeout(err error) bool {
 func (s *clusterFixture) probePort(from, to *Node, port int) string {
 	s.Helper()
 	target := fmt.Sprintf("/dev/tcp/%v/%d", nodeAddress(s.cluster.layout.internalSubnet, to.ID()), port)
-	out, err := from.exec(s.Context(), "bash", "-c", `timeout 0.5 bash -c "exec 3<>`+target+`" 2>&1; echo $?`)
+	out, err := from.execInSidecar(s.Context(), "bash", "-c", `timeout 0.5 bash -c "exec 3<>`+target+`" 2>&1; echo $?`)
 	if err != nil {
 		s.Fatal(err)
 	}

@@ -20,70 +20,71 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// Usage holds a node's cumulative resource usage since the cluster started, across all incarnations
-// of its process. CPU time used between the last sample and a process's exit is not included.
-type Usage struct {
+// ResourceUsage holds a node's cumulative resource usage since the cluster started, across all
+// restarts of its process. CPU time used between the last reading and a process's exit is not
+// included.
+type ResourceUsage struct {
 	At time.Time
-	// CPU is the CPU time of all threads of the Kafka process, including the JVM's own threads.
-	CPU time.Duration
-	// The Client fields count bytes on the pod's client interface, and the Internal fields bytes on
-	// its interface to other brokers and controllers. Both include all protocol headers and
-	// retransmissions.
-	ClientIn, ClientOut     int64
-	InternalIn, InternalOut int64
-	// DiskWritten is the number of bytes on the node's volume, counted in 4 KiB pages. Its growth
+	// CPUTime is the CPU time of all threads of the Kafka process, including the JVM's own threads.
+	CPUTime time.Duration
+	// ClientBytesIn and ClientBytesOut count bytes on the node's client network interface.
+	// InternalBytesIn and InternalBytesOut count bytes on its interface to other brokers and
+	// controllers. All four include protocol headers and retransmissions.
+	ClientBytesIn, ClientBytesOut     int64
+	InternalBytesIn, InternalBytesOut int64
+	// DiskBytesWritten is the number of bytes on the node's volume, counted in 4 KiB pages. Its growth
 	// equals the bytes written as long as nothing is deleted. It is 0 if the volume cannot be
 	// inspected, because the engine is on another machine or this process is not root.
-	DiskWritten int64
+	DiskBytesWritten int64
 }
 
 // cpuMeter accumulates a node's CPU time across restarts of its process.
 type cpuMeter struct {
-	previousCPU, currentCPU time.Duration
+	cpuTimeBeforeRestart, cpuTimeSinceRestart time.Duration
 }
 
 // recordRestart adds the last sampled CPU time of the exited process to the total.
 func (m *cpuMeter) recordRestart() {
-	m.previousCPU, m.currentCPU = m.previousCPU+m.currentCPU, 0
+	m.cpuTimeBeforeRestart, m.cpuTimeSinceRestart = m.cpuTimeBeforeRestart+m.cpuTimeSinceRestart, 0
 }
 
 // recordSample records the CPU time of the current process and stores the node's total in u.
-func (m *cpuMeter) recordSample(u *Usage, cpu time.Duration) {
-	m.currentCPU = max(cpu, m.currentCPU)
-	u.CPU = m.previousCPU + m.currentCPU
+func (m *cpuMeter) recordSample(u *ResourceUsage, cpu time.Duration) {
+	m.cpuTimeSinceRestart = max(cpu, m.cpuTimeSinceRestart)
+	u.CPUTime = m.cpuTimeBeforeRestart + m.cpuTimeSinceRestart
 }
 
-// Usage returns the node's current resource usage. It reads /proc if the node's processes are
+// ResourceUsage returns the node's current resource usage. It reads /proc if the node's processes are
 // local, and otherwise queries the container engine, which is slower.
-func (n *Node) Usage(ctx context.Context) (Usage, error) {
+func (n *Node) ResourceUsage(ctx context.Context) (ResourceUsage, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.podPID == 0 {
+	if n.sidecarPID == 0 {
 		return n.usageFromEngine(ctx)
 	}
-	u := Usage{At: time.Now()}
-	if err := readInterfaceBytes(n.podPID, &u); err != nil {
-		return Usage{}, fmt.Errorf("what %s uses cannot be read: %w", n, err)
+	u := ResourceUsage{At: time.Now()}
+	if err := readInterfaceBytes(n.sidecarPID, &u); err != nil {
+		return ResourceUsage{}, fmt.Errorf("what %s uses cannot be read: %w", n, err)
 	}
 	var err error
-	if u.DiskWritten, err = volumeUsedBytes(fmt.Sprintf("/proc/%d/root%s", n.podPID, stateDirectory)); err != nil {
-		return Usage{}, fmt.Errorf("what the volume of %s holds cannot be read: %w", n, err)
+	if u.DiskBytesWritten, err = volumeUsedBytes(fmt.Sprintf("/proc/%d/root%s", n.sidecarPID, volumeMountPath)); err != nil {
+		return ResourceUsage{}, fmt.Errorf("what the volume of %s holds cannot be read: %w", n, err)
 	}
 	cpu, err := n.readProcessCPU()
 	if err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, errProcessGone) {
-		return Usage{}, fmt.Errorf("what %s uses cannot be read: %w", n, err)
+		return ResourceUsage{}, fmt.Errorf("what %s uses cannot be read: %w", n, err)
 	}
-	n.usage.recordSample(&u, cpu)
+	n.cpuUsage.recordSample(&u, cpu)
 	return u, nil
 }
 
 // errProcessGone indicates that a process has already exited.
 var errProcessGone = errors.New("the process has ended")
 
-// readInterfaceBytes reads the pod's network byte counters from /proc/PID/net/dev. Each interface
-// name is followed by eight receive counters and eight transmit counters, and each group starts
-// with bytes.
-func readInterfaceBytes(pid int, u *Usage) error {
+// readInterfaceBytes reads a node's network byte counters from /proc/PID/net/dev. In that file,
+// each interface name is followed by eight receive counters and eight transmit counters. The first
+// of each eight is the byte count.
+func readInterfaceBytes(pid int, u *ResourceUsage) error {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/dev", pid))
 	if err != nil {
 		return err
@@ -102,9 +103,9 @@ func readInterfaceBytes(pid int, u *Usage) error {
 		}
 		switch name {
 		case clientInterface:
-			u.ClientIn, u.ClientOut = in, out
+			u.ClientBytesIn, u.ClientBytesOut = in, out
 		case internalInterface:
-			u.InternalIn, u.InternalOut = in, out
+			u.InternalBytesIn, u.InternalBytesOut = in, out
 		}
 	}
 	return nil
@@ -113,7 +114,7 @@ func readInterfaceBytes(pid int, u *Usage) error {
 // readProcessCPU returns the CPU time of the Kafka process from fields 14 and 15 of /proc/PID/stat.
 // They count ticks of 10 ms on every Linux that Go supports.
 func (n *Node) readProcessCPU() (cpu time.Duration, err error) {
-	if n.process == nil || n.process.Signal(syscall.Signal(0)) != nil { // the PID may have been reused by another process
+	if n.process == nil || n.process.Signal(syscall.Signal(0)) != nil { // once Kafka has exited, its PID may belong to another process
 		return 0, errProcessGone
 	}
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.pid))
@@ -144,21 +145,21 @@ type engineStats struct {
 }
 
 // usageFromEngine queries the container engine for the usage of both containers of the pod.
-func (n *Node) usageFromEngine(ctx context.Context) (Usage, error) {
-	u := Usage{At: time.Now()}
+func (n *Node) usageFromEngine(ctx context.Context) (ResourceUsage, error) {
+	u := ResourceUsage{At: time.Now()}
 	var pod, kafka *engineStats
 	var podErr, kafkaErr error
 	var wg bug.WaitGroup // query concurrently, as each response can take half a second
-	wg.Go(func() { pod, podErr = n.containerStats(ctx, n.pod) })
-	wg.Go(func() { kafka, kafkaErr = n.containerStats(ctx, n.kafka) })
+	wg.Go(func() { pod, podErr = n.containerStats(ctx, n.sidecar) })
+	wg.Go(func() { kafka, kafkaErr = n.containerStats(ctx, n.kafkaContainer) })
 	wg.Wait()
 	if err := errors.Join(podErr, kafkaErr); err != nil {
-		return Usage{}, err
+		return ResourceUsage{}, err
 	}
 	clients, internal := pod.Networks[clientInterface], pod.Networks[internalInterface]
-	u.ClientIn, u.ClientOut = clients.Received, clients.Sent
-	u.InternalIn, u.InternalOut = internal.Received, internal.Sent
-	n.usage.recordSample(&u, time.Duration(kafka.CPU.Usage.Total))
+	u.ClientBytesIn, u.ClientBytesOut = clients.Received, clients.Sent
+	u.InternalBytesIn, u.InternalBytesOut = internal.Received, internal.Sent
+	n.cpuUsage.recordSample(&u, time.Duration(kafka.CPU.Usage.Total))
 	return u, nil
 }
 
@@ -167,11 +168,11 @@ func (n *Node) usageFromEngine(ctx context.Context) (Usage, error) {
 func (n *Node) containerStats(ctx context.Context, target testcontainers.Container) (*engineStats, error) {
 	response, err := n.dockerClient().ContainerStats(ctx, target.GetContainerID(), client.ContainerStatsOptions{})
 	if err != nil {
-		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.Explain(err))
+		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.ExplainError(err))
 	}
 	text, err := io.ReadAll(response.Body)
 	if err := errors.Join(err, response.Body.Close()); err != nil {
-		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.Explain(err))
+		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.ExplainError(err))
 	}
 	var stats engineStats
 	if err := json.Unmarshal(text, &stats); err != nil {

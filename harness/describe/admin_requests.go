@@ -15,7 +15,7 @@ import (
 )
 
 // userTopicNames returns the names of the non-internal topics that have partitions.
-func (f *fetcher) userTopicNames() (names []string) {
+func (f *clusterFetcher) userTopicNames() (names []string) {
 	for i := range f.cluster.Topics {
 		if t := &f.cluster.Topics[i]; !t.Internal && len(t.Partitions) > 0 {
 			names = append(names, t.Name)
@@ -25,7 +25,7 @@ func (f *fetcher) userTopicNames() (names []string) {
 }
 
 // fetchQuorumVoters reads the node IDs of the KRaft quorum's voters.
-func (f *fetcher) fetchQuorumVoters(ctx context.Context) error {
+func (f *clusterFetcher) fetchQuorumVoters(ctx context.Context) error {
 	req := kmsg.NewPtrDescribeQuorumRequest()
 	topic := kmsg.NewDescribeQuorumRequestTopic()
 	topic.Topic = "__cluster_metadata"
@@ -53,19 +53,19 @@ func (f *fetcher) fetchQuorumVoters(ctx context.Context) error {
 		return f.handleRequestError(ctx, "the controllers", errors.New("the quorum has no voters"))
 	}
 	slices.Sort(voters)
-	f.cluster.Voters = voters
+	f.cluster.QuorumVoterIDs = voters
 	return nil
 }
 
 // fetchBrokerConfigs reads the non-default settings of each broker.
-func (f *fetcher) fetchBrokerConfigs(ctx context.Context) error {
+func (f *clusterFetcher) fetchBrokerConfigs(ctx context.Context) error {
 	var ids []int32
 	for i := range f.cluster.Brokers {
 		ids = append(ids, f.cluster.Brokers[i].ID)
 	}
-	resp, firstErr := f.admin.DescribeBrokerConfigs(ctx, ids...) // returns partial results together with the error
+	resp, firstErr := f.admin.DescribeBrokerConfigs(ctx, ids...) // the response may hold some brokers' configs despite the error
 	if ctx.Err() != nil {
-		return contextError(ctx, f.cluster.Address)
+		return timeoutOrCancelError(ctx, f.cluster.Address)
 	}
 	var unanswered []int32
 	for i := range f.cluster.Brokers {
@@ -84,7 +84,7 @@ func (f *fetcher) fetchBrokerConfigs(ctx context.Context) error {
 }
 
 // fetchTopicConfigs reads the topic-level overrides of each user topic.
-func (f *fetcher) fetchTopicConfigs(ctx context.Context) error {
+func (f *clusterFetcher) fetchTopicConfigs(ctx context.Context) error {
 	names := f.userTopicNames()
 	if len(names) == 0 {
 		return nil
@@ -119,7 +119,7 @@ func settingsFromSources(all []kadm.Config, sources ...kmsg.ConfigSource) (setti
 }
 
 // fetchLogOffsets reads the log start and end offsets of every partition of the user topics.
-func (f *fetcher) fetchLogOffsets(ctx context.Context) error {
+func (f *clusterFetcher) fetchLogOffsets(ctx context.Context) error {
 	names := f.userTopicNames()
 	if len(names) == 0 {
 		return nil
@@ -128,7 +128,7 @@ func (f *fetcher) fetchLogOffsets(ctx context.Context) error {
 	if err != nil {
 		return f.handleRequestError(ctx, "where logs begin", err)
 	}
-	f.firstSampleAt = time.Now()
+	f.endOffsetsFirstReadAt = time.Now()
 	ends, err := f.admin.ListEndOffsets(ctx, names...)
 	if err != nil {
 		return f.handleRequestError(ctx, "where logs end", err)
@@ -153,9 +153,9 @@ func listedOffset(resp kadm.ListedOffsets, topic string, partition int) int64 {
 }
 
 // fetchLogSizes reads the size of each partition's log, using the largest replica as an estimate of
-// the leader. Brokers list all of their logs, so the response also reveals topics that ACLs hide
-// from this user in other responses.
-func (f *fetcher) fetchLogSizes(ctx context.Context) error {
+// the leader's size. A DescribeLogDirs response lists every log on a broker, so it also reveals the
+// topics that ACLs hide from this user. Those topics are reported as unavailable.
+func (f *clusterFetcher) fetchLogSizes(ctx context.Context) error {
 	resp, err := f.admin.DescribeAllLogDirs(ctx, nil)
 	if err != nil {
 		return f.handleRequestError(ctx, "the sizes of the logs", err)
@@ -173,7 +173,7 @@ func (f *fetcher) fetchLogSizes(ctx context.Context) error {
 	}
 	for i := range f.cluster.Topics {
 		t := &f.cluster.Topics[i]
-		for _, dirs := range resp { // the maximum does not depend on map order
+		for _, dirs := range resp { // map order does not matter, because only the maximum size is kept
 			for p := range t.Partitions {
 				if d, found := dirs.LookupPartition(t.Name, int32(p)); found {
 					t.Partitions[p].SizeBytes = max(t.Partitions[p].SizeBytes, d.Size)
@@ -185,7 +185,7 @@ func (f *fetcher) fetchLogSizes(ctx context.Context) error {
 }
 
 // fetchClassicGroups lists the consumer groups and describes those that use the classic protocol.
-func (f *fetcher) fetchClassicGroups(ctx context.Context) error {
+func (f *clusterFetcher) fetchClassicGroups(ctx context.Context) error {
 	listed, err := f.admin.ListGroups(ctx)
 	if err != nil {
 		return f.handleRequestError(ctx, "the consumer groups", err)
@@ -208,7 +208,7 @@ func (f *fetcher) fetchClassicGroups(ctx context.Context) error {
 		g := &f.cluster.Groups[i]
 		d, found := resp[g.Name]
 		if !found || d.Err != nil {
-			continue // fetchConsumerProtocolGroups tries this group again
+			continue // may be a KIP-848 group; fetchConsumerProtocolGroups retries it
 		}
 		g.State, g.Assignor = d.State, d.Protocol
 		for _, m := range d.Members {
@@ -222,7 +222,7 @@ func (f *fetcher) fetchClassicGroups(ctx context.Context) error {
 
 // fetchConsumerProtocolGroups describes the groups that use the consumer protocol (KIP-848). The
 // classic DescribeGroups request reports such groups as dead or unknown.
-func (f *fetcher) fetchConsumerProtocolGroups(ctx context.Context) error {
+func (f *clusterFetcher) fetchConsumerProtocolGroups(ctx context.Context) error {
 	for i := range f.cluster.Groups {
 		g := &f.cluster.Groups[i]
 		if len(g.Members) > 0 || g.State == "Empty" {
@@ -231,7 +231,7 @@ func (f *fetcher) fetchConsumerProtocolGroups(ctx context.Context) error {
 		resp, err := f.admin.DescribeConsumerGroups(ctx, g.Name)
 		if err != nil {
 			if ctx.Err() != nil {
-				return contextError(ctx, f.cluster.Address)
+				return timeoutOrCancelError(ctx, f.cluster.Address)
 			}
 			continue // the brokers do not support KIP-848
 		}
@@ -250,7 +250,7 @@ func (f *fetcher) fetchConsumerProtocolGroups(ctx context.Context) error {
 }
 
 // fetchGroupLag reads each group's committed offsets and computes its lag per partition.
-func (f *fetcher) fetchGroupLag(ctx context.Context) error {
+func (f *clusterFetcher) fetchGroupLag(ctx context.Context) error {
 	var names []string
 	for i := range f.cluster.Groups {
 		names = append(names, f.cluster.Groups[i].Name)
@@ -271,7 +271,7 @@ func (f *fetcher) fetchGroupLag(ctx context.Context) error {
 				continue
 			}
 			g.Topics = append(g.Topics, o.Topic)
-			g.Lag = append(g.Lag, PartitionLag{Topic: o.Topic, Partition: o.Partition, Records: max(0, end-o.At)})
+			g.Lag = append(g.Lag, PartitionLag{Topic: o.Topic, Partition: o.Partition, LagRecords: max(0, end-o.At)})
 		}
 		slices.Sort(g.Topics)
 		g.Topics = slices.Compact(g.Topics)
@@ -279,8 +279,8 @@ func (f *fetcher) fetchGroupLag(ctx context.Context) error {
 	return nil
 }
 
-// logEndOffset returns a partition's log end offset in the first sample, or Unknown.
-func (f *fetcher) logEndOffset(topic string, partition int32) int64 {
+// logEndOffset returns the log end offset that fetchLogOffsets read for a partition, or Unknown.
+func (f *clusterFetcher) logEndOffset(topic string, partition int32) int64 {
 	for i := range f.cluster.Topics {
 		if t := &f.cluster.Topics[i]; t.Name == topic && int(partition) < len(t.Partitions) {
 			return t.Partitions[partition].EndOffset

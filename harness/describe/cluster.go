@@ -1,7 +1,7 @@
 // Package describe inspects a running Kafka cluster and writes it as a scenario.
 //
 // Fetch queries a cluster over the network and returns a Cluster, which is a plain value.
-// Cluster.Scenario formats that value as a commented scenario file. It is a pure function, so its
+// Cluster.ScenarioYAML formats that value as a commented scenario file. It is a pure function, so its
 // output can be tested without a cluster.
 package describe
 
@@ -28,17 +28,17 @@ type Cluster struct {
 	// is off and Unknown if the cluster did not report it.
 	ELRVersion int16
 
-	Brokers []Broker // sorted by ID
-	Voters  []int32  // node IDs of the controller quorum; nil if unknown
-	Topics  []Topic  // sorted by name
-	Groups  []Group  // sorted by name
+	Brokers        []Broker // sorted by ID
+	QuorumVoterIDs []int32  // node IDs of the controller quorum; nil if unknown
+	Topics         []Topic  // sorted by name
+	Groups         []Group  // sorted by name
 
-	SampleInterval time.Duration // time between the two end offset samples; 0 if only one was taken
-	Unavailable    []string      // messages on what could not be fetched, and why
+	OffsetSampleInterval time.Duration // time between the two readings of the log end offsets; 0 if read once
+	FetchProblems        []string      // one message per detail that could not be fetched, with the reason
 
-	History     *monitor.History // metrics from Prometheus; nil if it was not queried
-	Warnings    []string         // signs that History is incomplete
-	HistoryFile string           // path of the HistoryCSV file, relative to the scenario
+	MetricHistory   *monitor.History // metrics from Prometheus; nil if it was not queried
+	HistoryWarnings []string         // warnings that the Prometheus metrics are incomplete
+	HistoryFile     string           // path of the metric history CSV file, relative to the scenario file
 }
 
 // Unknown is the value of a number that the cluster did not report.
@@ -55,7 +55,7 @@ type Broker struct {
 // A Setting is a Kafka configuration property and its value.
 type Setting struct {
 	Name, Value string
-	Sensitive   bool // the broker withholds the value
+	Sensitive   bool // the value is secret, so the broker does not return it
 }
 
 // A Topic describes one topic and its topic-level config overrides.
@@ -71,7 +71,7 @@ type Topic struct {
 type Partition struct {
 	Replicas               []int32 // broker IDs in assignment order
 	StartOffset, EndOffset int64   // log start and end offsets
-	SecondEndOffset        int64   // log end offset in the second sample; Unknown without one
+	SecondEndOffset        int64   // log end offset read again later to measure traffic; Unknown if read once
 	SizeBytes              int64   // size of the leader's log
 }
 
@@ -82,7 +82,7 @@ type Group struct {
 	Assignor             string // partition assignor, such as "range"
 	State                string
 	Members              []Member
-	Topics               []string       // topics that the members subscribe to or have commits for, sorted
+	Topics               []string       // subscribed topics and topics with committed offsets, sorted
 	Lag                  []PartitionLag // sorted by topic and partition
 }
 
@@ -95,7 +95,7 @@ type Member struct {
 // A PartitionLag is the number of records by which a group's committed offset trails a partition's
 // log end offset.
 type PartitionLag struct {
-	Topic     string
-	Partition int32
-	Records   int64
+	Topic      string
+	Partition  int32
+	LagRecords int64
 }

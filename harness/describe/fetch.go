@@ -24,17 +24,17 @@ import (
 const brokerTimeout = 10 * time.Second
 
 // Fetch describes the cluster that the broker at address (HOST:PORT) belongs to. It sends only read
-// requests. If sampleInterval is positive, it samples the log end offsets a second time after that
-// interval.
+// requests. If sampleInterval is positive, it reads the log end offsets a second time after that
+// interval, so that produce rates can be computed.
 //
-// Details that cannot be fetched are listed in Cluster.Unavailable. An error means that there is
-// nothing to describe; its message is one sentence that gives the reason.
+// Details that cannot be fetched are listed in Cluster.FetchProblems. Fetch returns an error only
+// if it cannot describe the cluster at all; the message is one sentence that gives the reason.
 func Fetch(ctx context.Context, address string, credentials login.Login, sampleInterval time.Duration) (*Cluster, error) {
 	if err := checkReachable(ctx, address, credentials); err != nil {
 		return nil, err
 	}
 	client, err := kgo.NewClient(append(
-		credentials.Options(),
+		credentials.ClientOptions(),
 		kgo.SeedBrokers(address), kgo.ClientID("kafkasim"), kgo.RequestTimeoutOverhead(brokerTimeout),
 		kgo.RequestRetries(2), kgo.RetryTimeout(2*brokerTimeout), kgo.DisableClientMetrics(),
 	)...)
@@ -42,7 +42,7 @@ func Fetch(ctx context.Context, address string, credentials login.Login, sampleI
 		return nil, fmt.Errorf("%s cannot be asked: %w", address, err)
 	}
 	defer client.Close()
-	f := &fetcher{
+	f := &clusterFetcher{
 		client: client, admin: kadm.NewClient(client), credentials: credentials, brokerAddresses: map[int32]string{},
 		cluster: &Cluster{Address: address, FetchedAt: time.Now(), ELRVersion: Unknown},
 	}
@@ -57,7 +57,7 @@ func Fetch(ctx context.Context, address string, credentials login.Login, sampleI
 		}
 	}
 	if f.clusterAccessDenied {
-		f.cluster.Unavailable = append(f.cluster.Unavailable, "topics and groups that no ACL lets this user describe: there may be some")
+		f.cluster.FetchProblems = append(f.cluster.FetchProblems, "topics and groups that no ACL lets this user describe: there may be some")
 	}
 	if sampleInterval > 0 {
 		if err := f.resampleEndOffsets(ctx, sampleInterval); err != nil {
@@ -76,9 +76,9 @@ func checkReachable(ctx context.Context, address string, credentials login.Login
 		return nil
 	}
 	if ctx.Err() != nil {
-		return contextError(ctx, address)
+		return timeoutOrCancelError(ctx, address)
 	}
-	if why := login.Explain(err); why != "" {
+	if why := login.ExplainAuthError(err); why != "" {
 		return fmt.Errorf("what answers at %s %s", address, why)
 	}
 	var dnsErr *net.DNSError
@@ -94,39 +94,40 @@ func checkReachable(ctx context.Context, address string, credentials login.Login
 	return fmt.Errorf("no broker answers at %s: %w", address, err)
 }
 
-// contextError returns a timeout message if ctx passed its deadline, and ctx.Err() otherwise.
-func contextError(ctx context.Context, address string) error {
+// timeoutOrCancelError returns a timeout message if ctx passed its deadline, and ctx.Err() otherwise.
+func timeoutOrCancelError(ctx context.Context, address string) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return fmt.Errorf("the cluster at %s did not answer in time", address)
 	}
 	return ctx.Err()
 }
 
-// A fetcher holds the clients and the partial result of one Fetch call.
-type fetcher struct {
-	client          *kgo.Client
-	admin           *kadm.Client
-	credentials     login.Login
-	cluster         *Cluster
-	brokerAddresses map[int32]string // HOST:PORT by broker ID
-	firstSampleAt   time.Time        // when the log end offsets were first requested
-	// clusterAccessDenied is set if the user may not describe the cluster. Topics and groups that
-	// the user may not describe are then omitted from responses without an error.
+// A clusterFetcher holds the clients and the partial result of one Fetch call.
+type clusterFetcher struct {
+	client                *kgo.Client
+	admin                 *kadm.Client
+	credentials           login.Login
+	cluster               *Cluster
+	brokerAddresses       map[int32]string // HOST:PORT by broker ID
+	endOffsetsFirstReadAt time.Time        // when the log end offsets were first requested
+	// clusterAccessDenied is set if ACLs do not allow the user to describe the cluster. In that
+	// case topics and groups may be hidden too, because brokers silently omit unauthorized ones
+	// from responses.
 	clusterAccessDenied bool
 }
 
 // fetchMetadata reads the data that every description needs: the supported API versions, the
 // brokers and the topics.
-func (f *fetcher) fetchMetadata(ctx context.Context) error {
+func (f *clusterFetcher) fetchMetadata(ctx context.Context) error {
 	c := f.cluster
 	req := kmsg.NewPtrApiVersionsRequest()
 	req.ClientSoftwareName, req.ClientSoftwareVersion = "kafkasim", "1"
 	if _, err := f.client.SeedBrokers()[0].Request(ctx, req); err != nil {
-		return f.firstRequestError(ctx, err)
+		return f.explainFirstRequestError(ctx, err)
 	}
 	metadata, err := f.admin.Metadata(ctx)
 	if err != nil {
-		return f.firstRequestError(ctx, err)
+		return f.explainFirstRequestError(ctx, err)
 	}
 	c.ID = metadata.Cluster
 	for _, b := range metadata.Brokers {
@@ -154,25 +155,25 @@ func (f *fetcher) fetchMetadata(ctx context.Context) error {
 	return f.fetchVersions(ctx)
 }
 
-// firstRequestError explains why an initial request failed: either the server is not a Kafka
+// explainFirstRequestError explains why an initial request failed: either the server is not a Kafka
 // broker, or it requires different credentials.
-func (f *fetcher) firstRequestError(ctx context.Context, err error) error {
+func (f *clusterFetcher) explainFirstRequestError(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
-		return contextError(ctx, f.cluster.Address)
+		return timeoutOrCancelError(ctx, f.cluster.Address)
 	}
 	var netErr net.Error
 	if errors.As(err, &netErr) && netErr.Timeout() || errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("what listens at %s did not answer a request of Kafka's within %v: is it a broker?", f.cluster.Address, brokerTimeout)
 	}
-	if why := login.Explain(err); why != "" {
+	if why := login.ExplainAuthError(err); why != "" {
 		return fmt.Errorf("what answers at %s %s", f.cluster.Address, why)
 	}
 	return fmt.Errorf("what answers at %s does not speak Kafka's protocol, or wants another security.protocol than %s, which --command-config FILE says as for Kafka's own tools (%w)",
-		f.cluster.Address, f.credentials.Protocol(), err)
+		f.cluster.Address, f.credentials.SecurityProtocol(), err)
 }
 
 // fetchVersions reads each broker's API versions and finalized feature levels.
-func (f *fetcher) fetchVersions(ctx context.Context) error {
+func (f *clusterFetcher) fetchVersions(ctx context.Context) error {
 	c := f.cluster
 	all, err := f.admin.ApiVersions(ctx)
 	if err != nil {
@@ -185,13 +186,13 @@ func (f *fetcher) fetchVersions(ctx context.Context) error {
 		if guess := v.VersionGuess(); c.SoftwareVersion == "" {
 			c.SoftwareVersion = guess
 		} else if c.SoftwareVersion != guess {
-			c.Unavailable = append(c.Unavailable, fmt.Sprintf("one version for all: broker %d seems to run %s, others %s", v.NodeID, guess, c.SoftwareVersion))
+			c.FetchProblems = append(c.FetchProblems, fmt.Sprintf("one version for all: broker %d seems to run %s, others %s", v.NodeID, guess, c.SoftwareVersion))
 		}
 		raw := v.Raw()
 		if raw == nil || raw.FinalizedFeaturesEpoch < 0 {
 			continue
 		}
-		c.ELRVersion = 0 // brokers omit features at level 0
+		c.ELRVersion = 0 // ELR is off unless listed: brokers omit features at level 0
 		for _, feature := range raw.FinalizedFeatures {
 			switch feature.Name {
 			case "metadata.version":
@@ -206,24 +207,24 @@ func (f *fetcher) fetchVersions(ctx context.Context) error {
 
 // unreachableBrokerError returns the error for a broker that appears in the metadata but does not
 // respond, typically because its advertised address is meant for another network.
-func (f *fetcher) unreachableBrokerError(ctx context.Context, id int32, err error) error {
+func (f *clusterFetcher) unreachableBrokerError(ctx context.Context, id int32, err error) error {
 	if ctx.Err() != nil {
-		return contextError(ctx, f.cluster.Address)
+		return timeoutOrCancelError(ctx, f.cluster.Address)
 	}
 	return fmt.Errorf("the cluster says that broker %d is at %s, where it does not answer from here: %w", id, f.brokerAddresses[id], err)
 }
 
-// handleRequestError records that a detail could not be fetched. It returns an error only if ctx is
-// done.
-func (f *fetcher) handleRequestError(ctx context.Context, what string, err error) error {
+// handleRequestError adds a failed request to Cluster.FetchProblems, so that fetching can continue.
+// It returns an error only if ctx is done.
+func (f *clusterFetcher) handleRequestError(ctx context.Context, what string, err error) error {
 	if ctx.Err() != nil {
-		return contextError(ctx, f.cluster.Address)
+		return timeoutOrCancelError(ctx, f.cluster.Address)
 	}
 	f.recordUnavailable(what, err)
 	return nil
 }
 
-func (f *fetcher) recordUnavailable(what string, err error) {
+func (f *clusterFetcher) recordUnavailable(what string, err error) {
 	why := err.Error()
 	switch {
 	case errors.Is(err, io.EOF):
@@ -234,23 +235,23 @@ func (f *fetcher) recordUnavailable(what string, err error) {
 	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.GroupAuthorizationFailed):
 		why = "no ACL lets this user describe them"
 	}
-	f.cluster.Unavailable = append(f.cluster.Unavailable, what+": "+why)
+	f.cluster.FetchProblems = append(f.cluster.FetchProblems, what+": "+why)
 }
 
-// resampleEndOffsets reads the log end offsets a second time, sampleInterval after the first
-// sample.
-func (f *fetcher) resampleEndOffsets(ctx context.Context, sampleInterval time.Duration) error {
+// resampleEndOffsets reads the log end offsets a second time, sampleInterval after they were first
+// read.
+func (f *clusterFetcher) resampleEndOffsets(ctx context.Context, sampleInterval time.Duration) error {
 	select {
 	case <-ctx.Done():
-		return contextError(ctx, f.cluster.Address)
-	case <-time.After(sampleInterval - time.Since(f.firstSampleAt)):
+		return timeoutOrCancelError(ctx, f.cluster.Address)
+	case <-time.After(sampleInterval - time.Since(f.endOffsetsFirstReadAt)):
 	}
-	elapsed := time.Since(f.firstSampleAt)
+	elapsed := time.Since(f.endOffsetsFirstReadAt)
 	ends, err := f.admin.ListEndOffsets(ctx, f.userTopicNames()...)
 	if err != nil {
 		return f.handleRequestError(ctx, "the ends of the logs, the second time", err)
 	}
-	f.cluster.SampleInterval = elapsed.Round(time.Millisecond)
+	f.cluster.OffsetSampleInterval = elapsed.Round(time.Millisecond)
 	for i := range f.cluster.Topics {
 		t := &f.cluster.Topics[i]
 		for p := range t.Partitions {

@@ -81,12 +81,12 @@ func TestFetchDescribesTopicsAndGroups(t *testing.T) {
 	}
 	totalLag := int64(0)
 	for _, l := range g.Lag {
-		totalLag += l.Records
+		totalLag += l.LagRecords
 	}
 	if totalLag != 5 {
 		t.Errorf("the group is %d records behind, want 5", totalLag)
 	}
-	text, err := c.Scenario()
+	text, err := c.ScenarioYAML()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,9 +126,9 @@ func TestFetchSendsOnlyReadRequests(t *testing.T) {
 // userTopics returns the cluster's non-internal topics.
 func (c *Cluster) userTopics() []*Topic { return (&scenarioWriter{cluster: c}).userTopics() }
 
-// TestSecondOffsetSampleYieldsRates checks that rates are derived from the records produced between
-// the two samples, and that the scenario is valid without edits.
-func TestSecondOffsetSampleYieldsRates(t *testing.T) {
+// TestProduceRatesAreDerivedFromTwoEndOffsetReadings checks that produce rates are computed from
+// the growth of the log end offsets, and that the generated scenario is valid without edits.
+func TestProduceRatesAreDerivedFromTwoEndOffsetReadings(t *testing.T) {
 	address, client := startFakeCluster(t)
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan struct{})
@@ -145,7 +145,7 @@ func TestSecondOffsetSampleYieldsRates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := c.Scenario()
+	text, err := c.ScenarioYAML()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,7 +193,7 @@ func TestFetchExplainsConnectionErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	web := startTCPServer(t, func(conn net.Conn) { _, _ = conn.Write([]byte("HTTP/1.1 400 Bad Request\r\n\r\n")) })
-	closing := startTCPServer(t, func(conn net.Conn) { _ = conn.Close() }) // like a broker that requires TLS
+	closing := startTCPServer(t, func(conn net.Conn) { _ = conn.Close() }) // closes at once, as a TLS listener does for a plaintext client
 	silent := startTCPServer(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) })
 	for _, c := range []struct{ name, address, want string }{
 		{"nobody listens", closed, "no broker answers at " + closed + ": the connection is refused"},

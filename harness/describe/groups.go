@@ -11,13 +11,13 @@ func (w *scenarioWriter) writeConsumers() {
 	hasGroups := false
 	for i := range w.cluster.Groups {
 		g := &w.cluster.Groups[i]
-		topics := w.groupTopics(g)
+		topics := w.userTopicsOfGroup(g)
 		if len(g.Members) == 0 || len(topics) == 0 {
 			lines = append(lines, w.omittedGroupComment(g, topics))
 			continue
 		}
 		hasGroups = true
-		lines = append(lines, w.groupLines(g, topics)...)
+		lines = append(lines, w.consumerGroupYAMLLines(g, topics)...)
 	}
 	if hasGroups {
 		w.writeLine("\nconsumers:")
@@ -29,8 +29,9 @@ func (w *scenarioWriter) writeConsumers() {
 	}
 }
 
-// groupTopics returns the topics of a group that are included in the scenario.
-func (w *scenarioWriter) groupTopics(g *Group) []string {
+// userTopicsOfGroup returns the topics that a consumer group reads and that the generated scenario
+// includes.
+func (w *scenarioWriter) userTopicsOfGroup(g *Group) []string {
 	userTopics := w.userTopics()
 	var names []string
 	for _, name := range g.Topics {
@@ -57,18 +58,18 @@ func (w *scenarioWriter) omittedGroupComment(g *Group, topics []string) string {
 	return text + "."
 }
 
-// groupLines returns the YAML lines for one consumer group.
-func (w *scenarioWriter) groupLines(g *Group, topics []string) []string {
+// consumerGroupYAMLLines returns the YAML lines for one consumer group.
+func (w *scenarioWriter) consumerGroupYAMLLines(g *Group, topics []string) []string {
 	name := w.sanitizeName("group", g.Name)
 	var lines []string
 	if strings.Trim(name, `"`) != g.Name {
 		lines = append(lines, fmt.Sprintf("  # The group is called %q there.", sanitizeLine(g.Name)))
 	}
-	processing := w.processingLine(g, topics)
+	processing := w.processingTimeYAMLLine(g, topics)
 	for i, t := range topics {
 		topics[i] = quoteIfNeeded(t)
 	}
-	protocol, remark := protocolOf(g)
+	protocol, remark := rebalanceProtocolOf(g)
 	client := "client: java  # a guess: java or franz-go"
 	if slices.ContainsFunc(g.Members, func(m Member) bool { return m.ClientID == "kgo" }) {
 		client = "client: franz-go  # by its client id"
@@ -94,9 +95,9 @@ func (w *scenarioWriter) groupLines(g *Group, topics []string) []string {
 	return lines
 }
 
-// protocolOf returns the scenario name of a group's rebalance protocol and an optional trailing
-// YAML comment.
-func protocolOf(g *Group) (protocol, remark string) {
+// rebalanceProtocolOf returns the value of the scenario's protocol key for a consumer group, and an
+// optional trailing YAML comment.
+func rebalanceProtocolOf(g *Group) (protocol, remark string) {
 	switch {
 	case g.UsesConsumerProtocol:
 		return "consumer", "  # KIP-848"
@@ -117,14 +118,14 @@ func describeLag(g *Group) string {
 	}
 	total, largest := int64(0), g.Lag[0]
 	for _, l := range g.Lag {
-		total += l.Records
-		if l.Records > largest.Records {
+		total += l.LagRecords
+		if l.LagRecords > largest.LagRecords {
 			largest = l
 		}
 	}
 	text := fmt.Sprintf("its commits are %d records behind", total)
 	if total > 0 && len(g.Lag) > 1 {
-		text += fmt.Sprintf(", %d of them in %s-%d", largest.Records, largest.Topic, largest.Partition)
+		text += fmt.Sprintf(", %d of them in %s-%d", largest.LagRecords, largest.Topic, largest.Partition)
 	}
 	return text
 }

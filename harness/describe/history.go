@@ -16,14 +16,15 @@ import (
 	"github.com/kafkasim/kafkasim/harness/monitor"
 )
 
-// maxTracedTopics is the number of topics whose rate follows the measured time series. The
-// remaining topics are a small part of the load and get their mean rate.
-const maxTracedTopics = 50
+// maxTopicsWithRateSeries is the maximum number of topics whose produce rate in the generated
+// scenario follows the measured time series. The other topics carry little of the load, so each
+// gets a constant rate equal to its mean.
+const maxTopicsWithRateSeries = 50
 
 // FetchHistory reads the cluster's recent metrics from Prometheus. labels selects the cluster's
 // series; "" selects all series.
 func (c *Cluster) FetchHistory(ctx context.Context, p *monitor.Prometheus, labels string, window time.Duration) error {
-	q := monitor.HistoryRequest{Until: c.FetchedAt, Duration: window, BrokerCount: len(c.Brokers), Labels: labels}
+	q := monitor.HistoryRequest{Until: c.FetchedAt, Duration: window, BrokerCount: len(c.Brokers), LabelMatchers: labels}
 	for i := range c.Topics {
 		q.Topics = append(q.Topics, c.Topics[i].Name)
 	}
@@ -34,7 +35,7 @@ func (c *Cluster) FetchHistory(ctx context.Context, p *monitor.Prometheus, label
 	if err != nil {
 		return err
 	}
-	c.History, c.Unavailable, c.Warnings = history, append(c.Unavailable, history.MissingData...), history.Warnings
+	c.MetricHistory, c.FetchProblems, c.HistoryWarnings = history, append(c.FetchProblems, history.MissingData...), history.Warnings
 	return nil
 }
 
@@ -47,14 +48,14 @@ func (c *Cluster) HistoryCSV() []byte {
 			header, columns = append(header, fmt.Sprintf("%s{%s=%q}", metric, label, name)), append(columns, series[name])
 		}
 	}
-	add("records/s in", "topic", c.History.Traffic)
-	add("lag", "consumergroup", c.History.LagPerStep())
-	add("members", "consumergroup", c.History.Members)
+	add("records/s in", "topic", c.MetricHistory.RecordRateByTopic)
+	add("lag", "consumergroup", c.MetricHistory.LagPerStep())
+	add("members", "consumergroup", c.MetricHistory.MemberCountByGroup)
 	var out bytes.Buffer
 	w := csv.NewWriter(&out) // writes to a bytes.Buffer cannot fail
 	_ = w.Write(header)
-	for i := range c.History.Len() {
-		row := []string{c.History.Start.Add(time.Duration(i) * c.History.Step).UTC().Format(time.RFC3339)}
+	for i := range c.MetricHistory.Len() {
+		row := []string{c.MetricHistory.Start.Add(time.Duration(i) * c.MetricHistory.Step).UTC().Format(time.RFC3339)}
 		for _, column := range columns {
 			cell := ""
 			if v := column[i]; !math.IsNaN(v) {
@@ -68,8 +69,8 @@ func (c *Cluster) HistoryCSV() []byte {
 	return out.Bytes()
 }
 
-// mean returns the mean of the values that are not NaN. known is false if there are none.
-func mean(values []float64) (m float64, known bool) {
+// meanIgnoringNaN returns the mean of the values that are not NaN. known is false if there are none.
+func meanIgnoringNaN(values []float64) (m float64, known bool) {
 	n := 0
 	for _, v := range values {
 		if !math.IsNaN(v) {
@@ -80,13 +81,13 @@ func mean(values []float64) (m float64, known bool) {
 	return m / float64(max(1, n)), n > 0
 }
 
-// historicalRate returns the YAML rate line for a topic, based on Prometheus data. hasHistory is
+// rateLineFromHistory returns the YAML rate line for a topic, based on Prometheus data. hasHistory is
 // false if there is no data for the topic, and rate is "" if there is no data or no traffic.
-func (w *scenarioWriter) historicalRate(t *Topic) (rate string, hasHistory bool) {
-	if w.cluster.History == nil {
+func (w *scenarioWriter) rateLineFromHistory(t *Topic) (rate string, hasHistory bool) {
+	if w.cluster.MetricHistory == nil {
 		return "", false
 	}
-	average, known := mean(w.cluster.History.Traffic[t.Name])
+	average, known := meanIgnoringNaN(w.cluster.MetricHistory.RecordRateByTopic[t.Name])
 	switch {
 	case !known:
 		return "", false
@@ -99,22 +100,22 @@ func (w *scenarioWriter) historicalRate(t *Topic) (rate string, hasHistory bool)
 	}
 }
 
-// busiestTopics returns up to maxTracedTopics topic names, in order of decreasing mean rate.
+// busiestTopics returns up to maxTopicsWithRateSeries topic names, in order of decreasing mean rate.
 func (w *scenarioWriter) busiestTopics() []string {
-	names := slices.Sorted(maps.Keys(w.cluster.History.Traffic))
+	names := slices.Sorted(maps.Keys(w.cluster.MetricHistory.RecordRateByTopic))
 	slices.SortStableFunc(names, func(a, b string) int {
-		one, _ := mean(w.cluster.History.Traffic[a])
-		other, _ := mean(w.cluster.History.Traffic[b])
+		one, _ := meanIgnoringNaN(w.cluster.MetricHistory.RecordRateByTopic[a])
+		other, _ := meanIgnoringNaN(w.cluster.MetricHistory.RecordRateByTopic[b])
 		return cmp.Compare(other, one)
 	})
-	return names[:min(len(names), maxTracedTopics)]
+	return names[:min(len(names), maxTopicsWithRateSeries)]
 }
 
-// processingLine returns the YAML line for a group's processing time per record, estimated from the
+// processingTimeYAMLLine returns the YAML line for a group's processing time per record, estimated from the
 // group's lag history where possible.
-func (w *scenarioWriter) processingLine(g *Group, topics []string) string {
+func (w *scenarioWriter) processingTimeYAMLLine(g *Group, topics []string) string {
 	const guess = "processing: {time: 0.5 ms, distribution: exponential}  # a guess: the application's work on a record"
-	if w.cluster.History == nil {
+	if w.cluster.MetricHistory == nil {
 		return guess
 	}
 	partitions := 0
@@ -123,12 +124,12 @@ func (w *scenarioWriter) processingLine(g *Group, topics []string) string {
 			partitions += len(t.Partitions)
 		}
 	}
-	work, known := w.cluster.History.EstimateProcessingTime(g.Name, topics, len(g.Members), partitions)
+	estimate, known := w.cluster.MetricHistory.EstimateProcessingTime(g.Name, topics, len(g.Members), partitions)
 	if !known {
 		return guess + "; its lag never fell for long enough to tell"
 	}
 	return fmt.Sprintf("processing: {time: %s, distribution: exponential}  # from %s in which its lag fell: %s to %s",
-		formatDuration(work.Median), formatDuration(work.ObservedFor), formatDuration(work.P5), formatDuration(work.P95))
+		formatDuration(estimate.Median), formatDuration(estimate.ObservedFor), formatDuration(estimate.P5), formatDuration(estimate.P95))
 }
 
 // formatDuration formats a duration with three significant digits in scenario syntax.

@@ -24,8 +24,8 @@ func (s *securedCluster) checkLogins() {
 	const bearer = "sasl.mechanism=OAUTHBEARER\nsasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required "
 	for _, c := range []struct {
 		name, config, wantErr string
-		topics                int
-		unavailable           string
+		wantTopicCount        int
+		wantFetchProblem      string
 	}{
 		{"PLAIN", s.clientProperties("PLAIN", "admin", password), "", 6, ""},
 		{"SCRAM-SHA-256", s.clientProperties("SCRAM-SHA-256", "admin", password), "", 6, ""},
@@ -39,7 +39,7 @@ func (s *securedCluster) checkLogins() {
 		{"no TLS", "", "wants another security.protocol than PLAINTEXT", 0, ""},
 	} {
 		s.Run(c.name, func(t *testing.T) {
-			l, err := login.Read("client.properties", []byte(c.config), os.ReadFile)
+			l, err := login.ParseClientProperties("client.properties", []byte(c.config), os.ReadFile)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -53,15 +53,15 @@ func (s *securedCluster) checkLogins() {
 			if err != nil {
 				t.Fatal(err)
 			}
-			text, err := found.Scenario()
+			text, err := found.ScenarioYAML()
 			if err != nil {
 				t.Fatal(err)
 			}
-			if len(found.userTopics()) != c.topics || len(found.Brokers) != 3 || strings.Contains(string(text), "hunter2") {
+			if len(found.userTopics()) != c.wantTopicCount || len(found.Brokers) != 3 || strings.Contains(string(text), "hunter2") {
 				t.Errorf("%d brokers, topics %v in\n%s", len(found.Brokers), found.userTopics(), text)
 			}
-			if unavailable := strings.Join(found.Unavailable, "\n"); (unavailable == "") != (c.unavailable == "") || !strings.Contains(unavailable, c.unavailable) {
-				t.Errorf("unknown: %s", unavailable)
+			if wantFetchProblem := strings.Join(found.FetchProblems, "\n"); (wantFetchProblem == "") != (c.wantFetchProblem == "") || !strings.Contains(wantFetchProblem, c.wantFetchProblem) {
+				t.Errorf("unknown: %s", wantFetchProblem)
 			}
 		})
 	}

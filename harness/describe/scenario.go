@@ -10,14 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
-// ratePlaceholder marks a rate that the user must fill in. A scenario that contains it fails
-// validation with the message that the value is not a rate.
+// ratePlaceholder is written in place of a produce rate that the user must fill in. Until it is
+// replaced, the scenario fails validation with an "is not a rate" error.
 const ratePlaceholder = "rate: fill-in"
 
-// Scenario formats the cluster as a scenario file. The file is ready to run if the log end offsets
-// were sampled twice; otherwise its rates are placeholders. Scenario returns an error if the
-// cluster cannot be expressed as a valid scenario.
-func (c *Cluster) Scenario() ([]byte, error) {
+// ScenarioYAML formats the cluster as a scenario file. The file is ready to run if produce rates
+// were measured, by reading the log end offsets twice or from Prometheus; otherwise its rates are
+// placeholders. It returns an error if the cluster cannot be expressed as a valid scenario.
+func (c *Cluster) ScenarioYAML() ([]byte, error) {
 	w := &scenarioWriter{cluster: c}
 	w.collectBrokerIDs()
 	w.writeHeader()
@@ -62,8 +62,8 @@ func (w *scenarioWriter) collectBrokerIDs() {
 	w.brokerIDs = slices.Compact(w.brokerIDs)
 }
 
-// brokerNumber maps a Kafka broker ID to the broker's 1-based number in the scenario.
-func (w *scenarioWriter) brokerNumber(id int32) int {
+// scenarioBrokerNumber maps a Kafka broker ID to the broker's 1-based number in the scenario.
+func (w *scenarioWriter) scenarioBrokerNumber(id int32) int {
 	i, _ := slices.BinarySearch(w.brokerIDs, id)
 	return i + 1
 }
@@ -77,16 +77,16 @@ func (w *scenarioWriter) writeHeader() {
 	w.writeLine("# The Kafka cluster at %s%s as it was on %s.", c.Address, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
 	w.writeLine("# No cluster tells everything: check what is marked as a guess, and fill in what is")
 	w.writeLine("# marked to be filled in; then `kafkasim run` predicts what it would do.")
-	for _, text := range c.Unavailable {
+	for _, text := range c.FetchProblems {
 		w.writeLine("# Unknown: %s.", sanitizeLine(text))
 	}
-	for _, text := range c.Warnings {
+	for _, text := range c.HistoryWarnings {
 		w.writeLine("# Warning: %s.", sanitizeLine(text))
 	}
 	w.writeLine("scenario: found")
 	w.writeLine("description: The cluster at %s.", c.Address)
-	if c.History != nil {
-		w.writeLine("duration: %s          # as Prometheus was asked for", formatDuration(c.History.Duration()))
+	if c.MetricHistory != nil {
+		w.writeLine("duration: %s          # as Prometheus was asked for", formatDuration(c.MetricHistory.Duration()))
 	} else {
 		w.writeLine("duration: 60 s          # how long the producers write")
 		w.writeLine("drain: 30 s             # how long to wait afterwards for what is under way")
@@ -123,7 +123,7 @@ func (w *scenarioWriter) writeBrokers() {
 	}
 	for _, id := range w.brokerIDs {
 		if _, here := racks[id]; !here {
-			w.writeLine("  # Broker %d (id %d) has replicas and was not there.", w.brokerNumber(id), id)
+			w.writeLine("  # Broker %d (id %d) has replicas and was not there.", w.scenarioBrokerNumber(id), id)
 		}
 	}
 	if !w.hasRacks() {
@@ -157,7 +157,7 @@ func (w *scenarioWriter) hasSequentialIDs() bool {
 }
 
 func (w *scenarioWriter) writeControllers() {
-	voters := w.cluster.Voters
+	voters := w.cluster.QuorumVoterIDs
 	if voters == nil {
 		w.writeLine("  controllers: 1  # a guess: dedicated ones, or 0 if brokers are the controllers")
 		return
@@ -252,8 +252,8 @@ func (w *scenarioWriter) writeExampleFaults() {
 	w.writeLine("\n# What breaks, and what must hold:")
 	w.writeLine("# faults:")
 	at, duration := "20 s", "20 s"
-	if w.cluster.History != nil {
-		at, duration = formatDuration(w.cluster.History.Duration()/2), "10 min"
+	if w.cluster.MetricHistory != nil {
+		at, duration = formatDuration(w.cluster.MetricHistory.Duration()/2), "10 min"
 	}
 	w.writeLine("#   - {at: %s, kind: broker_crash, target: %s, duration: %s}", at, target, duration)
 	w.writeLine("# objectives:")

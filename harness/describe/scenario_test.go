@@ -35,13 +35,13 @@ func typicalCluster() *Cluster {
 	c := &Cluster{
 		Address: "kafka.example:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), ID: "abc",
 		SoftwareVersion: "v4.3", MetadataVersion: 30, ELRVersion: 1,
-		Brokers: []Broker{{ID: 1}, {ID: 2}, {ID: 3}}, Voters: []int32{101},
+		Brokers: []Broker{{ID: 1}, {ID: 2}, {ID: 3}}, QuorumVoterIDs: []int32{101},
 		Topics: []Topic{roundRobinTopic("events", 3, 3, 1, 2, 3)},
 		Groups: []Group{{
 			Name: "billing", Assignor: "range", State: "Stable", Members: []Member{{ClientID: "app-1"}, {ClientID: "app-2"}},
 			Topics: []string{"events"}, Lag: []PartitionLag{{"events", 0, 0}, {"events", 1, 12}, {"events", 2, 3}},
 		}},
-		SampleInterval: 10 * time.Second,
+		OffsetSampleInterval: 10 * time.Second,
 	}
 	for p := range c.Topics[0].Partitions {
 		c.Topics[0].Partitions[p].SecondEndOffset = 1000 + int64(p+1)*5000
@@ -49,8 +49,8 @@ func typicalCluster() *Cluster {
 	return c
 }
 
-// unusualCluster returns a cluster with the features that a scenario expresses differently or
-// cannot express at all.
+// unusualCluster returns a cluster with features that a scenario file cannot express directly, such
+// as non-sequential broker IDs, a reassignment in progress and group names with spaces.
 func unusualCluster() *Cluster {
 	moving := roundRobinTopic("moving", 4, 2, 7, 12, 1001)
 	moving.Partitions[2].Replicas = []int32{7, 12, 1001}
@@ -83,39 +83,40 @@ func unusualCluster() *Cluster {
 			{Name: "left\nlong ago", State: "Empty", Topics: []string{"moving"}, Lag: []PartitionLag{{"moving", 0, 77}}},
 			{Name: "elsewhere", State: "Stable", Assignor: "range", Members: []Member{{}}, Topics: []string{"of-another"}},
 		},
-		Unavailable: []string{"the controllers: CLUSTER_AUTHORIZATION_FAILED: no\nway"},
+		FetchProblems: []string{"the controllers: CLUSTER_AUTHORIZATION_FAILED: no\nway"},
 	}
 }
 
-// clusterWithHistory returns a cluster with 24 hours of Prometheus data: 600 records/s of traffic,
+// clusterWithMetricHistory returns a cluster with 24 hours of Prometheus data: 600 records/s of traffic,
 // and a two-member group that was down and then consumed 1,000 records/s.
-func clusterWithHistory() *Cluster {
+func clusterWithMetricHistory() *Cluster {
 	c := typicalCluster()
 	c.Topics = append(c.Topics, roundRobinTopic("idle", 3, 3, 1, 2, 3))
-	c.HistoryFile, c.History = "mine.measured.csv", &monitor.History{Start: c.FetchedAt.Add(-24 * time.Hour), Step: 5 * time.Minute}
-	rates, none, lag := make([]float64, c.History.Len()), make([]float64, c.History.Len()), make([]float64, 5*c.History.Len())
+	c.HistoryFile, c.MetricHistory = "mine.measured.csv", &monitor.History{Start: c.FetchedAt.Add(-24 * time.Hour), Step: 5 * time.Minute}
+	rates, none, lag := make([]float64, c.MetricHistory.Len()), make([]float64, c.MetricHistory.Len()), make([]float64, 5*c.MetricHistory.Len())
 	for i := range rates {
 		rates[i] = 600
 	}
 	for i := range 60 { // one lag sample per minute
 		lag[300+i] = float64(60-i) * 400 * 60
 	}
-	c.History.Traffic = map[string][]float64{"events": rates, "idle": none}
-	c.History.Lag = map[string][]float64{"billing": lag}
+	c.MetricHistory.RecordRateByTopic = map[string][]float64{"events": rates, "idle": none}
+	c.MetricHistory.LagByGroup = map[string][]float64{"billing": lag}
 	return c
 }
 
 // TestScenarioMatchesGoldenFiles compares generated scenarios with golden files (GOLDEN=update
-// rewrites them). It also checks that placeholder rates are their only validation errors.
+// rewrites them). It also checks that the scenarios have no validation errors other than the rates
+// left for the user to fill in.
 func TestScenarioMatchesGoldenFiles(t *testing.T) {
-	empty := &Cluster{Address: "localhost:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), SoftwareVersion: "v4.0", MetadataVersion: 25, Brokers: []Broker{{ID: 0}}, Voters: []int32{0}}
+	empty := &Cluster{Address: "localhost:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), SoftwareVersion: "v4.0", MetadataVersion: 25, Brokers: []Broker{{ID: 0}}, QuorumVoterIDs: []int32{0}}
 	for _, c := range []struct {
 		name             string
 		cluster          *Cluster
 		wantPlaceholders int
-	}{{"plain", typicalCluster(), 0}, {"odd", unusualCluster(), 3}, {"empty", empty, 0}, {"watched", clusterWithHistory(), 0}} {
+	}{{"plain", typicalCluster(), 0}, {"odd", unusualCluster(), 3}, {"empty", empty, 0}, {"watched", clusterWithMetricHistory(), 0}} {
 		t.Run(c.name, func(t *testing.T) {
-			text, err := c.cluster.Scenario()
+			text, err := c.cluster.ScenarioYAML()
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -169,11 +170,11 @@ func TestScenarioDescribesControllerQuorum(t *testing.T) {
 		{[]int32{101, 102}, "controllers: 2  # dedicated ones: 101, 102; a guess: one in each rack in turn"},
 	} {
 		cluster := typicalCluster()
-		cluster.Voters = c.voters
+		cluster.QuorumVoterIDs = c.voters
 		if len(c.voters) == 2 {
 			cluster.Brokers[0].Rack = "a"
 		}
-		text, err := cluster.Scenario()
+		text, err := cluster.ScenarioYAML()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -183,14 +184,14 @@ func TestScenarioDescribesControllerQuorum(t *testing.T) {
 	}
 }
 
-// TestTwoBrokerScenarioLetsGroupsStart checks that the scenario keeps the offsets topic's
+// TestTwoBrokerScenarioKeepsOffsetsTopicReplicationFactor checks that the scenario keeps the offsets topic's
 // replication factor of 2, without which consumer groups could not start on two brokers.
-func TestTwoBrokerScenarioLetsGroupsStart(t *testing.T) {
+func TestTwoBrokerScenarioKeepsOffsetsTopicReplicationFactor(t *testing.T) {
 	cluster := typicalCluster()
 	offsets := roundRobinTopic("__consumer_offsets", 50, 2, 1, 2)
 	offsets.Internal = true
 	cluster.Brokers, cluster.Topics = cluster.Brokers[:2], []Topic{roundRobinTopic("events", 3, 2, 1, 2), offsets}
-	text, err := cluster.Scenario()
+	text, err := cluster.ScenarioYAML()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -201,9 +202,9 @@ func TestTwoBrokerScenarioLetsGroupsStart(t *testing.T) {
 	}
 }
 
-// TestDetectVersion checks that the version comes from the software version, then from
-// metadata.version, then from a default, and that an unmodelled release maps to the nearest
-// modelled one.
+// TestDetectVersion checks that the Kafka version is taken from the brokers' software version,
+// falling back to metadata.version and then to a default. A release that is not modelled maps to
+// the nearest modelled release.
 func TestDetectVersion(t *testing.T) {
 	for _, c := range []struct {
 		software string
@@ -239,7 +240,7 @@ func TestScenarioIsValidForArbitraryNames(t *testing.T) {
 	}
 	for i := range 300 {
 		c := typicalCluster()
-		c.ID, c.SoftwareVersion, c.Unavailable = word(), word(), []string{word()}
+		c.ID, c.SoftwareVersion, c.FetchProblems = word(), word(), []string{word()}
 		for b := range c.Brokers {
 			c.Brokers[b].Rack = word()
 			c.Brokers[b].Settings = []Setting{{Name: "num.io.threads", Value: word()}, {Name: "x" + sanitizeLine(word()), Value: word()}}
@@ -248,7 +249,7 @@ func TestScenarioIsValidForArbitraryNames(t *testing.T) {
 		for range 3 {
 			c.Groups = append(c.Groups, Group{Name: word(), Assignor: word(), State: word(), Members: make([]Member, s.IntN(2)), Topics: []string{"events"}})
 		}
-		if _, err := c.Scenario(); err != nil {
+		if _, err := c.ScenarioYAML(); err != nil {
 			t.Fatalf("case %d: %v\n%s", i, err, fmt.Sprintf("%+v", c))
 		}
 	}

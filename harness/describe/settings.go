@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// writeBrokerConfig writes the cluster's config section. It uses the most common value of each
-// setting and lists deviating brokers in comments.
+// writeBrokerConfig writes the broker config section of the scenario. For each setting it writes
+// the value that most brokers have, and lists brokers with another value in a YAML comment.
 func (w *scenarioWriter) writeBrokerConfig() {
 	var lines []string
 	omitted := 0
@@ -18,9 +18,9 @@ func (w *scenarioWriter) writeBrokerConfig() {
 			omitted++
 			continue
 		}
-		lines = append(lines, w.brokerSettingLines(name)...)
+		lines = append(lines, w.brokerSettingYAMLLines(name)...)
 	}
-	lines = append(lines, w.offsetsTopicLines()...)
+	lines = append(lines, w.offsetsTopicConfigLines()...)
 	if slices.ContainsFunc(lines, func(l string) bool { return !strings.HasPrefix(l, "#") }) {
 		w.writeLine("  config:")
 	} else {
@@ -50,9 +50,9 @@ func (w *scenarioWriter) brokerSettingNames() []string {
 	return slices.Compact(names)
 }
 
-// brokerSettingLines returns the YAML lines for one broker setting, or nil if its value is
+// brokerSettingYAMLLines returns the YAML lines for one broker setting, or nil if its value is
 // sensitive.
-func (w *scenarioWriter) brokerSettingLines(name string) []string {
+func (w *scenarioWriter) brokerSettingYAMLLines(name string) []string {
 	values := make([]string, len(w.cluster.Brokers)) // per broker; "" means Kafka's default
 	counts := map[string]int{}
 	for i := range w.cluster.Brokers {
@@ -73,16 +73,16 @@ func (w *scenarioWriter) brokerSettingLines(name string) []string {
 	}
 	line := "# " + name + " is Kafka's default"
 	if mostCommon != "" {
-		line = settingLine(name, mostCommon, kafkaconfig.ValidateBrokerSetting(name, mostCommon))
+		line = settingYAMLLine(name, mostCommon, kafkaconfig.ValidateBrokerSetting(name, mostCommon))
 	}
 	var others []string
 	for i, v := range values {
 		switch {
 		case v == mostCommon:
 		case v == "":
-			others = append(others, fmt.Sprintf("broker %d has Kafka's default", w.brokerNumber(w.cluster.Brokers[i].ID)))
+			others = append(others, fmt.Sprintf("broker %d has Kafka's default", w.scenarioBrokerNumber(w.cluster.Brokers[i].ID)))
 		default:
-			others = append(others, fmt.Sprintf("broker %d has %s", w.brokerNumber(w.cluster.Brokers[i].ID), v))
+			others = append(others, fmt.Sprintf("broker %d has %s", w.scenarioBrokerNumber(w.cluster.Brokers[i].ID), v))
 		}
 	}
 	if len(others) > 0 {
@@ -91,18 +91,18 @@ func (w *scenarioWriter) brokerSettingLines(name string) []string {
 	return []string{line}
 }
 
-// settingLine returns the YAML line for a setting, or a comment if scenarios do not support the
+// settingYAMLLine returns the YAML line for a setting, or a comment if scenarios do not support the
 // setting.
-func settingLine(name, value string, rejected error) string {
-	if rejected != nil {
+func settingYAMLLine(name, value string, validationErr error) string {
+	if validationErr != nil {
 		return fmt.Sprintf("# not modelled: %s = %s", name, value)
 	}
 	return name + ": " + value
 }
 
-// offsetsTopicLines returns config lines for the partition count and replication factor of
+// offsetsTopicConfigLines returns config lines for the partition count and replication factor of
 // __consumer_offsets, if they differ from Kafka's defaults and no broker setting covers them.
-func (w *scenarioWriter) offsetsTopicLines() []string {
+func (w *scenarioWriter) offsetsTopicConfigLines() []string {
 	i := slices.IndexFunc(w.cluster.Topics, func(t Topic) bool { return t.Name == "__consumer_offsets" })
 	if i < 0 || len(w.cluster.Topics[i].Partitions) == 0 {
 		return nil
@@ -121,7 +121,7 @@ func (w *scenarioWriter) offsetsTopicLines() []string {
 }
 
 // isDeploymentSetting reports whether a broker setting concerns addresses, directories, roles or
-// security. Such settings do not affect the cluster's behaviour, and some are confidential.
+// security. Such settings do not affect the simulation, and some are confidential.
 func isDeploymentSetting(name string) bool {
 	for _, prefix := range []string{
 		"listener", "advertised.", "inter.broker.listener", "controller.listener", "controller.quorum.voters",

@@ -40,7 +40,7 @@ func (w *scenarioWriter) writeReplicaAssignment(t *Topic) {
 		}
 		row := make([]string, rf)
 		for i, id := range p.Replicas {
-			row[i] = fmt.Sprint(w.brokerNumber(id))
+			row[i] = fmt.Sprint(w.scenarioBrokerNumber(id))
 		}
 		rows = append(rows, "["+strings.Join(row, ", ")+"]")
 	}
@@ -65,7 +65,7 @@ func (w *scenarioWriter) writeTopicConfig(t *Topic) {
 	slices.SortFunc(settings, func(a, b Setting) int { return strings.Compare(a.Name, b.Name) })
 	for _, s := range settings {
 		rejected := kafkaconfig.ValidateTopicSetting(s.Name, s.Value)
-		line := settingLine(s.Name, sanitizeLine(s.Value), rejected)
+		line := settingYAMLLine(s.Name, sanitizeLine(s.Value), rejected)
 		switch {
 		case s.Sensitive:
 		case rejected != nil:
@@ -88,7 +88,7 @@ func (w *scenarioWriter) writeProducers() {
 	w.writeLine("\n# Kafka knows who has written, not who writes: one producer stands for all of a topic's.")
 	var lines []string
 	for _, t := range w.userTopics() {
-		lines = append(lines, w.producerLines(t)...)
+		lines = append(lines, w.producerYAMLLines(t)...)
 	}
 	if !slices.ContainsFunc(lines, func(l string) bool { return strings.HasPrefix(l, "  - ") }) {
 		w.writeLine("producers: []")
@@ -100,23 +100,23 @@ func (w *scenarioWriter) writeProducers() {
 	}
 }
 
-func (w *scenarioWriter) producerLines(t *Topic) []string {
+func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
 	rate := ratePlaceholder + "       # records a second"
-	historyRate, hasHistory := w.historicalRate(t)
+	historyRate, hasHistory := w.rateLineFromHistory(t)
 	switch {
 	case hasHistory && historyRate == "":
-		return []string{fmt.Sprintf("  # Nobody wrote to %s within %s.", t.Name, formatDuration(w.cluster.History.Duration()))}
+		return []string{fmt.Sprintf("  # Nobody wrote to %s within %s.", t.Name, formatDuration(w.cluster.MetricHistory.Duration()))}
 	case hasHistory:
 		rate = historyRate
-	case w.cluster.SampleInterval > 0:
-		n, known := recordsBetweenSamples(t)
+	case w.cluster.OffsetSampleInterval > 0:
+		n, known := recordsBetweenOffsetSamples(t)
 		switch {
 		case !known:
 			return []string{fmt.Sprintf("  # Nobody could say where the logs of %s end.", t.Name)}
 		case n == 0:
-			return []string{fmt.Sprintf("  # Nobody wrote to %s within %v.", t.Name, w.cluster.SampleInterval)}
+			return []string{fmt.Sprintf("  # Nobody wrote to %s within %v.", t.Name, w.cluster.OffsetSampleInterval)}
 		}
-		rate = fmt.Sprintf("rate: %s         # %d records in %v", formatRate(float64(n)/w.cluster.SampleInterval.Seconds()), n, w.cluster.SampleInterval)
+		rate = fmt.Sprintf("rate: %s         # %d records in %v", formatRate(float64(n)/w.cluster.OffsetSampleInterval.Seconds()), n, w.cluster.OffsetSampleInterval)
 	}
 	size := "record_size: 1 KiB  # a guess"
 	if bytes, known := meanRecordSize(t); known {
@@ -134,9 +134,9 @@ func (w *scenarioWriter) producerLines(t *Topic) []string {
 	}
 }
 
-// recordsBetweenSamples returns the number of records appended to a topic between the two end
-// offset samples.
-func recordsBetweenSamples(t *Topic) (n int64, known bool) {
+// recordsBetweenOffsetSamples returns the number of records appended to a topic between the first
+// and second reading of its log end offsets.
+func recordsBetweenOffsetSamples(t *Topic) (n int64, known bool) {
 	for _, p := range t.Partitions {
 		if p.EndOffset >= 0 && p.SecondEndOffset >= p.EndOffset {
 			n += p.SecondEndOffset - p.EndOffset

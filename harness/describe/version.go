@@ -9,7 +9,7 @@ import (
 // detectVersion returns the Kafka version to simulate, given the brokers' guessed software version
 // and the finalized metadata.version. why explains how the version was determined.
 func detectVersion(software string, metadata int16) (version, why string) {
-	release := metadataRelease(metadata)
+	release := releaseOfMetadataVersion(metadata)
 	metadataNote := ""
 	if metadata > 0 {
 		metadataNote = fmt.Sprintf("; metadata.version is %d, of %s", metadata, release)
@@ -47,9 +47,9 @@ func nearestModelledVersion(release string) (version, remark string) {
 	return "4.0", "the cluster runs " + release + ", which is not modelled: the nearest that is"
 }
 
-// metadataRelease returns the Kafka release that introduced a level of metadata.version
+// releaseOfMetadataVersion returns the Kafka release that introduced a level of metadata.version
 // (server-common/.../MetadataVersion.java).
-func metadataRelease(level int16) string {
+func releaseOfMetadataVersion(level int16) string {
 	switch {
 	case level <= 0:
 		return ""

@@ -36,7 +36,7 @@ type securedCluster struct {
 	kafka           *cluster.Cluster
 	tlsProperties   string // TLS section of a client.properties file
 	binaryPath      string // path of the kafkasim binary
-	releaseHostLock func() // frees the host for another measurement
+	releaseHostLock func() // releases the lock that allows one measurement per host
 }
 
 // password is shared by all test users. It must not appear in any output.
@@ -61,8 +61,8 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 	}
 	release = sync.OnceFunc(release)
 	t.Cleanup(release)
-	authority := logintest.NewAuthority(t)
-	o.SecurityProtocol, o.Settings, o.Log = "SASL_SSL", authority.BrokerSettings(password), t.Output()
+	authority := logintest.NewCertificateAuthority(t)
+	o.SecurityProtocol, o.ExtraServerProperties, o.ProgressLog = "SASL_SSL", authority.BrokerSettings(password), t.Output()
 	spec, problems := scenarios.Parse("shop", []byte(`{scenario: shop, duration: 1 s, topics: [{name: x, partitions: 1, replication_factor: 3}],
   cluster: {kafka: "4.3", brokers: 3, controllers: 1, racks: [a, b, c], features: {eligible_leader_replicas: true}, config: {num.replica.fetchers: 2, broker.session.timeout.ms: 3000, broker.heartbeat.interval.ms: 500, offsets.topic.num.partitions: 3}}}`), nil)
 	if len(problems) > 0 {
@@ -91,7 +91,7 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 	if _, err := admin.CreateTopics(t.Context(), 3, 3, map[string]*string{"min.insync.replicas": &two}, "orders", "payments", "parcels", "clicks", "audit", "invoices"); err != nil {
 		t.Fatal(err)
 	}
-	for _, user := range []kadm.UpsertSCRAM{ // Kafka accepts one change per user and request
+	for _, user := range []kadm.UpsertSCRAM{ // one request per entry: Kafka accepts one change per user per request
 		{User: "admin", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: password},
 		{User: "admin", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: password},
 		{User: "viewer", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: password},
@@ -132,20 +132,20 @@ func (s *securedCluster) securedAddress() string {
 // newClient returns an authenticated client that acts as one of the applications.
 func (s *securedCluster) newClient(options ...kgo.Opt) *kgo.Client {
 	s.Helper()
-	credentials, err := login.Read("client.properties", s.adminProperties(), os.ReadFile)
+	credentials, err := login.ParseClientProperties("client.properties", s.adminProperties(), os.ReadFile)
 	if err != nil {
 		s.Fatal(err)
 	}
-	client, err := kgo.NewClient(append(append(credentials.Options(), kgo.SeedBrokers(s.securedAddress())), options...)...)
+	client, err := kgo.NewClient(append(append(credentials.ClientOptions(), kgo.SeedBrokers(s.securedAddress())), options...)...)
 	if err != nil {
 		s.Fatal(err)
 	}
 	return client
 }
 
-// withTraffic calls during while 50 records/s are produced to each topic and three consumer groups
-// are running.
-func (s *securedCluster) withTraffic(during func()) {
+// runWithClientTraffic calls the given function while 50 records/s are produced to each topic and
+// three consumer groups are running.
+func (s *securedCluster) runWithClientTraffic(during func()) {
 	s.Helper()
 	ctx, stop := context.WithCancel(s.Context())
 	var all []*kgo.Client
@@ -197,11 +197,11 @@ func (s *securedCluster) withTraffic(during func()) {
 // groups. It checks that users can log in, that one command generates a runnable scenario, and that
 // a killed leader fails over in the predicted time.
 func TestRealYourCluster(t *testing.T) {
-	e, found := imagetest.RealKafka(t)
+	e, found := imagetest.RequireEngineAndImage(t)
 	s := startSecuredCluster(t, cluster.Options{Engine: e, Image: found})
 	s.checkLogins()
 	path, config := filepath.Join(t.TempDir(), "mine.yaml"), logintest.WriteTempFile(t, "client.properties", s.adminProperties())
-	s.withTraffic(func() {
+	s.runWithClientTraffic(func() {
 		began := time.Now()
 		s.runKafkasim("init", "--from-cluster", s.securedAddress(), "--command-config", config, "--look", "3s", path)
 		t.Logf("a scenario after %.1f s", time.Since(began).Seconds())
@@ -228,20 +228,21 @@ func TestRealYourCluster(t *testing.T) {
 		effort.SkipUnlessLong(t, "a prediction that .ci/run verifies on real Kafka")
 		broken := *s
 		broken.T = t
-		broken.checkPrediction(text, measure.Options{Engine: e, Image: found})
+		broken.checkFailoverMatchesPrediction(text, measure.Options{Engine: e, Image: found})
 	})
 }
 
-// checkPrediction injects the fault suggested in the generated scenario, using the harness's own
-// clients, and checks that the measurement matches the simulation.
-func (s *securedCluster) checkPrediction(text []byte, o measure.Options) {
+// checkFailoverMatchesPrediction injects the example broker crash from the generated scenario into
+// the real cluster, under load from the harness's clients. It checks that the measured metrics
+// match the simulation.
+func (s *securedCluster) checkFailoverMatchesPrediction(text []byte, o measure.Options) {
 	t := s.T
 	t.Helper()
-	broken := strings.NewReplacer("# faults:", "faults:", "#   - {at: 20 s,", "  - {at: 6 s,", "duration: 20 s}", "duration: 8 s}", "client: java ", "client: franz-go ").Replace(string(text))
+	withFault := strings.NewReplacer("# faults:", "faults:", "#   - {at: 20 s,", "  - {at: 6 s,", "duration: 20 s}", "duration: 8 s}", "client: java ", "client: franz-go ").Replace(string(text))
 	overrides := []scenario.Override{{Path: "duration", Value: "18 s"}, {Path: "warmup", Value: "1 s"}, {Path: "runs", Value: "80"}}
-	spec, problems := scenarios.Parse("mine", []byte(broken), overrides)
+	spec, problems := scenarios.Parse("mine", []byte(withFault), overrides)
 	if len(problems) > 0 || len(spec.Faults) != 1 || len(spec.Topics) != 6 || len(spec.Groups) != 3 {
-		t.Fatalf("%+v in\n%s", problems, broken)
+		t.Fatalf("%+v in\n%s", problems, withFault)
 	}
 	predicted, err := models.Simulate(t.Context(), spec, models.Options{Version: "test"})
 	if err != nil {
@@ -249,11 +250,11 @@ func (s *securedCluster) checkPrediction(text []byte, o measure.Options) {
 	}
 	s.releaseHostLock()
 	for o.Seed = 1; ; o.Seed++ {
-		missed := s.measureAndCompare(spec, predicted, o)
-		if missed == "" {
+		mismatches := s.measureAndCompare(spec, predicted, o)
+		if mismatches == "" {
 			return
 		}
-		if t.Log(missed); o.Seed == 3 { // retry, because load on the host also delays brokers
+		if t.Log(mismatches); o.Seed == 3 { // try up to three times, because a busy host can delay the brokers
 			t.Fatal("three times the cluster did something else than its scenario")
 		}
 	}
@@ -261,9 +262,9 @@ func (s *securedCluster) checkPrediction(text []byte, o measure.Options) {
 
 // measureAndCompare runs a scenario on the cluster and returns a description of the metrics that
 // fell outside their predicted intervals.
-func (s *securedCluster) measureAndCompare(spec *scenario.Spec, predicted *result.Set, o measure.Options) (missed string) {
+func (s *securedCluster) measureAndCompare(spec *scenario.Spec, predicted *result.Set, o measure.Options) (mismatches string) {
 	s.Helper()
-	o.Cluster, o.Repetitions, o.Command, o.Version, o.Log = s.kafka, 1, []string{s.binaryPath, "client-process"}, "test", s.Output()
+	o.Cluster, o.Repetitions, o.ClientCommand, o.Version, o.Log = s.kafka, 1, []string{s.binaryPath, "client-process"}, "test", s.Output()
 	o.Grid = result.Grid{Step: time.Second, Count: 60}
 	measured, err := measure.Measure(s.Context(), spec, o)
 	if err != nil {
@@ -276,17 +277,17 @@ func (s *securedCluster) measureAndCompare(spec *scenario.Spec, predicted *resul
 	seen := 0
 	for i := range v.Scenarios[0].Rows {
 		r := &v.Scenarios[0].Rows[i]
-		if !slices.Contains([]string{"leader.failover max", "produce.stall value", "records.lost.acked value", "elections.clean value"}, r.Metric+" "+r.Column) {
+		if !slices.Contains([]string{"leader.failover max", "produce.stall value", "records.lost.acked value", "elections.clean value"}, r.Metric+" "+r.Statistic) {
 			continue
 		}
-		words := fmt.Sprintf("%s: %v, predicted %s\n", r.Metric, r.Measured, r.FormatInterval())
-		s.Log(words)
-		if seen++; r.Missed > 0 {
-			missed += words
+		summary := fmt.Sprintf("%s: %v, predicted %s\n", r.Metric, r.Measured, r.FormatInterval())
+		s.Log(summary)
+		if seen++; r.ValuesOutsideTolerance > 0 {
+			mismatches += summary
 		}
 	}
 	if seen != 4 {
 		s.Fatalf("%d of 4 metrics were measured", seen)
 	}
-	return missed
+	return mismatches
 }

@@ -27,13 +27,13 @@ import (
 type Engine struct {
 	*testcontainers.DockerProvider
 
-	CPUs int
+	CPUCount int
 }
 
-// Connect connects to the engine named by DOCKER_HOST, or else to the local engine, or else to one
-// that testcontainers discovers, such as a rootless engine or the one in its properties file. Log
-// messages from testcontainers are written to out. The error explains whether the engine is
-// missing, too old or unable to run Linux containers.
+// Connect connects to a container engine. It tries the engine named by DOCKER_HOST if that is set.
+// Otherwise it tries the local engine, and then any engine that testcontainers discovers, such as a
+// rootless one or the one in its properties file. Log messages from testcontainers are written to
+// out. The error explains whether the engine is missing, too old or unable to run Linux containers.
 func Connect(ctx context.Context, out io.Writer) (*Engine, error) {
 	docker, err := client.New(client.FromEnv)
 	if err != nil {
@@ -44,7 +44,7 @@ func Connect(ctx context.Context, out io.Writer) (*Engine, error) {
 	if checkErr != nil && (os.Getenv("DOCKER_HOST") != "" || !client.IsErrConnectionFailed(checkErr)) {
 		return nil, checkErr
 	}
-	if checkErr == nil { // the reaper's image can be checked only if an engine responded
+	if checkErr == nil { // the Ryuk cleanup image can be checked only if an engine responded
 		if err := disableReaperIfUnavailable(ctx, docker, out); err != nil {
 			return nil, err
 		}
@@ -52,7 +52,7 @@ func Connect(ctx context.Context, out io.Writer) (*Engine, error) {
 	log.SetDefault(logger{out})
 	provider, err := testcontainers.NewDockerProvider(testcontainers.WithLogger(logger{out}))
 	if err != nil {
-		return nil, cmp.Or(checkErr, Explain(err))
+		return nil, cmp.Or(checkErr, ExplainError(err))
 	}
 	cpus, err := checkEngine(ctx, provider.Client())
 	if err != nil {
@@ -71,13 +71,13 @@ func checkEngine(ctx context.Context, docker client.APIClient) (cpus int, err er
 		if strings.Contains(err.Error(), "minimum supported API version") {
 			return 0, fmt.Errorf("the container engine is too old (%s); Docker 20.10 or later is needed", ping.APIVersion)
 		}
-		return 0, Explain(err)
+		return 0, ExplainError(err)
 	}
 	if ping.OSType != "" && ping.OSType != "linux" {
 		return 0, fmt.Errorf("the container engine runs %s containers; Linux containers are needed", ping.OSType)
 	}
 	info, err := docker.Info(ctx, client.InfoOptions{})
-	return info.Info.NCPU, Explain(err)
+	return info.Info.NCPU, ExplainError(err)
 }
 
 // EnsureImage returns the engine's information about an image. If the image is missing, it is
@@ -96,17 +96,17 @@ func EnsureImage(ctx context.Context, docker client.APIClient, name string) (cli
 func inspectOrPullImage(ctx context.Context, docker client.APIClient, name string, registryAuth func() string) (client.ImageInspectResult, error) {
 	found, err := docker.ImageInspect(ctx, name)
 	if !errdefs.IsNotFound(err) {
-		return found, Explain(err)
+		return found, ExplainError(err)
 	}
 	pull, err := docker.ImagePull(ctx, name, client.ImagePullOptions{RegistryAuth: registryAuth()})
 	if err != nil {
-		return found, Explain(err)
+		return found, ExplainError(err)
 	}
 	if err := errors.Join(pull.Wait(ctx), pull.Close()); err != nil {
-		return found, Explain(err)
+		return found, ExplainError(err)
 	}
 	found, err = docker.ImageInspect(ctx, name)
-	return found, Explain(err)
+	return found, ExplainError(err)
 }
 
 // A logger writes testcontainers' log messages to out. It omits the container lifecycle messages,

@@ -81,8 +81,8 @@ func TestConnectDisablesReaperWithoutImage(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = e.Close() }()
-	if e.CPUs != 2 || !e.Config().RyukDisabled {
-		t.Errorf("%d processors, want 2; the reaper is off: %v", e.CPUs, e.Config().RyukDisabled)
+	if e.CPUCount != 2 || !e.Config().RyukDisabled {
+		t.Errorf("%d processors, want 2; the reaper is off: %v", e.CPUCount, e.Config().RyukDisabled)
 	}
 	logged := output.String()
 	if strings.Count(logged, "without a reaper, whose image testcontainers/ryuk:") != 1 || !strings.Contains(logged, "Server Version: 20.10.24") {
@@ -132,9 +132,9 @@ func TestReaperPortIsBoundToEngineHost(t *testing.T) {
 	}
 }
 
-func TestExplainWrapsOriginalError(t *testing.T) {
+func TestExplainErrorWrapsOriginalError(t *testing.T) {
 	t.Parallel()
-	if err := Explain(nil); err != nil {
+	if err := ExplainError(nil); err != nil {
 		t.Errorf("nothing is wrong, and yet %v", err)
 	}
 	for _, c := range []struct{ text, want string }{
@@ -145,7 +145,7 @@ func TestExplainWrapsOriginalError(t *testing.T) {
 		{"something new", "something new"},
 	} {
 		cause := errors.New(c.text)
-		err := Explain(fmt.Errorf("it failed: %w", cause))
+		err := ExplainError(fmt.Errorf("it failed: %w", cause))
 		if !errors.Is(err, cause) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q becomes %q, want %q and the cause in it", c.text, err, c.want)
 		}

@@ -9,9 +9,9 @@ import (
 	"github.com/moby/moby/client"
 )
 
-// Explain wraps a container engine error that has a known cause with a description of the problem
+// ExplainError wraps a container engine error that has a known cause with a description of the problem
 // and how to fix it. All other errors, and nil, are returned unchanged.
-func Explain(err error) error {
+func ExplainError(err error) error {
 	if err == nil {
 		return nil
 	}

@@ -31,9 +31,9 @@ func disableReaperIfUnavailable(ctx context.Context, docker client.APIClient, ou
 	return os.Setenv(disableVar, "true")
 }
 
-// startReaper starts the reaper, which removes this process's resources after it exits, and stays
-// connected to it until then. If the first container started the reaper instead, it would stop with
-// the last container.
+// startReaper starts testcontainers' reaper (Ryuk), which removes this process's containers after
+// it exits, and keeps a connection to it open. By default the reaper would start with the first
+// container and stop with the last one, before the process ends.
 func startReaper(ctx context.Context, provider *testcontainers.DockerProvider) error {
 	if provider.Config().RyukDisabled {
 		return nil
@@ -42,21 +42,21 @@ func startReaper(ctx context.Context, provider *testcontainers.DockerProvider) e
 	if err == nil {
 		_, err = reaper.Connect()
 	}
-	return Explain(err)
+	return ExplainError(err)
 }
 
-// restrictedPortProvider publishes the reaper's port only on the address that testcontainers
-// connects to, which is the loopback address for a local engine. This matters because the reaper
-// removes whatever any client asks it to.
+// A restrictedPortProvider publishes the port of testcontainers' reaper (Ryuk) only on the address
+// that testcontainers connects to, which is the loopback address for a local engine. The reaper
+// removes containers on request from any client, so its port must not be public.
 type restrictedPortProvider struct{ *testcontainers.DockerProvider }
 
 // RunContainer starts the reaper's container with its ports bound to the engine host's address.
-func (g restrictedPortProvider) RunContainer(ctx context.Context, request testcontainers.ContainerRequest) (testcontainers.Container, error) {
-	host, err := g.DaemonHost(ctx)
+func (p restrictedPortProvider) RunContainer(ctx context.Context, request testcontainers.ContainerRequest) (testcontainers.Container, error) {
+	host, err := p.DaemonHost(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return g.DockerProvider.RunContainer(ctx, withPortsBoundTo(host, request))
+	return p.DockerProvider.RunContainer(ctx, withPortsBoundTo(host, request))
 }
 
 // withPortsBoundTo returns request with its exposed ports published on the IP address host. If host

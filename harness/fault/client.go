@@ -31,10 +31,10 @@ func (e *Executor) injectClientFault(i int, f *scenario.Fault) (healFunc, error)
 		affected = append(affected, p)
 	}
 	if len(affected) == 0 {
-		e.recordSkipped(i, "its target is down already")
+		e.recordFaultSkipped(i, "its target is down already")
 		return nil, nil //nolint:nilnil // a fault that hits nothing has nothing to heal
 	}
-	e.recordInjected(i, first, nil)
+	e.recordFaultInjected(i, first, nil)
 	return func(context.Context) (last time.Time, err error) {
 		for _, p := range affected {
 			if last, err = healClient(p, f.Kind); err != nil {
@@ -49,25 +49,25 @@ func (e *Executor) injectClientFault(i int, f *scenario.Fault) (healFunc, error)
 // share one process.
 func (e *Executor) targetClients(t *scenario.Target) (refs []ClientRef) {
 	if t.Kind == scenario.TargetProducer {
-		return []ClientRef{{IsProducer: true, Index: t.Producer}}
+		return []ClientRef{{IsProducer: true, SpecIndex: t.Producer}}
 	}
 	if t.Kind == scenario.TargetService {
-		return e.targetInstances(t)
+		return e.targetServiceInstances(t)
 	}
-	oneGroup := t.Kind == scenario.TargetMember
+	oneGroup := t.Kind == scenario.TargetGroupMember
 	for g := range e.spec.Groups {
 		for m := range e.spec.Groups[g].Members {
 			if !oneGroup || g == t.Group && (t.Node == 0 || t.Node == m+1) {
-				refs = append(refs, ClientRef{Index: g, Member: m + 1})
+				refs = append(refs, ClientRef{SpecIndex: g, MemberNumber: m + 1})
 			}
 		}
 	}
 	return refs
 }
 
-// rollingRestartConsumers restarts the pods of a consumer group one at a time. The pause between
-// pods starts once all consumers of the restarted pod have rejoined. Each consumer is a separate
-// process.
+// rollingRestartConsumers restarts the pods of a consumer group one at a time. A pod is a fixed
+// number of consumer processes that are stopped and started together. The pause before the next pod
+// starts once all consumers of the restarted pod have rejoined the group.
 func (e *Executor) rollingRestartConsumers(ctx context.Context, i int, f *scenario.Fault) error {
 	for k, refs := range slices.Collect(slices.Chunk(e.targetClients(&f.Target), e.spec.Groups[f.Target.Group].ConsumersPerPod())) {
 		pod, at, err := e.stopPod(refs)
@@ -75,10 +75,10 @@ func (e *Executor) rollingRestartConsumers(ctx context.Context, i int, f *scenar
 			return err
 		}
 		if k == 0 {
-			e.recordInjected(i, at, nil)
+			e.recordFaultInjected(i, at, nil)
 		}
 		stopped := func() (bool, error) { return !slices.ContainsFunc(pod, Process.Running), nil }
-		if !e.await(ctx, stopped) || !SleepUntil(ctx, time.Now().Add(f.Duration)) {
+		if !e.pollUntil(ctx, stopped) || !SleepUntil(ctx, time.Now().Add(f.Duration)) {
 			return nil
 		}
 		for _, p := range pod {
@@ -86,12 +86,12 @@ func (e *Executor) rollingRestartConsumers(ctx context.Context, i int, f *scenar
 			if err != nil {
 				return err
 			}
-			e.updateOutcome(i, func(a *Outcome) { a.HealedAt = at })
+			e.updateOutcome(i, func(a *InjectionOutcome) { a.HealedAt = at })
 		}
 		joined := func() (bool, error) {
-			return !slices.ContainsFunc(pod, func(p Process) bool { return !p.Joined() && p.Running() }), nil
+			return !slices.ContainsFunc(pod, func(p Process) bool { return !p.HasJoinedGroup() && p.Running() }), nil
 		}
-		if !e.await(ctx, joined) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
+		if !e.pollUntil(ctx, joined) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
 			return nil
 		}
 	}

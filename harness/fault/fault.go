@@ -19,21 +19,21 @@ import (
 
 // An Endpoint is one side of a network fault: a cluster node or all clients.
 type Endpoint struct {
-	NodeID     int // brokers start at 1, dedicated controllers at 101
+	NodeID     int // broker IDs start at 1, dedicated controller IDs at 101
 	AllClients bool
 }
 
 // A Testbed is the real cluster and the client processes that faults are injected into. Methods
 // that return a time return the moment at which the action took effect.
 type Testbed interface {
-	Admin
+	ClusterAdmin
 	// Brokers returns the IDs of the cluster's brokers in ascending order.
 	Brokers() []int
 	// Controllers returns the IDs of the controllers. In combined mode these are broker IDs.
 	Controllers() []int
-	// Leader returns a partition's leader, or 0 if it has none, and its replicas in assignment
+	// LeaderAndReplicas returns a partition's leader, or 0 if it has none, and its replicas in assignment
 	// order.
-	Leader(ctx context.Context, topic, partition int) (leader int, replicas []int, err error)
+	LeaderAndReplicas(ctx context.Context, topic, partition int) (leader int, replicas []int, err error)
 	// ActiveController returns the ID of the active controller, or 0 if there is none.
 	ActiveController(ctx context.Context) (int, error)
 
@@ -61,15 +61,15 @@ type ClientRef struct {
 	IsProducer         bool
 	IsService          bool
 	IsRequestGenerator bool
-	Index              int // index into Spec.Producers, Services, Requests or Groups
-	Member             int // 1-based group member or service instance
+	SpecIndex          int // index into Spec.Producers, Services or Requests, as the Is fields select; else Spec.Groups
+	MemberNumber       int // 1-based number of the consumer group member or service instance
 }
 
 // A Process controls one client process.
 type Process interface {
 	Running() bool
-	// Joined reports whether the group member has received an assignment since it started.
-	Joined() bool
+	// HasJoinedGroup reports whether the group member has received an assignment since it started.
+	HasJoinedGroup() bool
 	Kill() (time.Time, error)
 	Pause() (time.Time, error)
 	Resume() (time.Time, error)
@@ -83,27 +83,27 @@ type Process interface {
 
 // A NetworkFault is an active network fault that can be healed.
 type NetworkFault interface {
-	Since() time.Time
+	ActiveSince() time.Time
 	Heal(ctx context.Context) (time.Time, error)
 }
 
-// An Outcome records when and where one fault of a scenario took effect.
-type Outcome struct {
-	FaultIndex      int         // index into Spec.Faults
-	At              time.Time   // when the fault took effect; zero if skipped or not yet due
-	HealedAt        time.Time   // zero while the fault is active
-	Brokers         []int       // IDs of the affected brokers
-	StopRequestedAt []time.Time // rolling restart: when each of Brokers was asked to stop, so far
-	SkipReason      string      // why the fault was skipped; "" if it was not
+// An InjectionOutcome records when and where one fault of a scenario took effect.
+type InjectionOutcome struct {
+	FaultIndex        int         // index into Spec.Faults
+	InjectedAt        time.Time   // when the fault took effect; zero if skipped or not yet due
+	HealedAt          time.Time   // zero while the fault is active
+	AffectedBrokerIDs []int       // IDs of the affected brokers
+	StopRequestedAt   []time.Time // for a rolling restart, when each broker was asked to stop
+	SkipReason        string      // why the fault was skipped; "" if it was not
 }
 
-// UnsupportedReasons returns one sentence for each fault of a scenario that cannot be injected into
+// UnsupportedFaultReasons returns one sentence for each fault of a scenario that cannot be injected into
 // containers, or nil if all are supported.
-func UnsupportedReasons(spec *scenario.Spec) []string {
+func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 	var reasons []string
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		why := f.Kind.Traits().UnmeasurableReason
+		why := f.Kind.Traits().RealKafkaUnsupportedReason
 		if t := specificClientTarget(f); t != nil {
 			why = "a network fault cannot be limited to " + spec.DescribeTarget(t) + ", because all clients connect from one address; name clients instead, or use consumer_pause"
 		}
@@ -127,7 +127,7 @@ func specificClientTarget(f *scenario.Fault) *scenario.Target {
 		return nil
 	}
 	for _, t := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
-		if t.NamesClients() {
+		if t.IsSpecificClient() {
 			return &t
 		}
 	}
@@ -143,19 +143,20 @@ type Executor struct {
 	log       io.Writer
 
 	mutex         sync.Mutex
-	outcomes      []Outcome
+	outcomes      []InjectionOutcome
 	nodeStates    map[int]nodeState
 	networkFaults []NetworkFault
 	errs          []error
 
 	serviceFaults  []*scenario.Fault // active slowdown and error faults of services
 	goroutines     bug.WaitGroup
-	tasks          []Task
+	adminTasks     []AdminTask
 	removedBrokers []int              // IDs of decommissioned brokers
 	operator       *operator.Operator // nil if the cluster has no operator
 }
 
-// A nodeState is the state that the executor has put a node in.
+// A nodeState is the process state of a broker or controller as a result of injected faults:
+// running, stopping, down or paused.
 type nodeState uint8
 
 const (
@@ -165,12 +166,12 @@ const (
 	nodePaused
 )
 
-// New returns an executor for a scenario that begins at startTime. randIntN selects random targets,
-// and log receives one line per fault.
+// New returns an Executor for a scenario that begins at startTime. The Executor calls randIntN to
+// select random fault targets, and writes a line to log for each fault event.
 func New(spec *scenario.Spec, testbed Testbed, startTime time.Time, randIntN func(n int) int, log io.Writer) *Executor {
 	e := &Executor{spec: spec, testbed: testbed, startTime: startTime, randIntN: randIntN, log: log, nodeStates: map[int]nodeState{}}
 	for i := range spec.Faults {
-		e.outcomes = append(e.outcomes, Outcome{FaultIndex: i})
+		e.outcomes = append(e.outcomes, InjectionOutcome{FaultIndex: i})
 	}
 	return e
 }
@@ -202,15 +203,17 @@ func (e *Executor) runInBackground(ctx context.Context, what string, do func() e
 	})
 }
 
-// Outcomes returns the outcome of each fault so far.
-func (e *Executor) Outcomes() []Outcome {
+// InjectionOutcomes returns, for each fault of the scenario, when and where it has taken effect so
+// far.
+func (e *Executor) InjectionOutcomes() []InjectionOutcome {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	return append([]Outcome(nil), e.outcomes...)
+	return append([]InjectionOutcome(nil), e.outcomes...)
 }
 
-// RestoreCluster undoes all remaining faults so that every log can be read: it heals network
-// faults, resumes paused nodes and starts stopped ones. Run must have returned.
+// RestoreCluster undoes all remaining faults so that every partition's log can be read: it heals
+// network faults, resumes paused nodes and starts stopped ones. Call it only after Run has
+// returned.
 func (e *Executor) RestoreCluster(ctx context.Context) error {
 	var errs []error
 	for _, t := range e.networkFaults {
@@ -250,23 +253,23 @@ func (e *Executor) runFault(ctx context.Context, i int) error {
 	if err != nil || heal == nil || f.Duration == scenario.Forever {
 		return err
 	}
-	due := e.Outcomes()[i].At.Add(f.Duration)
-	if healsByRestart(f.Kind) {
-		due = due.Add(-startLeadTime)
+	due := e.InjectionOutcomes()[i].InjectedAt.Add(f.Duration)
+	if isHealedByRestart(f.Kind) {
+		due = due.Add(-containerStartupAllowance)
 	}
 	if !SleepUntil(ctx, due) {
 		return nil
 	}
 	at, err := heal(ctx)
 	if err == nil {
-		e.updateOutcome(i, func(a *Outcome) { a.HealedAt = at })
-		e.logf("healed %s after %s", f.Kind, at.Sub(e.Outcomes()[i].At).Round(time.Millisecond))
+		e.updateOutcome(i, func(a *InjectionOutcome) { a.HealedAt = at })
+		e.logf("healed %s after %s", f.Kind, at.Sub(e.InjectionOutcomes()[i].InjectedAt).Round(time.Millisecond))
 	}
 	return err
 }
 
-// healsByRestart reports whether a kind of fault is healed by restarting processes.
-func healsByRestart(kind scenario.FaultKind) bool {
+// isHealedByRestart reports whether a kind of fault is healed by restarting processes.
+func isHealedByRestart(kind scenario.FaultKind) bool {
 	return kind == scenario.BrokerCrash || kind == scenario.BrokerStop || kind == scenario.DiskLoss || kind == scenario.ControllerCrash
 }
 
@@ -285,14 +288,14 @@ func (e *Executor) inject(ctx context.Context, i int, f *scenario.Fault) (healFu
 		return e.injectServiceFault(i, f)
 	case scenario.ConfigChange:
 		at, err := e.testbed.AlterTopicConfig(ctx, f.Topic, f.Change)
-		e.recordInjected(i, at, nil)
+		e.recordFaultInjected(i, at, nil)
 		return nil, err
 	case scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker:
-		return nil, e.reassign(ctx, i, f)
+		return nil, e.injectReassignment(ctx, i, f)
 	case scenario.ReplaceBroker:
 		return nil, e.injectBrokerReplacement(ctx, i, f)
 	case scenario.RollingRestart:
-		if f.Target.Kind == scenario.TargetMember {
+		if f.Target.Kind == scenario.TargetGroupMember {
 			return nil, e.rollingRestartConsumers(ctx, i, f)
 		}
 		return nil, e.rollingRestartBrokers(ctx, i, f)
@@ -303,9 +306,9 @@ func (e *Executor) inject(ctx context.Context, i int, f *scenario.Fault) (healFu
 	}
 }
 
-// recordInjected records and logs that fault i took effect.
-func (e *Executor) recordInjected(i int, at time.Time, brokers []int) {
-	e.updateOutcome(i, func(a *Outcome) { a.At, a.Brokers = at, brokers })
+// recordFaultInjected records and logs that fault i took effect.
+func (e *Executor) recordFaultInjected(i int, at time.Time, brokers []int) {
+	e.updateOutcome(i, func(a *InjectionOutcome) { a.InjectedAt, a.AffectedBrokerIDs = at, brokers })
 	what := e.spec.DescribeFault(&e.spec.Faults[i])
 	if len(brokers) > 0 {
 		what += fmt.Sprintf(" (ids %v)", brokers)
@@ -313,25 +316,25 @@ func (e *Executor) recordInjected(i int, at time.Time, brokers []int) {
 	e.logf("%s at %s", what, at.Sub(e.startTime).Round(time.Millisecond))
 }
 
-// recordSkipped records and logs that fault i had no available target.
-func (e *Executor) recordSkipped(i int, why string) {
-	e.updateOutcome(i, func(a *Outcome) { a.SkipReason = why })
+// recordFaultSkipped records and logs that fault i was skipped because it had no available target.
+func (e *Executor) recordFaultSkipped(i int, why string) {
+	e.updateOutcome(i, func(a *InjectionOutcome) { a.SkipReason = why })
 	e.logf("%s was skipped: %s", e.spec.Faults[i].Kind, why)
 }
 
-func (e *Executor) updateOutcome(i int, change func(a *Outcome)) {
+func (e *Executor) updateOutcome(i int, change func(a *InjectionOutcome)) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	change(&e.outcomes[i])
 }
 
-func (e *Executor) setState(node int, c nodeState) {
+func (e *Executor) setNodeState(node int, state nodeState) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	e.nodeStates[node] = c
+	e.nodeStates[node] = state
 }
 
-func (e *Executor) stateOf(node int) nodeState {
+func (e *Executor) nodeStateOf(node int) nodeState {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	return e.nodeStates[node]

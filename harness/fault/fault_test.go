@@ -19,94 +19,94 @@ import (
 // A fakeTestbed is a cluster of three brokers and one controller that records each action and its
 // time.
 type fakeTestbed struct {
-	fault.Admin
-	startTime time.Time
-	mutex     sync.Mutex
-	actions   []string
-	leader    int
-	client    fakeProcess
+	fault.ClusterAdmin
+	startTime     time.Time
+	mutex         sync.Mutex
+	actions       []string
+	leaderID      int
+	clientProcess fakeProcess
 }
 
-func (s *fakeTestbed) recordAction(format string, args ...any) (time.Time, error) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
+func (tb *fakeTestbed) recordAction(format string, args ...any) (time.Time, error) {
+	tb.mutex.Lock()
+	defer tb.mutex.Unlock()
 	now := time.Now()
-	s.actions = append(s.actions, fmt.Sprintf("%s ", now.Sub(s.startTime))+fmt.Sprintf(format, args...))
+	tb.actions = append(tb.actions, fmt.Sprintf("%s ", now.Sub(tb.startTime))+fmt.Sprintf(format, args...))
 	return now, nil
 }
 
-func (s *fakeTestbed) Brokers() []int     { return []int{1, 2, 3} }
-func (s *fakeTestbed) Controllers() []int { return []int{101} }
+func (tb *fakeTestbed) Brokers() []int     { return []int{1, 2, 3} }
+func (tb *fakeTestbed) Controllers() []int { return []int{101} }
 
-func (s *fakeTestbed) Leader(context.Context, int, int) (int, []int, error) {
-	return s.leader, []int{1, 2, 3}, nil
+func (tb *fakeTestbed) LeaderAndReplicas(context.Context, int, int) (int, []int, error) {
+	return tb.leaderID, []int{1, 2, 3}, nil
 }
-func (s *fakeTestbed) ActiveController(context.Context) (int, error) { return 101, nil }
-func (s *fakeTestbed) Kill(_ context.Context, n int) (time.Time, error) {
-	return s.recordAction("kill %d", n)
+func (tb *fakeTestbed) ActiveController(context.Context) (int, error) { return 101, nil }
+func (tb *fakeTestbed) Kill(_ context.Context, n int) (time.Time, error) {
+	return tb.recordAction("kill %d", n)
 }
 
-func (s *fakeTestbed) Terminate(_ context.Context, n int) (time.Time, error) {
-	return s.recordAction("terminate %d", n)
+func (tb *fakeTestbed) Terminate(_ context.Context, n int) (time.Time, error) {
+	return tb.recordAction("terminate %d", n)
 }
 
 // WaitForExit takes two seconds to simulate a controlled shutdown.
-func (s *fakeTestbed) WaitForExit(_ context.Context, n int) (time.Time, error) {
+func (tb *fakeTestbed) WaitForExit(_ context.Context, n int) (time.Time, error) {
 	time.Sleep(2 * time.Second)
-	return s.recordAction("%d has ended", n)
+	return tb.recordAction("%d has ended", n)
 }
 
-func (s *fakeTestbed) Start(_ context.Context, n int) (time.Time, error) {
-	return s.recordAction("start %d", n)
+func (tb *fakeTestbed) Start(_ context.Context, n int) (time.Time, error) {
+	return tb.recordAction("start %d", n)
 }
 
-func (s *fakeTestbed) Pause(_ context.Context, n int) (time.Time, error) {
-	return s.recordAction("pause %d", n)
+func (tb *fakeTestbed) Pause(_ context.Context, n int) (time.Time, error) {
+	return tb.recordAction("pause %d", n)
 }
 
-func (s *fakeTestbed) Resume(_ context.Context, n int) (time.Time, error) {
-	return s.recordAction("resume %d", n)
+func (tb *fakeTestbed) Resume(_ context.Context, n int) (time.Time, error) {
+	return tb.recordAction("resume %d", n)
 }
 
-func (s *fakeTestbed) DeleteData(_ context.Context, n int) error {
-	_, err := s.recordAction("destroy the data of %d", n)
+func (tb *fakeTestbed) DeleteData(_ context.Context, n int) error {
+	_, err := tb.recordAction("destroy the data of %d", n)
 	return err
 }
-func (s *fakeTestbed) IsServing(context.Context, int) (bool, error) { return true, nil }
+func (tb *fakeTestbed) IsServing(context.Context, int) (bool, error) { return true, nil }
 
-func (s *fakeTestbed) BlockTraffic(_ context.Context, a, b []fault.Endpoint) (fault.NetworkFault, error) {
-	at, err := s.recordAction("cut %v from %v", a, b)
-	return &fakeNetworkFault{s, at}, err
+func (tb *fakeTestbed) BlockTraffic(_ context.Context, a, b []fault.Endpoint) (fault.NetworkFault, error) {
+	at, err := tb.recordAction("cut %v from %v", a, b)
+	return &fakeNetworkFault{tb, at}, err
 }
 
-func (s *fakeTestbed) DropPackets(_ context.Context, a, b []fault.Endpoint, loss float64) (fault.NetworkFault, error) {
-	at, err := s.recordAction("lose %v between %v and %v", loss, a, b)
-	return &fakeNetworkFault{s, at}, err
+func (tb *fakeTestbed) DropPackets(_ context.Context, a, b []fault.Endpoint, loss float64) (fault.NetworkFault, error) {
+	at, err := tb.recordAction("lose %v between %v and %v", loss, a, b)
+	return &fakeNetworkFault{tb, at}, err
 }
 
-func (s *fakeTestbed) DelayPackets(_ context.Context, a, b []fault.Endpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
-	at, err := s.recordAction("delay by %s ± %s between %v and %v", delay, jitter, a, b)
-	return &fakeNetworkFault{s, at}, err
+func (tb *fakeTestbed) DelayPackets(_ context.Context, a, b []fault.Endpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
+	at, err := tb.recordAction("delay by %s ± %s between %v and %v", delay, jitter, a, b)
+	return &fakeNetworkFault{tb, at}, err
 }
 
-func (s *fakeTestbed) AlterTopicConfig(_ context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
-	return s.recordAction("set %v of topic %d", values, topic)
+func (tb *fakeTestbed) AlterTopicConfig(_ context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
+	return tb.recordAction("set %v of topic %d", values, topic)
 }
 
-func (s *fakeTestbed) ClientProcess(c fault.ClientRef) (fault.Process, error) {
+func (tb *fakeTestbed) ClientProcess(c fault.ClientRef) (fault.Process, error) {
 	if c.IsService {
-		return &fakeProcess{testbed: s, ref: c}, nil
+		return &fakeProcess{testbed: tb, ref: c}, nil
 	}
-	s.client.testbed, s.client.ref = s, c
-	return &s.client, nil
+	tb.clientProcess.testbed, tb.clientProcess.ref = tb, c
+	return &tb.clientProcess, nil
 }
 
 type fakeNetworkFault struct {
-	testbed *fakeTestbed
-	at      time.Time
+	testbed    *fakeTestbed
+	injectedAt time.Time
 }
 
-func (t *fakeNetworkFault) Since() time.Time { return t.at }
+func (t *fakeNetworkFault) ActiveSince() time.Time { return t.injectedAt }
 func (t *fakeNetworkFault) Heal(context.Context) (time.Time, error) {
 	return t.testbed.recordAction("heal the network")
 }
@@ -120,8 +120,8 @@ type fakeProcess struct {
 
 func (p *fakeProcess) Running() bool { return !p.dead }
 
-// Joined reports true from 3 s after the member started.
-func (p *fakeProcess) Joined() bool { return time.Since(p.startedAt) >= 3*time.Second }
+// HasJoinedGroup reports true once 3 s have passed since the fake consumer started.
+func (p *fakeProcess) HasJoinedGroup() bool { return time.Since(p.startedAt) >= 3*time.Second }
 
 func (p *fakeProcess) Kill() (time.Time, error) {
 	p.dead = true
@@ -155,9 +155,9 @@ func (p *fakeProcess) SetServiceFault(t service.Degradation) error {
 
 func (p *fakeProcess) String() string {
 	if p.ref.IsService {
-		return fmt.Sprintf("{instance %d}", p.ref.Member)
+		return fmt.Sprintf("{instance %d}", p.ref.MemberNumber)
 	}
-	return fmt.Sprintf("{member %d}", p.ref.Member)
+	return fmt.Sprintf("{member %d}", p.ref.MemberNumber)
 }
 
 // specWithFaults returns a small scenario with the given YAML list of faults.
@@ -184,7 +184,7 @@ faults:
 
 // runFaults runs the faults for up to two minutes, restores the cluster, and returns the recorded
 // actions and outcomes.
-func runFaults(t *testing.T, testbed *fakeTestbed, faults string) (actions []string, outcomes []fault.Outcome) {
+func runFaults(t *testing.T, testbed *fakeTestbed, faults string) (actions []string, outcomes []fault.InjectionOutcome) {
 	t.Helper()
 	spec := specWithFaults(t, faults)
 	synctest.Test(t, func(t *testing.T) {
@@ -198,12 +198,12 @@ func runFaults(t *testing.T, testbed *fakeTestbed, faults string) (actions []str
 		if err := e.RestoreCluster(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		outcomes = e.Outcomes()
+		outcomes = e.InjectionOutcomes()
 	})
 	return testbed.actions, outcomes
 }
 
-func TestFaultsProduceExpectedActions(t *testing.T) {
+func TestEachFaultKindIssuesExpectedTestbedCalls(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, faults string
@@ -297,7 +297,7 @@ func TestFaultsProduceExpectedActions(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			actions, _ := runFaults(t, &fakeTestbed{leader: 2}, c.faults)
+			actions, _ := runFaults(t, &fakeTestbed{leaderID: 2}, c.faults)
 			if !slices.Equal(actions, c.want) {
 				t.Errorf("got\n  %s\nwant\n  %s", strings.Join(actions, "\n  "), strings.Join(c.want, "\n  "))
 			}
@@ -305,21 +305,21 @@ func TestFaultsProduceExpectedActions(t *testing.T) {
 	}
 }
 
-func TestOutcomesRecordActualTimes(t *testing.T) {
+func TestOutcomesRecordActualInjectionAndHealTimes(t *testing.T) {
 	t.Parallel()
-	testbed := &fakeTestbed{leader: 2}
+	testbed := &fakeTestbed{leaderID: 2}
 	_, outcomes := runFaults(t, testbed, "  - {at: 10 s, kind: broker_stop, target: leader of events-0, duration: 1 s}\n  - {at: 11 s, kind: broker_stop, target: broker 2}")
 	first, second := outcomes[0], outcomes[1]
-	if got := first.At.Sub(testbed.startTime); got != 10*time.Second || !slices.Equal(first.Brokers, []int{2}) {
-		t.Errorf("the stop took effect at %s on %v", got, first.Brokers)
+	if got := first.InjectedAt.Sub(testbed.startTime); got != 10*time.Second || !slices.Equal(first.AffectedBrokerIDs, []int{2}) {
+		t.Errorf("the stop took effect at %s on %v", got, first.AffectedBrokerIDs)
 	}
 	if got := first.HealedAt.Sub(testbed.startTime); got != 12*time.Second {
 		t.Errorf("the broker was back at %s, want 12s: it takes two to stop", got)
 	}
-	if second.SkipReason != "its target is down already" || !second.At.IsZero() {
+	if second.SkipReason != "its target is down already" || !second.InjectedAt.IsZero() {
 		t.Errorf("the second stop: %+v", second)
 	}
-	testbed = &fakeTestbed{leader: 2}
+	testbed = &fakeTestbed{leaderID: 2}
 	_, outcomes = runFaults(t, testbed, "  - {at: 1 s, kind: rolling_restart, target: each, duration: 1 s, pause: 5 s}")
 	var stopTimes []time.Duration
 	for _, at := range outcomes[0].StopRequestedAt {
@@ -338,18 +338,18 @@ func TestFaultOnLeaderlessPartitionIsSkipped(t *testing.T) {
 	}
 }
 
-func TestNetworkFaultOfParticularClientsIsRejected(t *testing.T) {
+func TestNetworkFaultTargetingIndividualClientsIsUnsupported(t *testing.T) {
 	t.Parallel()
 	spec := specWithFaults(t, "  - {at: 1 s, kind: network_delay, target: clients, delay: 5 ms}")
-	if reasons := fault.UnsupportedReasons(spec); len(reasons) != 0 {
+	if reasons := fault.UnsupportedFaultReasons(spec); len(reasons) != 0 {
 		t.Errorf("all clients together are rejected: %q", reasons)
 	}
-	member := scenario.Target{Kind: scenario.TargetMember, Node: 1}
+	member := scenario.Target{Kind: scenario.TargetGroupMember, Node: 1}
 	spec.Faults = []scenario.Fault{
 		{Kind: scenario.NetworkDelay, Target: scenario.Target{Kind: scenario.TargetProducer}},
 		{Kind: scenario.NetworkPartition, Between: [2][]scenario.Target{{{Kind: scenario.TargetBroker, Node: 1}}, {member}}},
 	}
-	reasons := fault.UnsupportedReasons(spec)
+	reasons := fault.UnsupportedFaultReasons(spec)
 	if len(reasons) != 2 || !strings.Contains(reasons[0], "limited to producer") || !strings.Contains(reasons[1], "limited to member 1 of") {
 		t.Errorf("%q", reasons)
 	}
@@ -358,7 +358,7 @@ func TestNetworkFaultOfParticularClientsIsRejected(t *testing.T) {
 func TestUnsupportedFaultsAreReported(t *testing.T) {
 	t.Parallel()
 	spec := specWithFaults(t, "  - {at: 1 s, kind: machine_loss, target: broker 1}\n  - {at: 1 s, kind: slow_disk, target: broker 2, factor: 3}\n  - {at: 1 s, kind: broker_crash, target: broker 3}\n  - {at: 1 s, kind: add_partitions, topic: events, partitions: 99}")
-	reasons := fault.UnsupportedReasons(spec)
+	reasons := fault.UnsupportedFaultReasons(spec)
 	if len(reasons) != 3 || !strings.Contains(reasons[0], "page cache") || !strings.Contains(reasons[1], "one disk") || !strings.Contains(reasons[2], "partitions") {
 		t.Errorf("%q", reasons)
 	}

@@ -10,7 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// OperatorLog returns the actions that the cluster's operator has taken. Run must have returned.
+// OperatorLog returns the actions that the simulated Kubernetes operator has taken on the cluster.
+// Call it only after Run has returned.
 func (e *Executor) OperatorLog() []operator.Entry {
 	if e.operator == nil {
 		return nil
@@ -18,10 +19,10 @@ func (e *Executor) OperatorLog() []operator.Entry {
 	return e.operator.Log
 }
 
-// requestOperatorRoll asks the operator to perform a rolling restart of nodes.
-func (e *Executor) requestOperatorRoll(i int, f *scenario.Fault, nodes []int) {
-	e.recordInjected(i, time.Now(), nodes)
-	roll := operator.RollingRestart{ID: e.beginTask(Task{FaultIndex: i, Start: time.Now()}), Brokers: nodes, Downtime: f.Duration, Pause: f.Pause}
+// requestOperatorRollingRestart asks the operator to perform a rolling restart of nodes.
+func (e *Executor) requestOperatorRollingRestart(i int, f *scenario.Fault, nodes []int) {
+	e.recordFaultInjected(i, time.Now(), nodes)
+	roll := operator.RollingRestart{ID: e.beginAdminTask(AdminTask{FaultIndex: i, Start: time.Now()}), BrokerIDs: nodes, Downtime: f.Duration, PauseBetweenBrokers: f.Pause}
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	e.operator.RequestRollingRestart(roll)
@@ -33,7 +34,7 @@ func (e *Executor) runOperator(ctx context.Context) error {
 	for next := e.startTime; SleepUntil(ctx, next); next = time.Now().Add(operator.PollInterval) {
 		state, err := e.clusterState(ctx)
 		if err != nil {
-			continue // retry in the next iteration
+			continue // the cluster state is unavailable; retry at the next poll
 		}
 		e.mutex.Lock()
 		action := e.operator.Reconcile(time.Since(e.startTime), state)
@@ -46,41 +47,41 @@ func (e *Executor) runOperator(ctx context.Context) error {
 }
 
 func (e *Executor) applyOperatorAction(ctx context.Context, action operator.Action) (err error) {
-	switch node := action.Target; action.Kind {
+	switch node := action.TargetID; action.Kind {
 	case operator.StopBroker:
-		return e.stopForOperator(ctx, node)
+		return e.stopBrokerForOperator(ctx, node)
 	case operator.StartBroker:
 		if _, err = e.testbed.Start(ctx, node); err == nil {
-			e.setState(node, nodeRunning)
+			e.setNodeState(node, nodeRunning)
 		}
 	case operator.ReplaceBroker:
-		task := e.beginTask(Task{FaultIndex: -1, Start: time.Now(), replacedBroker: node})
+		task := e.beginAdminTask(AdminTask{FaultIndex: -1, Start: time.Now(), replacedBrokerID: node})
 		e.runInBackground(ctx, "the operator", func() error {
 			return e.replaceBroker(ctx, task, &scenario.ReplicaMove{Throttle: e.spec.Clusters[0].Operator.Throttle})
 		})
 	case operator.ElectLeaders:
 		_ = e.testbed.ElectPreferredLeaders(ctx) // on failure the operator sees non-preferred leaders and retries
-	case operator.FinishRestart:
-		e.endTask(action.Target)
+	case operator.FinishRollingRestart:
+		e.endAdminTask(action.TargetID)
 	case operator.Wait:
 	}
 	return err
 }
 
-// stopForOperator stops a broker as part of the operator's current rolling restart.
-func (e *Executor) stopForOperator(ctx context.Context, node int) error {
+// stopBrokerForOperator stops a broker as part of the operator's current rolling restart.
+func (e *Executor) stopBrokerForOperator(ctx context.Context, node int) error {
 	at, err := e.applyNodeFault(ctx, scenario.BrokerStop, node)
 	if err != nil {
 		return err
 	}
-	for _, t := range e.Tasks() {
+	for _, t := range e.AdminTasks() {
 		if t.FaultIndex >= 0 && t.End.IsZero() && e.spec.IsOperatorRestart(&e.spec.Faults[t.FaultIndex]) {
-			e.updateOutcome(t.FaultIndex, func(a *Outcome) { a.StopRequestedAt = append(a.StopRequestedAt, at) })
+			e.updateOutcome(t.FaultIndex, func(a *InjectionOutcome) { a.StopRequestedAt = append(a.StopRequestedAt, at) })
 			break
 		}
 	}
 	if _, err = e.testbed.WaitForExit(ctx, node); err == nil {
-		e.setState(node, nodeDown)
+		e.setNodeState(node, nodeDown)
 	}
 	return err
 }
@@ -89,52 +90,54 @@ func (e *Executor) stopForOperator(ctx context.Context, node int) error {
 // partition metadata.
 func (e *Executor) clusterState(ctx context.Context) (*operator.ClusterState, error) {
 	serving, partitions, err := e.testbed.DescribePartitions(ctx)
-	s := &operator.ClusterState{Brokers: make([]operator.BrokerState, len(e.testbed.Brokers()))}
+	s := &operator.ClusterState{BrokerStates: make([]operator.BrokerState, len(e.testbed.Brokers()))}
 	for i, node := range e.testbed.Brokers() {
-		switch state := e.stateOf(node); {
-		case e.isRemoved(node):
-			s.Brokers[i] = operator.Removed
+		switch state := e.nodeStateOf(node); {
+		case e.isBrokerRemoved(node):
+			s.BrokerStates[i] = operator.Removed
 		case state == nodeDown:
-			s.Brokers[i] = operator.Down
+			s.BrokerStates[i] = operator.Down
 		case state != nodeRunning || !slices.Contains(serving, node):
-			s.Brokers[i] = operator.Unready
+			s.BrokerStates[i] = operator.Unready
 		}
 	}
-	s.IsReplacementSyncing = slices.ContainsFunc(e.Tasks(), func(t Task) bool {
-		return t.replacedBroker > 0 && t.End.IsZero() && s.Brokers[t.replacedBroker-1] == operator.Serving
+	s.IsReplacementCatchingUp = slices.ContainsFunc(e.AdminTasks(), func(t AdminTask) bool {
+		return t.replacedBrokerID > 0 && t.End.IsZero() && s.BrokerStates[t.replacedBrokerID-1] == operator.Serving
 	})
 	for _, p := range partitions {
 		if p.Leader == 0 {
-			s.Offline++
+			s.OfflinePartitions++
 		} else if p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0]) && len(p.Replicas) == p.ReplicationFactor {
-			s.NonPreferredLeaders++
+			s.NonPreferredLeaderCount++
 		}
 		if len(p.ISR) < p.ReplicationFactor {
-			s.UnderReplicated++
+			s.UnderReplicatedPartitions++
 		}
 	}
 	if e.spec.Clusters[0].Operator.Strimzi {
-		e.addStrimziChecks(ctx, s, partitions)
+		e.addStrimziRestartConditions(ctx, s, partitions)
 	}
 	return s, err
 }
 
-// addStrimziChecks adds the state that Strimzi checks before it restarts a broker.
-func (e *Executor) addStrimziChecks(ctx context.Context, s *operator.ClusterState, partitions []Partition) {
-	s.RestartBlocked = make([]bool, len(s.Brokers))
+// addStrimziRestartConditions adds to s what the Strimzi operator checks before it restarts a
+// broker: whether the restart would take a partition below min.insync.replicas, and the members of
+// the controller quorum.
+func (e *Executor) addStrimziRestartConditions(ctx context.Context, s *operator.ClusterState, partitions []Partition) {
+	s.RestartBlockedPerBroker = make([]bool, len(s.BrokerStates))
 	for _, p := range partitions {
 		minISR := e.minISR(p, time.Since(e.startTime))
 		for _, broker := range p.Replicas {
-			if operator.BlocksRestart(len(p.Replicas), len(p.ISR), minISR, slices.Contains(p.ISR, broker)) {
-				s.RestartBlocked[broker-1] = true
+			if operator.PartitionBlocksRestart(len(p.Replicas), len(p.ISR), minISR, slices.Contains(p.ISR, broker)) {
+				s.RestartBlockedPerBroker[broker-1] = true
 			}
 		}
 	}
 	if c := &e.spec.Clusters[0]; c.Controllers == 0 {
-		for _, node := range c.VotingBrokers() {
-			s.Voters = append(s.Voters, node+1)
+		for _, node := range c.VoterBrokerIndexes() {
+			s.ControllerVoterIDs = append(s.ControllerVoterIDs, node+1)
 		}
-		s.ActiveController, _ = e.testbed.ActiveController(ctx) // 0 after an error, which delays the restart as in Strimzi
+		s.ActiveControllerID, _ = e.testbed.ActiveController(ctx) // 0 after an error, which delays the restart as in Strimzi
 	}
 }
 
@@ -142,10 +145,10 @@ func (e *Executor) addStrimziChecks(ctx context.Context, s *operator.ClusterStat
 // of the run.
 func (e *Executor) minISR(p Partition, now time.Duration) int {
 	switch cluster := &e.spec.Clusters[0].Config; {
-	case p.Name == "__transaction_state":
+	case p.TopicName == "__transaction_state":
 		return cluster.TransactionsMinISR
 	case p.TopicIndex >= len(e.spec.Topics):
-		return cluster.OffsetsMinInsyncReplicas // the cluster-wide default for topics
+		return cluster.OffsetsMinInsyncReplicas // internal topics use the broker-level min.insync.replicas
 	}
 	minISR, since := e.spec.Topics[p.TopicIndex].Config.MinInsyncReplicas, time.Duration(0)
 	for i := range e.spec.Faults {

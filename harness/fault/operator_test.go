@@ -12,16 +12,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// A laggingTestbed has one partition, whose replica on broker 1 never joins the ISR.
-type laggingTestbed struct{ fakeTestbed }
+// An underReplicatedTestbed is a fake cluster with one partition, whose replica on broker 1 never
+// joins the ISR.
+type underReplicatedTestbed struct{ fakeTestbed }
 
-func (s *laggingTestbed) DescribePartitions(context.Context) ([]int, []fault.Partition, error) {
-	return []int{1, 2, 3}, []fault.Partition{{Name: "events", Leader: 2, Replicas: []int{2, 3, 1}, ISR: []int{2, 3}, ReplicationFactor: 3}}, nil
+func (tb *underReplicatedTestbed) DescribePartitions(context.Context) ([]int, []fault.Partition, error) {
+	return []int{1, 2, 3}, []fault.Partition{{TopicName: "events", Leader: 2, Replicas: []int{2, 3, 1}, ISR: []int{2, 3}, ReplicationFactor: 3}}, nil
 }
 
-// TestStrimziFollowsMinISR checks that the brokers in the ISR are restarted only after
-// min.insync.replicas has been lowered, although the partition stays under-replicated.
-func TestStrimziFollowsMinISR(t *testing.T) {
+// TestStrimziDelaysRestartsThatWouldViolateMinISR checks that the Strimzi operator restarts the two
+// brokers in the ISR only after min.insync.replicas has been lowered from 2 to 1. The partition
+// stays under-replicated throughout.
+func TestStrimziDelaysRestartsThatWouldViolateMinISR(t *testing.T) {
 	t.Parallel()
 	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
 duration: 2 min
@@ -36,7 +38,7 @@ faults:
 		t.Fatal(problems)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		testbed := &laggingTestbed{fakeTestbed{startTime: time.Now()}}
+		testbed := &underReplicatedTestbed{fakeTestbed{startTime: time.Now()}}
 		e := fault.New(spec, testbed, testbed.startTime, func(n int) int { return n - 1 }, &strings.Builder{})
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()

@@ -12,22 +12,23 @@ import (
 // pollInterval is how often the executor rechecks a condition that it is waiting for.
 const pollInterval = 100 * time.Millisecond
 
-// startLeadTime is how long before its scheduled time a process is started. The container engine
-// needs a few tenths of a second to start one, which would otherwise lengthen every fault.
-const startLeadTime = time.Second
+// containerStartupAllowance is how much earlier than scheduled a stopped node is restarted. The
+// container engine needs a few tenths of a second to start a process, which would otherwise
+// lengthen every injected outage.
+const containerStartupAllowance = time.Second
 
 // injectNodeFault applies a fault to the running brokers or controllers that it targets.
 func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault) (healFunc, error) {
-	nodes, skipReason, err := e.resolveTarget(ctx, f, &f.Target)
+	nodes, skipReason, err := e.resolveTargetNodes(ctx, f, &f.Target)
 	if err != nil {
 		return nil, err
 	}
-	nodes = slices.DeleteFunc(nodes, func(n int) bool { return e.stateOf(n) != nodeRunning })
+	nodes = slices.DeleteFunc(nodes, func(n int) bool { return e.nodeStateOf(n) != nodeRunning })
 	if skipReason == "" && len(nodes) == 0 {
 		skipReason = "its target is down already"
 	}
 	if skipReason != "" {
-		e.recordSkipped(i, skipReason)
+		e.recordFaultSkipped(i, skipReason)
 		return nil, nil //nolint:nilnil // a fault that hits nothing has nothing to heal
 	}
 	var first time.Time
@@ -40,7 +41,7 @@ func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault
 			first = at
 		}
 	}
-	e.recordInjected(i, first, nodes)
+	e.recordFaultInjected(i, first, nodes)
 	return func(ctx context.Context) (time.Time, error) {
 		return e.recoverNodes(ctx, f.Kind, nodes, first.Add(f.Duration))
 	}, nil
@@ -50,31 +51,32 @@ func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault
 func (e *Executor) applyNodeFault(ctx context.Context, kind scenario.FaultKind, node int) (at time.Time, err error) {
 	switch kind { //nolint:exhaustive // begin sends no other kind here
 	case scenario.BrokerPause:
-		e.setState(node, nodePaused)
+		e.setNodeState(node, nodePaused)
 		return e.testbed.Pause(ctx, node)
 	case scenario.BrokerStop:
-		e.setState(node, nodeStopping)
+		e.setNodeState(node, nodeStopping)
 		return e.testbed.Terminate(ctx, node)
 	default:
 	}
-	e.setState(node, nodeDown)
+	e.setNodeState(node, nodeDown)
 	if at, err = e.testbed.Kill(ctx, node); err == nil && kind == scenario.DiskLoss {
 		err = e.testbed.DeleteData(ctx, node)
 	}
 	return at, err
 }
 
-// recoverNodes resumes or restarts nodes, at the time due if that is still in the future. A node
-// that is still shutting down is restarted after it has exited.
+// recoverNodes resumes paused nodes or restarts stopped ones. A restarted node does not begin to
+// run before the time given by due. A node that is still shutting down is restarted after it has
+// exited.
 func (e *Executor) recoverNodes(ctx context.Context, kind scenario.FaultKind, nodes []int, due time.Time) (last time.Time, err error) {
 	for _, n := range nodes {
 		switch {
-		case e.stateOf(n) == nodeRunning: // the node has already been replaced
+		case e.nodeStateOf(n) == nodeRunning: // the node has already been replaced
 			last = time.Now()
 		case kind == scenario.BrokerPause:
 			last, err = e.testbed.Resume(ctx, n)
 		default:
-			if e.stateOf(n) == nodeStopping {
+			if e.nodeStateOf(n) == nodeStopping {
 				if _, err = e.testbed.WaitForExit(ctx, n); err != nil {
 					return last, err
 				}
@@ -84,12 +86,13 @@ func (e *Executor) recoverNodes(ctx context.Context, kind scenario.FaultKind, no
 		if err != nil {
 			return last, err
 		}
-		e.setState(n, nodeRunning)
+		e.setNodeState(n, nodeRunning)
 	}
 	return last, nil
 }
 
-// startNodeAt starts a node's process and keeps it paused until the time due.
+// startNodeAt starts a node's process now and keeps it paused until the given time, so that the
+// container's startup delay does not lengthen the outage.
 func (e *Executor) startNodeAt(ctx context.Context, node int, due time.Time) (time.Time, error) {
 	at, err := e.testbed.Start(ctx, node)
 	if err != nil || !time.Now().Before(due) {
@@ -102,23 +105,24 @@ func (e *Executor) startNodeAt(ctx context.Context, node int, due time.Time) (ti
 	return e.testbed.Resume(ctx, node)
 }
 
-// rollingRestartBrokers restarts brokers one at a time. It stops a broker, starts it after the
-// fault's duration, waits until it is serving, and pauses before the next one.
+// rollingRestartBrokers restarts brokers one at a time. It stops a broker, starts it again after
+// the fault's duration, waits until it is unfenced, and sleeps for the fault's pause before it
+// stops the next broker.
 func (e *Executor) rollingRestartBrokers(ctx context.Context, i int, f *scenario.Fault) error {
-	nodes, skipReason, err := e.resolveTarget(ctx, f, &f.Target)
+	nodes, skipReason, err := e.resolveTargetNodes(ctx, f, &f.Target)
 	if err != nil {
 		return err
 	}
 	if skipReason != "" {
-		e.recordSkipped(i, skipReason)
+		e.recordFaultSkipped(i, skipReason)
 		return nil
 	}
-	if nodes = slices.DeleteFunc(nodes, e.isRemoved); e.operator != nil {
-		e.requestOperatorRoll(i, f, nodes)
+	if nodes = slices.DeleteFunc(nodes, e.isBrokerRemoved); e.operator != nil {
+		e.requestOperatorRollingRestart(i, f, nodes)
 		return nil
 	}
 	for k, n := range nodes {
-		if !e.await(ctx, func() (bool, error) { return e.stateOf(n) == nodeRunning, nil }) {
+		if !e.pollUntil(ctx, func() (bool, error) { return e.nodeStateOf(n) == nodeRunning, nil }) {
 			return nil
 		}
 		at, err := e.applyNodeFault(ctx, scenario.BrokerStop, n)
@@ -126,31 +130,31 @@ func (e *Executor) rollingRestartBrokers(ctx context.Context, i int, f *scenario
 			return err
 		}
 		if k == 0 {
-			e.recordInjected(i, at, nodes)
+			e.recordFaultInjected(i, at, nodes)
 		}
-		e.updateOutcome(i, func(a *Outcome) { a.StopRequestedAt = append(a.StopRequestedAt, at) })
+		e.updateOutcome(i, func(a *InjectionOutcome) { a.StopRequestedAt = append(a.StopRequestedAt, at) })
 		exitedAt, err := e.testbed.WaitForExit(ctx, n)
 		if err != nil {
 			return err
 		}
-		e.setState(n, nodeDown)
-		if !SleepUntil(ctx, exitedAt.Add(f.Duration-startLeadTime)) {
+		e.setNodeState(n, nodeDown)
+		if !SleepUntil(ctx, exitedAt.Add(f.Duration-containerStartupAllowance)) {
 			return nil
 		}
 		if at, err = e.startNodeAt(ctx, n, exitedAt.Add(f.Duration)); err != nil {
 			return err
 		}
-		e.setState(n, nodeRunning)
-		if !e.await(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, n) }) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
+		e.setNodeState(n, nodeRunning)
+		if !e.pollUntil(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, n) }) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
 			return nil
 		}
-		e.updateOutcome(i, func(a *Outcome) { a.HealedAt = at })
+		e.updateOutcome(i, func(a *InjectionOutcome) { a.HealedAt = at })
 	}
 	return nil
 }
 
-// await polls until cond returns true, retrying on errors. It returns false if ctx is done first.
-func (e *Executor) await(ctx context.Context, cond func() (bool, error)) bool {
+// pollUntil polls until cond returns true, retrying on errors. It returns false if ctx is done first.
+func (e *Executor) pollUntil(ctx context.Context, cond func() (bool, error)) bool {
 	for {
 		if ok, err := cond(); err == nil && ok {
 			return true
@@ -163,35 +167,35 @@ func (e *Executor) await(ctx context.Context, cond func() (bool, error)) bool {
 
 // injectNetworkFault blocks, drops or delays the traffic between two sets of endpoints.
 func (e *Executor) injectNetworkFault(ctx context.Context, i int, f *scenario.Fault) (healFunc, error) {
-	sides, skipReason, err := e.resolveSides(ctx, f)
+	sides, skipReason, err := e.resolveNetworkFaultSides(ctx, f)
 	if err != nil {
 		return nil, err
 	}
 	if skipReason != "" {
-		e.recordSkipped(i, skipReason)
+		e.recordFaultSkipped(i, skipReason)
 		return nil, nil //nolint:nilnil // a fault that hits nothing has nothing to heal
 	}
-	var t NetworkFault
+	var networkFault NetworkFault
 	switch {
 	case f.Kind == scenario.NetworkDelay:
-		t, err = e.testbed.DelayPackets(ctx, sides[0], sides[1], f.Delay, f.Jitter)
+		networkFault, err = e.testbed.DelayPackets(ctx, sides[0], sides[1], f.Delay, f.Jitter)
 	case f.Kind == scenario.NetworkLoss && f.Loss < 1:
-		t, err = e.testbed.DropPackets(ctx, sides[0], sides[1], f.Loss)
+		networkFault, err = e.testbed.DropPackets(ctx, sides[0], sides[1], f.Loss)
 	default:
-		t, err = e.testbed.BlockTraffic(ctx, sides[0], sides[1])
+		networkFault, err = e.testbed.BlockTraffic(ctx, sides[0], sides[1])
 	}
 	if err != nil {
 		return nil, err
 	}
 	e.mutex.Lock()
-	e.networkFaults = append(e.networkFaults, t)
+	e.networkFaults = append(e.networkFaults, networkFault)
 	e.mutex.Unlock()
-	e.recordInjected(i, t.Since(), brokerIDsOf(sides[0], e.testbed.Brokers()))
+	e.recordFaultInjected(i, networkFault.ActiveSince(), brokerIDsOf(sides[0], e.testbed.Brokers()))
 	return func(ctx context.Context) (time.Time, error) {
 		e.mutex.Lock()
-		e.networkFaults = slices.DeleteFunc(e.networkFaults, func(o NetworkFault) bool { return o == t })
+		e.networkFaults = slices.DeleteFunc(e.networkFaults, func(o NetworkFault) bool { return o == networkFault })
 		e.mutex.Unlock()
-		return t.Heal(ctx)
+		return networkFault.Heal(ctx)
 	}, nil
 }
 
@@ -205,9 +209,9 @@ func brokerIDsOf(endpoints []Endpoint, brokers []int) (nodes []int) {
 	return nodes
 }
 
-// resolveSides returns the endpoints on each side of a network fault. If the fault has a single
+// resolveNetworkFaultSides returns the endpoints on each side of a network fault. If the fault has a single
 // target, the other side is every other endpoint.
-func (e *Executor) resolveSides(ctx context.Context, f *scenario.Fault) (sides [2][]Endpoint, skipReason string, err error) {
+func (e *Executor) resolveNetworkFaultSides(ctx context.Context, f *scenario.Fault) (sides [2][]Endpoint, skipReason string, err error) {
 	if len(f.Between[0]) == 0 {
 		sides[0], skipReason, err = e.resolveEndpoints(ctx, f, []scenario.Target{f.Target})
 		for _, n := range e.allNodeIDs() {
@@ -231,7 +235,7 @@ func (e *Executor) resolveEndpoints(ctx context.Context, f *scenario.Fault, targ
 			list = append(list, Endpoint{AllClients: true})
 			continue
 		}
-		nodes, skipReason, err := e.resolveTarget(ctx, f, &targets[k])
+		nodes, skipReason, err := e.resolveTargetNodes(ctx, f, &targets[k])
 		if skipReason != "" || err != nil {
 			return nil, skipReason, err
 		}
@@ -249,9 +253,9 @@ func (e *Executor) allNodeIDs() []int {
 	return slices.Compact(all)
 }
 
-// resolveTarget returns the nodes that a fault's target currently selects, or the reason why it
+// resolveTargetNodes returns the nodes that a fault's target currently selects, or the reason why it
 // selects none.
-func (e *Executor) resolveTarget(ctx context.Context, f *scenario.Fault, t *scenario.Target) (nodes []int, skipReason string, err error) {
+func (e *Executor) resolveTargetNodes(ctx context.Context, f *scenario.Fault, t *scenario.Target) (nodes []int, skipReason string, err error) {
 	switch t.Kind {
 	case scenario.TargetBroker, scenario.TargetController:
 		return []int{t.Node}, "", nil
@@ -264,12 +268,12 @@ func (e *Executor) resolveTarget(ctx context.Context, f *scenario.Fault, t *scen
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
 		return e.resolveReplicaTarget(ctx, t)
 	case scenario.TargetRandomBroker:
-		up := slices.DeleteFunc(slices.Clone(e.testbed.Brokers()), func(n int) bool { return e.stateOf(n) != nodeRunning })
+		up := slices.DeleteFunc(slices.Clone(e.testbed.Brokers()), func(n int) bool { return e.nodeStateOf(n) != nodeRunning })
 		if len(up) == 0 {
 			return nil, "no broker is up", nil
 		}
 		return []int{up[e.randIntN(len(up))]}, "", nil
-	case scenario.TargetEach, scenario.TargetCluster:
+	case scenario.TargetEachBroker, scenario.TargetCluster:
 		return slices.Clone(e.testbed.Brokers()), "", nil
 	case scenario.TargetRack:
 		for _, b := range e.spec.Clusters[0].Brokers {
@@ -277,8 +281,8 @@ func (e *Executor) resolveTarget(ctx context.Context, f *scenario.Fault, t *scen
 				nodes = append(nodes, b.ID)
 			}
 		}
-		return append(nodes, f.AffectedControllers(&e.spec.Clusters[0], t)...), "", nil
-	case scenario.NoTarget, scenario.TargetMember, scenario.TargetProducer, scenario.TargetClients, scenario.TargetService, scenario.TargetNode:
+		return append(nodes, f.AffectedControllerIDs(&e.spec.Clusters[0], t)...), "", nil
+	case scenario.NoTarget, scenario.TargetGroupMember, scenario.TargetProducer, scenario.TargetClients, scenario.TargetService, scenario.TargetConsumerNode:
 	}
 	return nil, "", errors.New("its target names no broker and no controller")
 }
@@ -286,7 +290,7 @@ func (e *Executor) resolveTarget(ctx context.Context, f *scenario.Fault, t *scen
 // resolveReplicaTarget returns a partition's leader or its first running follower, depending on the
 // target.
 func (e *Executor) resolveReplicaTarget(ctx context.Context, t *scenario.Target) (nodes []int, skipReason string, err error) {
-	leader, replicas, err := e.testbed.Leader(ctx, t.Topic, t.Partition)
+	leader, replicas, err := e.testbed.LeaderAndReplicas(ctx, t.Topic, t.Partition)
 	if err != nil {
 		return nil, "", err
 	}
@@ -297,7 +301,7 @@ func (e *Executor) resolveReplicaTarget(ctx context.Context, t *scenario.Target)
 		return []int{leader}, "", nil
 	}
 	for _, n := range replicas {
-		if n != leader && e.stateOf(n) == nodeRunning {
+		if n != leader && e.nodeStateOf(n) == nodeRunning {
 			return []int{n}, "", nil
 		}
 	}

@@ -9,11 +9,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// targetInstances returns the service instances that a target selects.
-func (e *Executor) targetInstances(t *scenario.Target) (refs []ClientRef) {
+// targetServiceInstances returns the service instances that a target selects.
+func (e *Executor) targetServiceInstances(t *scenario.Target) (refs []ClientRef) {
 	for n := 1; n <= e.spec.Services[t.Service].Instances; n++ {
 		if t.Node == 0 || t.Node == n {
-			refs = append(refs, ClientRef{IsService: true, Index: t.Service, Member: n})
+			refs = append(refs, ClientRef{IsService: true, SpecIndex: t.Service, MemberNumber: n})
 		}
 	}
 	return refs
@@ -26,12 +26,13 @@ func (e *Executor) injectServiceFault(i int, f *scenario.Fault) (healFunc, error
 	if err != nil {
 		return nil, err
 	}
-	e.recordInjected(i, at, nil)
+	e.recordFaultInjected(i, at, nil)
 	return func(context.Context) (time.Time, error) { return e.updateServiceFaults(f, false) }, nil
 }
 
-// updateServiceFaults activates or deactivates a fault, and sends each targeted instance the
-// combined effect of all of its active faults.
+// updateServiceFaults activates or deactivates an injected service slowdown or error fault. It then
+// sends each targeted service instance the combined effect of all faults that are active on that
+// instance.
 func (e *Executor) updateServiceFaults(f *scenario.Fault, active bool) (time.Time, error) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
@@ -39,10 +40,10 @@ func (e *Executor) updateServiceFaults(f *scenario.Fault, active bool) (time.Tim
 	if active {
 		e.serviceFaults = append(e.serviceFaults, f)
 	}
-	for _, ref := range e.targetInstances(&f.Target) {
+	for _, ref := range e.targetServiceInstances(&f.Target) {
 		var combined service.Degradation
 		for _, o := range e.serviceFaults {
-			if slices.Contains(e.targetInstances(&o.Target), ref) {
+			if slices.Contains(e.targetServiceInstances(&o.Target), ref) {
 				combined = combined.Combine(service.Degradation{Slow: o.Factor, Errors: o.Share})
 			}
 		}

@@ -16,9 +16,9 @@ import (
 
 // Labels that `make kafka-image` sets on the images it builds.
 const (
-	recipeLabel  = "kafkasim.recipe"
-	versionLabel = "kafkasim.kafka"
-	clientsLabel = "kafkasim.clients"
+	buildRecipeLabel  = "kafkasim.recipe"
+	kafkaVersionLabel = "kafkasim.kafka"
+	javaClientsLabel  = "kafkasim.clients"
 )
 
 // An Image is a Kafka container image that is present on the container engine.
@@ -35,13 +35,13 @@ type Image struct {
 // kafkasim/kafka for the given Kafka version if that is present, and apache/kafka otherwise. The
 // error explains how to obtain an image.
 //
-// If the image lacks the network fault tools or the Java clients, as the official image does, they
-// are taken from kafkasim/kafka if that is present.
+// The official image lacks the network fault tools and the Java clients. For such an image, Resolve
+// uses a local kafkasim/kafka image, if there is one, for the sidecar and the Java clients.
 func Resolve(ctx context.Context, docker client.APIClient, name, version string) (Image, error) {
 	kafkasimImage, official := "kafkasim/kafka:"+version, "apache/kafka:"+version
 	kafkasimInfo, inspectErr := docker.ImageInspect(ctx, kafkasimImage)
 	if inspectErr != nil && !errdefs.IsNotFound(inspectErr) {
-		return Image{}, engine.Explain(inspectErr)
+		return Image{}, engine.ExplainError(inspectErr)
 	}
 	explicit := name != ""
 	if !explicit {
@@ -73,11 +73,11 @@ func Resolve(ctx context.Context, docker client.APIClient, name, version string)
 func imageFromInspect(name string, info *client.ImageInspectResult) Image {
 	found := Image{Name: name, ID: info.ID, KafkaVersion: versionFromTag(name), SidecarImage: name}
 	if info.Config != nil {
-		found.HasNetworkTools = info.Config.Labels[recipeLabel] != ""
-		if info.Config.Labels[clientsLabel] != "" {
+		found.HasNetworkTools = info.Config.Labels[buildRecipeLabel] != ""
+		if info.Config.Labels[javaClientsLabel] != "" {
 			found.JavaClientImage = name
 		}
-		if version := info.Config.Labels[versionLabel]; version != "" {
+		if version := info.Config.Labels[kafkaVersionLabel]; version != "" {
 			found.KafkaVersion = version
 		}
 	}

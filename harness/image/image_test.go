@@ -52,53 +52,53 @@ func newFakeEngine(t *testing.T, images map[string]map[string]string, pullable .
 
 func TestResolveSelectsImage(t *testing.T) {
 	kafkasimLabels := func(version string) map[string]string {
-		return map[string]string{recipeLabel: "abc", versionLabel: version, clientsLabel: "java"}
+		return map[string]string{buildRecipeLabel: "abc", kafkaVersionLabel: version, javaClientsLabel: "java"}
 	}
 	for _, c := range []struct {
-		name      string
-		images    map[string]map[string]string
-		pullable  []string
-		requested string
-		want      Image
-		wantErr   string
+		name               string
+		labelsByLocalImage map[string]map[string]string
+		pullableImages     []string
+		requestedImage     string
+		want               Image
+		wantErr            string
 	}{
 		{
-			name:   "ours is taken where it is there",
-			images: map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil},
-			want:   Image{Name: "kafkasim/kafka:4.3.1", KafkaVersion: "4.3.1", HasNetworkTools: true, SidecarImage: "kafkasim/kafka:4.3.1", JavaClientImage: "kafkasim/kafka:4.3.1"},
+			name:               "ours is taken where it is there",
+			labelsByLocalImage: map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil},
+			want:               Image{Name: "kafkasim/kafka:4.3.1", KafkaVersion: "4.3.1", HasNetworkTools: true, SidecarImage: "kafkasim/kafka:4.3.1", JavaClientImage: "kafkasim/kafka:4.3.1"},
 		},
 		{
-			name:     "else the official one is pulled",
-			images:   map[string]map[string]string{},
-			pullable: []string{"apache/kafka:4.3.1"},
-			want:     Image{Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", SidecarImage: "apache/kafka:4.3.1"},
+			name:               "else the official one is pulled",
+			labelsByLocalImage: map[string]map[string]string{},
+			pullableImages:     []string{"apache/kafka:4.3.1"},
+			want:               Image{Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", SidecarImage: "apache/kafka:4.3.1"},
 		},
 		{
-			name:      "the official one by name borrows our tools and clients",
-			images:    map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil},
-			requested: "apache/kafka:4.3.1",
-			want:      Image{Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", HasNetworkTools: true, SidecarImage: "kafkasim/kafka:4.3.1", JavaClientImage: "kafkasim/kafka:4.3.1"},
+			name:               "the official one by name borrows our tools and clients",
+			labelsByLocalImage: map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil},
+			requestedImage:     "apache/kafka:4.3.1",
+			want:               Image{Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", HasNetworkTools: true, SidecarImage: "kafkasim/kafka:4.3.1", JavaClientImage: "kafkasim/kafka:4.3.1"},
 		},
 		{
-			name:      "the label says what a tag does not",
-			images:    map[string]map[string]string{"own:latest": kafkasimLabels("4.2.1")},
-			requested: "own:latest",
-			want:      Image{Name: "own:latest", KafkaVersion: "4.2.1", HasNetworkTools: true, SidecarImage: "own:latest", JavaClientImage: "own:latest"},
+			name:               "the label says what a tag does not",
+			labelsByLocalImage: map[string]map[string]string{"own:latest": kafkasimLabels("4.2.1")},
+			requestedImage:     "own:latest",
+			want:               Image{Name: "own:latest", KafkaVersion: "4.2.1", HasNetworkTools: true, SidecarImage: "own:latest", JavaClientImage: "own:latest"},
 		},
 		{
-			name:    "neither can be had",
-			images:  map[string]map[string]string{},
-			wantErr: "there is no image of Kafka 4.3.1: kafkasim/kafka:4.3.1 is not there (`make kafka-image KAFKA_VERSION=4.3.1` builds it) and apache/kafka:4.3.1 cannot be had: ",
+			name:               "neither can be had",
+			labelsByLocalImage: map[string]map[string]string{},
+			wantErr:            "there is no image of Kafka 4.3.1: kafkasim/kafka:4.3.1 is not there (`make kafka-image KAFKA_VERSION=4.3.1` builds it) and apache/kafka:4.3.1 cannot be had: ",
 		},
 		{
-			name:      "the one asked for cannot be had",
-			images:    map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1")},
-			requested: "own:latest",
-			wantErr:   "the image own:latest cannot be had: ",
+			name:               "the one asked for cannot be had",
+			labelsByLocalImage: map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1")},
+			requestedImage:     "own:latest",
+			wantErr:            "the image own:latest cannot be had: ",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got, err := Resolve(t.Context(), newFakeEngine(t, c.images, c.pullable...), c.requested, "4.3.1")
+			got, err := Resolve(t.Context(), newFakeEngine(t, c.labelsByLocalImage, c.pullableImages...), c.requestedImage, "4.3.1")
 			if c.wantErr != "" {
 				if err == nil || !strings.HasPrefix(err.Error(), c.wantErr) {
 					t.Errorf("got %v, want %q", err, c.wantErr)

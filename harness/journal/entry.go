@@ -1,6 +1,6 @@
-// Package journal implements the event log that each client process of a measured run writes. It
-// has an entry for every record operation and every consumer group event. Each entry is written
-// with its own write(2) call, so a killed process loses no entries.
+// Package journal implements the event log that each client process writes during a run against a
+// real Kafka cluster. It has an entry for every record operation and every consumer group event.
+// Each entry is written with its own write(2) call, so a killed process loses no entries.
 package journal
 
 import (
@@ -10,128 +10,132 @@ import (
 // A RecordID identifies a record uniquely within a run. It is embedded in the record's value, so
 // the record can be recognized wherever it appears.
 type RecordID struct {
-	Producer uint16 // index into Spec.Producers
-	Instance uint16 // 0-based instance of the producer
-	// Sequence numbers the records that the scenario schedules for the instance, starting at 0,
-	// whether or not its process was running. A restarted process resumes at the current point of
-	// the schedule, so a gap shows the records that it missed.
+	ProducerIndex uint16 // index into Spec.Producers
+	InstanceIndex uint16 // 0-based instance of the producer
+	// Sequence is the record's 0-based position in the producer instance's send schedule. The
+	// schedule advances even while the process is down, so a gap in the sequence numbers shows the
+	// records that a crashed producer never sent.
 	Sequence uint64
 }
 
-// Kind is the type of event that an Entry records.
-type Kind uint8
+// EntryKind is the type of event that a journal entry describes.
+type EntryKind uint8
 
-// Kinds of entries. Each comment lists the Entry fields that the kind sets in addition to Kind and
-// At; all other fields are zero.
+// Kinds of journal entries. Every entry has Kind and At. The comment on each kind lists the other
+// Entry fields that it uses; the remaining fields are zero.
 const (
-	// Ready means that the clients are connected and have their topic metadata. A consumer is about
-	// to join its group.
-	Ready Kind = iota + 1
-	// Sent means that a record was passed to the producer client. At is taken before the call, so
-	// every record in a Kafka log has a Sent entry. It sets ID, Topic, ScheduledAt and
-	// GeneratorDelay. For a forwarding consumer, Topic, Partition and Offset identify the source
-	// record.
-	Sent
-	// Acked means that the client reported a successful send. It sets ID, Topic, Partition, Offset
-	// (-1 with acks=0) and ScheduledAt.
-	Acked
-	// Failed means that the client gave up on a record. It sets ID, Topic, Partition (-1 if none
-	// was chosen yet), ScheduledAt and Code.
-	Failed
-	// Assigned, Revoked and PartitionLost mean that a group member received a partition, released
-	// it, or had it taken away. They set Topic, Partition and Generation.
-	Assigned
-	Revoked
+	// ClientReady means that the process's Kafka clients are connected and have their topic
+	// metadata. A consumer is about to join its group.
+	ClientReady EntryKind = iota + 1
+	// RecordSent means that a record was passed to the producer client. The time is taken before
+	// the produce call, so every record in a Kafka log has a RecordSent entry. The entry has
+	// RecordID, TopicIndex, ScheduledAt and LoadGeneratorDelayNanos. If a consumer forwards the
+	// record to another topic, TopicIndex, Partition and Offset identify the source record.
+	RecordSent
+	// RecordAcked means that the producer client reported a successful send. The entry has
+	// RecordID, TopicIndex, Partition, Offset (-1 with acks=0) and ScheduledAt.
+	RecordAcked
+	// RecordFailed means that the producer client gave up on a record. The entry has RecordID,
+	// TopicIndex, Partition (-1 if none was chosen yet), ScheduledAt and ErrorCode.
+	RecordFailed
+	// PartitionAssigned, PartitionRevoked and PartitionLost mean that a consumer group member
+	// received a partition, released it, or had it taken away. The entries have TopicIndex,
+	// Partition and GroupGeneration.
+	PartitionAssigned
+	PartitionRevoked
 	PartitionLost
-	// Polled means that a poll returned records of a partition to the application. It sets Topic,
-	// Partition, Offset (of the first record) and Count.
-	Polled
-	// Processed means that the application finished processing a record. It sets ID, Topic,
-	// Partition, Offset and ScheduledAt.
-	Processed
-	// Committed means that an offset commit succeeded. It sets Topic, Partition, Offset (the next
-	// offset to read) and Generation.
-	Committed
-	// Ended means that a client shut down gracefully. A consumer writes one such entry. A producer
-	// writes one per instance, in which ID.Sequence is the first record that was not sent and Count
-	// is the number of unsent records.
-	Ended
-	// Buffered means that a produce call that blocked on a full client buffer has returned. It
-	// follows the record's Sent entry and sets ID, Topic and ScheduledAt.
-	Buffered
-	// CommitFailed means that an offset commit was rejected or got no response. It sets Topic,
-	// Partition, Offset, Generation and Code.
+	// RecordsPolled means that a poll returned records of a partition to the application. The entry
+	// has TopicIndex, Partition, Offset (of the first record) and Count (the number of records).
+	RecordsPolled
+	// RecordProcessed means that the application finished processing a record. The entry has
+	// RecordID, TopicIndex, Partition, Offset and ScheduledAt.
+	RecordProcessed
+	// OffsetCommitted means that an offset commit succeeded. The entry has TopicIndex, Partition,
+	// Offset (the next offset to read) and GroupGeneration.
+	OffsetCommitted
+	// ShutdownCompleted means that a client shut down gracefully. A consumer writes one such entry.
+	// A producer writes one per instance, in which RecordID.Sequence is the first record that was
+	// not sent and Count is the number of unsent records.
+	ShutdownCompleted
+	// RecordBuffered means that a produce call, after blocking on a full client buffer, has
+	// returned. The entry follows the record's RecordSent entry and has RecordID, TopicIndex and
+	// ScheduledAt.
+	RecordBuffered
+	// CommitFailed means that an offset commit was rejected or got no response. The entry has
+	// TopicIndex, Partition, Offset, GroupGeneration and ErrorCode.
 	CommitFailed
-	// OffsetReset means that the consumer reset its position because the log was truncated or ended
-	// before it. It sets Topic, Partition, Offset (the new position) and Count (how many offsets
-	// the position moved back).
+	// OffsetReset means that the consumer moved its position back because the log was truncated or
+	// ended before that position. The entry has TopicIndex, Partition, Offset (the new position)
+	// and Count (how many offsets the position moved back).
 	OffsetReset
-	// Leaving means that the process was asked to shut down gracefully.
-	Leaving
-	// FirstFetched means that the client received the first records of a partition since it was
-	// assigned. It sets Topic and Partition.
-	FirstFetched
-	// ResourceUsage records what the process had used when it was asked to shut down. Offset holds
-	// its CPU time in nanoseconds and Count the number of requests that its clients sent.
+	// ShutdownRequested means that the process was asked to shut down gracefully.
+	ShutdownRequested
+	// FirstFetchAfterAssignment means that the consumer received its first records from a partition
+	// since the partition was assigned to it. The entry has TopicIndex and Partition.
+	FirstFetchAfterAssignment
+	// ResourceUsage reports the resources that the process had used by the time it was asked to
+	// shut down. The entry's Offset field holds the CPU time in nanoseconds, and its Count field
+	// holds the number of requests sent to brokers.
 	ResourceUsage
-	// Requested means that an external request was sent to a service. It sets ScheduledAt and
-	// GeneratorDelay.
-	Requested
-	// Replied means that an external request completed. It sets ScheduledAt and Code, which is 0
-	// for success, CodeRetriesExhausted for a failure and CodeBufferFull for a dropped request.
-	Replied
+	// RequestSent means that a request generator sent a request to an application service. The
+	// entry has ScheduledAt and LoadGeneratorDelayNanos.
+	RequestSent
+	// RequestCompleted means that a request from a request generator to an application service
+	// finished. The entry has ScheduledAt and ErrorCode, which is 0 for success,
+	// CodeRetriesExhausted for a failure and CodeBufferFull for a dropped request.
+	RequestCompleted
 	// ThreadAcquired and ThreadReleased mean that a call to a service obtained or released a worker
 	// thread.
 	ThreadAcquired
 	ThreadReleased
-	// PublishedForRequest means that a service is about to publish a record on behalf of an
-	// external request. It sets ID, ScheduledAt (of the request) and Count (the request's index
-	// into Spec.Requests).
-	PublishedForRequest
+	// RecordPublishedForRequest means that an application service is about to produce a record
+	// while it handles a request from a request generator. The entry has RecordID, ScheduledAt (of
+	// the request) and Count (the generator's index into Spec.Requests).
+	RecordPublishedForRequest
 )
 
 // String returns the kind's name in lower case.
-func (k Kind) String() string {
+func (k EntryKind) String() string {
 	names := [...]string{
-		Ready: "ready", Sent: "sent", Acked: "acked", Failed: "failed", Assigned: "assigned", Revoked: "revoked", PartitionLost: "lost", Polled: "polled",
-		Processed: "processed", Committed: "committed", Ended: "ended", Buffered: "admitted", CommitFailed: "commit failed", OffsetReset: "reset",
-		Leaving: "leaving", FirstFetched: "fetched", ResourceUsage: "used", Requested: "requested", Replied: "replied", ThreadAcquired: "thread taken",
-		ThreadReleased: "thread freed", PublishedForRequest: "caused",
+		ClientReady: "ready", RecordSent: "sent", RecordAcked: "acked", RecordFailed: "failed", PartitionAssigned: "assigned", PartitionRevoked: "revoked", PartitionLost: "lost", RecordsPolled: "polled",
+		RecordProcessed: "processed", OffsetCommitted: "committed", ShutdownCompleted: "ended", RecordBuffered: "admitted", CommitFailed: "commit failed", OffsetReset: "reset",
+		ShutdownRequested: "leaving", FirstFetchAfterAssignment: "fetched", ResourceUsage: "used", RequestSent: "requested", RequestCompleted: "replied", ThreadAcquired: "thread taken",
+		ThreadReleased: "thread freed", RecordPublishedForRequest: "caused",
 	}
-	if k >= Ready && int(k) < len(names) {
+	if k >= ClientReady && int(k) < len(names) {
 		return names[k]
 	}
 	return "kind " + strconv.Itoa(int(k))
 }
 
-// Values of Entry.Code for client-side errors. Kafka's own error codes are -1 and above, and 0
+// Values of Entry.ErrorCode for client-side errors. Kafka's own error codes are -1 and above, and 0
 // means no error.
 const (
-	CodeOther            int16 = -100 // an error without a more specific code
-	CodeTimedOut         int16 = -101 // record delivery timeout or request timeout
-	CodeBufferFull       int16 = -102 // rejected because the client's buffer was full
-	CodeCanceled         int16 = -103 // not yet in the client's buffer at shutdown
-	CodeClosed           int16 = -104 // still in the client's buffer at shutdown
-	CodeConnection       int16 = -105 // the connection failed and the client does not retry
-	CodeRetriesExhausted int16 = -106 // the client reached its retry limit
-	CodeDataLoss         int16 = -107 // the client detected that the log had lost records
-	CodeForeignRecord    int16 = -108 // a consumed record that this run did not produce
+	CodeOtherError         int16 = -100 // an error without a more specific code
+	CodeTimedOut           int16 = -101 // record delivery timeout or request timeout
+	CodeBufferFull         int16 = -102 // rejected because the client's buffer was full
+	CodeCanceled           int16 = -103 // the client shut down before the record entered its buffer
+	CodeClientClosed       int16 = -104 // the client shut down while the record was in its buffer
+	CodeConnectionFailed   int16 = -105 // the connection failed and the client does not retry
+	CodeRetriesExhausted   int16 = -106 // the client reached its retry limit
+	CodeDataLoss           int16 = -107 // the client detected that the log had lost records
+	CodeUnrecognizedRecord int16 = -108 // a consumed record that this run did not produce
 )
 
 // An Entry is one event in a journal. Times are wall-clock Unix nanoseconds.
 type Entry struct {
-	Kind        Kind
-	Code        int16  // Kafka error code or a Code constant; 0 means no error
-	Topic       uint16 // index into Spec.Topics
-	Partition   int32
-	Count       int32
-	Generation  int32
-	At          int64 // when the event happened
-	ID          RecordID
-	ScheduledAt int64 // when the scenario schedules the record or request
-	Offset      int64
-	// GeneratorDelay is, in a Sent entry, the part of At − ScheduledAt that the load generator
-	// caused, which is a testbed artifact. The remainder is due to the client: the time since
-	// ScheduledAt during which produce calls for earlier records were blocked.
-	GeneratorDelay int64
+	Kind            EntryKind
+	ErrorCode       int16  // a Kafka error code or a client-side code such as CodeTimedOut; 0 means no error
+	TopicIndex      uint16 // index into Spec.Topics
+	Partition       int32
+	Count           int32
+	GroupGeneration int32
+	At              int64 // when the event happened
+	RecordID        RecordID
+	ScheduledAt     int64 // Unix ns at which the record or request was scheduled to be sent
+	Offset          int64
+	// LoadGeneratorDelayNanos is how late a record was sent because the load generator itself fell
+	// behind, which is a measurement artifact. The rest of the delay from ScheduledAt to At is
+	// caused by the Kafka client: produce calls for earlier records were blocked during that time.
+	LoadGeneratorDelayNanos int64
 }

@@ -13,20 +13,20 @@ import (
 
 // Roles of a client process.
 const (
-	RoleProducer = "producer"
-	RoleConsumer = "consumer"
-	RoleService  = "service"
-	RoleRequests = "requests"
+	RoleProducer         = "producer"
+	RoleConsumer         = "consumer"
+	RoleService          = "service"
+	RoleRequestGenerator = "requests"
 )
 
 // A Header identifies the process that wrote a journal.
 type Header struct {
-	Role        string            `json:"role"`   // one of the Role constants
-	Index       int               `json:"index"`  // index into Spec.Producers, Groups, Services or Requests
-	Member      int               `json:"member"` // 1-based group member or service instance; otherwise 0
-	Incarnation int               `json:"life"`   // starts at 0 and increases with each restart
-	PID         int               `json:"pid"`
-	Notes       map[string]string `json:"notes,omitempty"` // the effective client settings
+	Role           string            `json:"role"`   // one of the Role constants
+	SpecIndex      int               `json:"index"`  // index into Spec.Producers, Groups, Services or Requests, depending on Role
+	MemberNumber   int               `json:"member"` // 1-based number of the group member or service instance; 0 for other roles
+	Incarnation    int               `json:"life"`   // starts at 0 and increases with each restart
+	PID            int               `json:"pid"`
+	ClientSettings map[string]string `json:"notes,omitempty"` // the effective client settings
 }
 
 // A File is the parsed contents of a journal.
@@ -35,9 +35,9 @@ type File struct {
 	Entries []Entry // in write order
 }
 
-// magic is the first line of every journal. It is followed by a JSON header line and then the
+// fileMagic is the first line of every journal. It is followed by a JSON header line and then the
 // entries.
-const magic = "kafkasim journal 1\n"
+const fileMagic = "kafkasim journal 1\n"
 
 // entrySize is the size in bytes of an encoded entry.
 const entrySize = 64
@@ -60,7 +60,7 @@ func Create(path string, h Header) (*Writer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("journal: %w", err)
 	}
-	head := append([]byte(magic), line...)
+	head := append([]byte(fileMagic), line...)
 	if _, err := file.Write(append(head, '\n')); err != nil {
 		return nil, errors.Join(fmt.Errorf("journal: %w", err), file.Close())
 	}
@@ -114,7 +114,7 @@ func Read(path string) (File, error) {
 }
 
 func decode(data []byte) (File, error) {
-	rest, found := bytes.CutPrefix(data, []byte(magic))
+	rest, found := bytes.CutPrefix(data, []byte(fileMagic))
 	if !found {
 		return File{}, errors.New("it is not a journal")
 	}
@@ -129,7 +129,7 @@ func decode(data []byte) (File, error) {
 	f.Entries = make([]Entry, 0, len(rest)/entrySize)
 	for len(rest) >= entrySize {
 		e := decodeEntry((*[entrySize]byte)(rest))
-		if e.Kind < Ready || e.Kind > PublishedForRequest {
+		if e.Kind < ClientReady || e.Kind > RecordPublishedForRequest {
 			return File{}, fmt.Errorf("entry %d is damaged: it is of %v", len(f.Entries), e.Kind)
 		}
 		f.Entries = append(f.Entries, e)
@@ -138,8 +138,8 @@ func decode(data []byte) (File, error) {
 	return f, nil
 }
 
-// Encode returns entries in the binary format that follows a journal's header.
-func Encode(entries []Entry) []byte {
+// EncodeEntries returns entries in the binary format that follows a journal's header.
+func EncodeEntries(entries []Entry) []byte {
 	all := make([]byte, 0, len(entries)*entrySize)
 	var one [entrySize]byte
 	for i := range entries {
@@ -153,36 +153,36 @@ func Encode(entries []Entry) []byte {
 func (e *Entry) encode(b *[entrySize]byte) {
 	order := binary.LittleEndian
 	b[0] = uint8(e.Kind)
-	order.PutUint16(b[2:], uint16(e.Code))
-	order.PutUint16(b[4:], e.ID.Producer)
-	order.PutUint16(b[6:], e.ID.Instance)
-	order.PutUint16(b[8:], e.Topic)
+	order.PutUint16(b[2:], uint16(e.ErrorCode))
+	order.PutUint16(b[4:], e.RecordID.ProducerIndex)
+	order.PutUint16(b[6:], e.RecordID.InstanceIndex)
+	order.PutUint16(b[8:], e.TopicIndex)
 	order.PutUint32(b[12:], uint32(e.Partition))
 	order.PutUint32(b[16:], uint32(e.Count))
-	order.PutUint32(b[20:], uint32(e.Generation))
+	order.PutUint32(b[20:], uint32(e.GroupGeneration))
 	order.PutUint64(b[24:], uint64(e.At))
-	order.PutUint64(b[32:], e.ID.Sequence)
+	order.PutUint64(b[32:], e.RecordID.Sequence)
 	order.PutUint64(b[40:], uint64(e.ScheduledAt))
 	order.PutUint64(b[48:], uint64(e.Offset))
-	order.PutUint64(b[56:], uint64(e.GeneratorDelay))
+	order.PutUint64(b[56:], uint64(e.LoadGeneratorDelayNanos))
 }
 
 func decodeEntry(b *[entrySize]byte) Entry {
 	order := binary.LittleEndian
 	return Entry{
-		Kind: Kind(b[0]),
-		Code: int16(order.Uint16(b[2:])),
-		ID: RecordID{
-			Producer: order.Uint16(b[4:]), Instance: order.Uint16(b[6:]),
+		Kind:      EntryKind(b[0]),
+		ErrorCode: int16(order.Uint16(b[2:])),
+		RecordID: RecordID{
+			ProducerIndex: order.Uint16(b[4:]), InstanceIndex: order.Uint16(b[6:]),
 			Sequence: order.Uint64(b[32:]),
 		},
-		Topic:          order.Uint16(b[8:]),
-		Partition:      int32(order.Uint32(b[12:])),
-		Count:          int32(order.Uint32(b[16:])),
-		Generation:     int32(order.Uint32(b[20:])),
-		At:             int64(order.Uint64(b[24:])),
-		ScheduledAt:    int64(order.Uint64(b[40:])),
-		Offset:         int64(order.Uint64(b[48:])),
-		GeneratorDelay: int64(order.Uint64(b[56:])),
+		TopicIndex:              order.Uint16(b[8:]),
+		Partition:               int32(order.Uint32(b[12:])),
+		Count:                   int32(order.Uint32(b[16:])),
+		GroupGeneration:         int32(order.Uint32(b[20:])),
+		At:                      int64(order.Uint64(b[24:])),
+		ScheduledAt:             int64(order.Uint64(b[40:])),
+		Offset:                  int64(order.Uint64(b[48:])),
+		LoadGeneratorDelayNanos: int64(order.Uint64(b[56:])),
 	}
 }

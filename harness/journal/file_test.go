@@ -11,12 +11,12 @@ import (
 	"testing"
 )
 
-// extremeEntry returns an entry whose fields have boundary values.
-func extremeEntry() Entry {
+// entryWithBoundaryValues returns an entry whose fields have boundary values.
+func entryWithBoundaryValues() Entry {
 	return Entry{
-		Kind: Leaving, Code: math.MinInt16, Topic: math.MaxUint16, Partition: -1, Count: math.MinInt32, Generation: math.MaxInt32,
-		At: math.MinInt64, ID: RecordID{Producer: math.MaxUint16, Instance: 1, Sequence: math.MaxUint64}, ScheduledAt: math.MaxInt64,
-		Offset: -1, GeneratorDelay: 1 << 40,
+		Kind: ShutdownRequested, ErrorCode: math.MinInt16, TopicIndex: math.MaxUint16, Partition: -1, Count: math.MinInt32, GroupGeneration: math.MaxInt32,
+		At: math.MinInt64, RecordID: RecordID{ProducerIndex: math.MaxUint16, InstanceIndex: 1, Sequence: math.MaxUint64}, ScheduledAt: math.MaxInt64,
+		Offset: -1, LoadGeneratorDelayNanos: 1 << 40,
 	}
 }
 
@@ -38,8 +38,8 @@ func TestJournalRoundTrip(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "journal")
 	want := File{
-		Header:  Header{Role: RoleConsumer, Index: 2, Member: 3, Incarnation: 1, PID: 7, Notes: map[string]string{"acks": "1\n2"}},
-		Entries: []Entry{{Kind: Ready, At: 1}, extremeEntry(), {Kind: Ended}},
+		Header:  Header{Role: RoleConsumer, SpecIndex: 2, MemberNumber: 3, Incarnation: 1, PID: 7, ClientSettings: map[string]string{"acks": "1\n2"}},
+		Entries: []Entry{{Kind: ClientReady, At: 1}, entryWithBoundaryValues(), {Kind: ShutdownCompleted}},
 	}
 	writeJournal(t, path, want.Header, want.Entries...)
 	got, err := Read(path)
@@ -54,7 +54,7 @@ func TestJournalRoundTrip(t *testing.T) {
 func TestIncompleteLastEntryIsDropped(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "journal")
-	writeJournal(t, path, Header{Role: RoleProducer}, extremeEntry(), extremeEntry())
+	writeJournal(t, path, Header{Role: RoleProducer}, entryWithBoundaryValues(), entryWithBoundaryValues())
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +64,7 @@ func TestIncompleteLastEntryIsDropped(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, err := Read(path)
-		if err != nil || len(got.Entries) != 1 || got.Entries[0] != extremeEntry() {
+		if err != nil || len(got.Entries) != 1 || got.Entries[0] != entryWithBoundaryValues() {
 			t.Fatalf("without the last %d bytes: %d entries, error %v; want the first one", cut, len(got.Entries), err)
 		}
 	}
@@ -74,7 +74,7 @@ func TestReadReportsCorruption(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	good := filepath.Join(dir, "good")
-	writeJournal(t, good, Header{}, extremeEntry())
+	writeJournal(t, good, Header{}, entryWithBoundaryValues())
 	data, err := os.ReadFile(good)
 	if err != nil {
 		t.Fatal(err)
@@ -84,8 +84,8 @@ func TestReadReportsCorruption(t *testing.T) {
 	for _, c := range []struct{ data, wantErr string }{
 		{"", "not a journal"},
 		{"PNG", "not a journal"},
-		{magic + `{"role":`, "not whole"},
-		{magic + "{]\n", "cannot be read"},
+		{fileMagic + `{"role":`, "not whole"},
+		{fileMagic + "{]\n", "cannot be read"},
 		{string(zeroKind), "entry 0 is damaged"},
 	} {
 		path := filepath.Join(dir, "bad")
@@ -113,7 +113,7 @@ func TestConcurrentAppendsAreAtomic(t *testing.T) {
 	for k := range writers {
 		all.Go(func() {
 			for i := range each {
-				w.Append(Entry{Kind: Sent, ID: RecordID{Instance: uint16(k), Sequence: uint64(i)}, Offset: int64(k * i)})
+				w.Append(Entry{Kind: RecordSent, RecordID: RecordID{InstanceIndex: uint16(k), Sequence: uint64(i)}, Offset: int64(k * i)})
 			}
 		})
 	}
@@ -127,10 +127,10 @@ func TestConcurrentAppendsAreAtomic(t *testing.T) {
 	}
 	var next [writers]uint64
 	for _, e := range got.Entries {
-		if k := e.ID.Instance; e.ID.Sequence != next[k] || e.Offset != int64(k)*int64(next[k]) {
+		if k := e.RecordID.InstanceIndex; e.RecordID.Sequence != next[k] || e.Offset != int64(k)*int64(next[k]) {
 			t.Fatalf("entry %+v, want sequence %d of writer %d", e, next[k], k)
 		}
-		next[e.ID.Instance]++
+		next[e.RecordID.InstanceIndex]++
 	}
 }
 
@@ -148,7 +148,7 @@ func TestWriteErrorIsReportedByErrAndClose(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.file = full
-	w.Append(Entry{Kind: Ready})
+	w.Append(Entry{Kind: ClientReady})
 	if w.Err() == nil || w.Close() == nil {
 		t.Error("a write to a full disk was no failure")
 	}
@@ -164,7 +164,7 @@ func TestKilledWriterLosesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := uint64(0); ; i++ {
-			w.Append(Entry{Kind: Sent, ID: RecordID{Sequence: i}})
+			w.Append(Entry{Kind: RecordSent, RecordID: RecordID{Sequence: i}})
 			if _, err := os.Stdout.Write([]byte{'.'}); err != nil {
 				return
 			}
@@ -196,15 +196,15 @@ func TestKilledWriterLosesNothing(t *testing.T) {
 		t.Fatalf("%d entries and error %v after %d were told", len(got.Entries), err, confirmed)
 	}
 	for i, e := range got.Entries {
-		if e.ID.Sequence != uint64(i) {
+		if e.RecordID.Sequence != uint64(i) {
 			t.Fatalf("entry %d is %+v", i, e)
 		}
 	}
 }
 
-func TestEveryKindHasAName(t *testing.T) {
+func TestEveryEntryKindHasAName(t *testing.T) {
 	t.Parallel()
-	for k := Ready; k <= PublishedForRequest; k++ {
+	for k := ClientReady; k <= RecordPublishedForRequest; k++ {
 		if strings.HasPrefix(k.String(), "kind ") {
 			t.Errorf("kind %d has no name", k)
 		}
@@ -218,7 +218,7 @@ func BenchmarkAppend(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		w.Append(extremeEntry())
+		w.Append(entryWithBoundaryValues())
 	}
 	if err := w.Close(); err != nil {
 		b.Fatal(err)

@@ -8,19 +8,20 @@ import (
 	"os"
 )
 
-// A Tail reads a journal while it is being written.
-type Tail struct {
-	path          string
-	file          *os.File
-	pending       []byte // bytes read but not yet decoded
-	headerSkipped bool
+// A TailReader reads a journal while it is being written.
+type TailReader struct {
+	path           string
+	file           *os.File
+	undecodedBytes []byte // bytes read but not yet decoded
+	headerSkipped  bool
 }
 
-// Follow returns a Tail for the journal at path, which need not exist yet.
-func Follow(path string) *Tail { return &Tail{path: path} }
+// NewTailReader returns a reader that follows the journal at path as it grows. The file need not
+// exist yet.
+func NewTailReader(path string) *TailReader { return &TailReader{path: path} }
 
-// Next returns the entries written since the previous call. It is not an error if there are none.
-func (t *Tail) Next() ([]Entry, error) {
+// ReadNewEntries returns the entries written since the previous call. It is not an error if there are none.
+func (t *TailReader) ReadNewEntries() ([]Entry, error) {
 	if t.file == nil {
 		file, err := os.Open(t.path)
 		if errors.Is(err, os.ErrNotExist) {
@@ -35,27 +36,27 @@ func (t *Tail) Next() ([]Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("journal: %w", err)
 	}
-	t.pending = append(t.pending, more...)
+	t.undecodedBytes = append(t.undecodedBytes, more...)
 	if !t.headerSkipped {
-		if len(t.pending) <= len(magic) {
+		if len(t.undecodedBytes) <= len(fileMagic) {
 			return nil, nil
 		}
-		_, after, whole := bytes.Cut(t.pending[len(magic):], []byte{'\n'})
+		_, after, whole := bytes.Cut(t.undecodedBytes[len(fileMagic):], []byte{'\n'})
 		if !whole {
 			return nil, nil
 		}
-		t.pending, t.headerSkipped = after, true
+		t.undecodedBytes, t.headerSkipped = after, true
 	}
-	entries := make([]Entry, 0, len(t.pending)/entrySize)
-	for len(t.pending) >= entrySize {
-		entries = append(entries, decodeEntry((*[entrySize]byte)(t.pending)))
-		t.pending = t.pending[entrySize:]
+	entries := make([]Entry, 0, len(t.undecodedBytes)/entrySize)
+	for len(t.undecodedBytes) >= entrySize {
+		entries = append(entries, decodeEntry((*[entrySize]byte)(t.undecodedBytes)))
+		t.undecodedBytes = t.undecodedBytes[entrySize:]
 	}
 	return entries, nil
 }
 
 // Close closes the journal file if it was opened.
-func (t *Tail) Close() error {
+func (t *TailReader) Close() error {
 	if t.file == nil {
 		return nil
 	}

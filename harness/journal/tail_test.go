@@ -12,10 +12,10 @@ import (
 func TestTailReturnsNewEntries(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "journal")
-	tail := journal.Follow(path)
+	tail := journal.NewTailReader(path)
 	next := func(want ...journal.Entry) {
 		t.Helper()
-		got, err := tail.Next()
+		got, err := tail.ReadNewEntries()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -29,8 +29,8 @@ func TestTailReturnsNewEntries(t *testing.T) {
 		t.Fatal(err)
 	}
 	next()
-	first := journal.Entry{Kind: journal.Sent, At: 1, ID: journal.RecordID{Sequence: 7}}
-	second := journal.Entry{Kind: journal.Acked, At: 2, ID: journal.RecordID{Sequence: 7}, Offset: 40}
+	first := journal.Entry{Kind: journal.RecordSent, At: 1, RecordID: journal.RecordID{Sequence: 7}}
+	second := journal.Entry{Kind: journal.RecordAcked, At: 2, RecordID: journal.RecordID{Sequence: 7}, Offset: 40}
 	w.Append(first)
 	next(first)
 	next()

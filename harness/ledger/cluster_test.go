@@ -10,26 +10,26 @@ import (
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 )
 
-// newRegistration returns the metadata of a partition with replicas on brokers 1 to 3 and the given
+// newPartitionRegistration returns the metadata of a partition with replicas on brokers 1 to 3 and the given
 // leader, epoch and ISR.
-func newRegistration(leader, epoch int32, isr ...int32) metadatalog.PartitionRegistration {
+func newPartitionRegistration(leader, epoch int32, isr ...int32) metadatalog.PartitionRegistration {
 	return metadatalog.PartitionRegistration{Leader: leader, LeaderEpoch: epoch, Replicas: []int32{1, 2, 3}, ISR: isr}
 }
 
-// addBrokerChange adds a broker metadata change that takes effect at the given time, one append
-// linger after the controller created it.
-func (s *syntheticRun) addBrokerChange(at time.Duration, kind metadatalog.Kind, id int32, stopping bool) {
-	s.observed.MetadataHistory.Changes = append(s.observed.MetadataHistory.Changes, metadatalog.Change{
-		At: runStartTime().Add(at - 25*time.Millisecond), Kind: kind, Broker: id, InControlledShutdown: stopping,
+// addBrokerMetadataChange adds a broker metadata change that takes effect at the given time. Its
+// timestamp is 25 ms earlier, because the controller delays metadata writes by its append linger.
+func (s *syntheticRun) addBrokerMetadataChange(at time.Duration, kind metadatalog.ChangeKind, id int32, stopping bool) {
+	s.observations.MetadataHistory.Changes = append(s.observations.MetadataHistory.Changes, metadatalog.Change{
+		At: runStartTime().Add(at - 25*time.Millisecond), Kind: kind, NodeID: id, InControlledShutdown: stopping,
 	})
 }
 
 func (s *syntheticRun) addFault(at, healed time.Duration, brokers ...int) {
-	f := ledger.AppliedFault{Index: len(s.observed.Faults), At: runStartTime().Add(at), Brokers: brokers}
+	f := ledger.AppliedFault{FaultIndex: len(s.observations.Faults), At: runStartTime().Add(at), BrokerIDs: brokers}
 	if healed > 0 {
 		f.HealedAt = runStartTime().Add(healed)
 	}
-	s.observed.Faults = append(s.observed.Faults, f)
+	s.observations.Faults = append(s.observations.Faults, f)
 }
 
 func (t testResult) checkAvailability(name string, unavailable time.Duration, totalSeconds float64) {
@@ -57,23 +57,23 @@ func TestLeaderCrashCausesFailover(t *testing.T) {
 			t.Parallel()
 			s := newBasicRun(t, acks, "[{at: 1 s, kind: broker_crash, target: broker 1}]")
 			s.addFault(time.Second, 0, 1)
-			s.addBrokerChange(5*time.Second, metadatalog.BrokerFenced, 1, false)
-			s.addPartitionChange(5*time.Second, 0, 0, newRegistration(2, 1, 2, 3))
-			s.addPartitionChange(5*time.Second, 0, 1, newRegistration(2, 0, 2, 3))
-			s.addPartitionChange(10500*time.Millisecond, 0, 1, newRegistration(2, 0, 1, 2, 3))
+			s.addBrokerMetadataChange(5*time.Second, metadatalog.BrokerFenced, 1, false)
+			s.addPartitionChange(5*time.Second, 0, 0, newPartitionRegistration(2, 1, 2, 3))
+			s.addPartitionChange(5*time.Second, 0, 1, newPartitionRegistration(2, 0, 2, 3))
+			s.addPartitionChange(10500*time.Millisecond, 0, 1, newPartitionRegistration(2, 0, 1, 2, 3))
 			got := s.analyzeWithIdleClients()
 			got.checkFailovers(1, 4*time.Second)
 			// With acks=all, the unresponsive follower also blocks writes to partition 1.
 			got.checkAvailability("produce.availability{topic=events}", unavailable, 20)
-			got.checkValues(map[string]float64{
+			got.checkMetricValues(map[string]float64{
 				"leaderless.time": 4, "under_replicated.time": 6 + 5.5, "under_min_isr.time": 0, "fencings": 1,
 				"elections.clean": 1, "elections.unclean": 0, "isr.shrinks": 2, "isr.expands": 1,
 			})
-			if line := got.Series[2]; line.Name != "leaderless" || line.Values[2] != 1 || line.Values[11] != 0 {
-				t.Errorf("series %s: %v", line.Name, line.Values)
+			if series := got.Series[2]; series.Name != "leaderless" || series.Values[2] != 1 || series.Values[11] != 0 {
+				t.Errorf("series %s: %v", series.Name, series.Values)
 			}
-			if line := got.Series[3]; line.Name != "under_replicated" || line.Values[9] != 0 || line.Values[10] != 2 || line.Values[21] != 1 {
-				t.Errorf("series %s: %v", line.Name, line.Values)
+			if series := got.Series[3]; series.Name != "under_replicated" || series.Values[9] != 0 || series.Values[10] != 2 || series.Values[21] != 1 {
+				t.Errorf("series %s: %v", series.Name, series.Values)
 			}
 			// A crashed broker counts as leading no partitions, although it stays registered as
 			// leader until 5 s.
@@ -92,12 +92,12 @@ func TestRestartedLeaderCannotLeadUntilRegistered(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[{at: 1 s, kind: broker_crash, target: broker 1, duration: 0.1 s}]")
 	s.addFault(time.Second, 1100*time.Millisecond, 1)
-	s.addBrokerChange(9*time.Second, metadatalog.BrokerRegistered, 1, false)
-	s.addPartitionChange(9*time.Second, 0, 0, newRegistration(2, 1, 2, 3))
+	s.addBrokerMetadataChange(9*time.Second, metadatalog.BrokerRegistered, 1, false)
+	s.addPartitionChange(9*time.Second, 0, 0, newPartitionRegistration(2, 1, 2, 3))
 	got := s.analyzeWithIdleClients()
 	got.checkFailovers(1, 8*time.Second)
 	got.checkAvailability("produce.availability{topic=events}", 8100*time.Millisecond, 20)
-	got.checkValues(map[string]float64{"leaderless.time": 8, "fencings": 0, "elections.clean": 1})
+	got.checkMetricValues(map[string]float64{"leaderless.time": 8, "fencings": 0, "elections.clean": 1})
 }
 
 func TestShortLeaderPauseIsNotCountedAsFailover(t *testing.T) {
@@ -105,36 +105,36 @@ func TestShortLeaderPauseIsNotCountedAsFailover(t *testing.T) {
 	s := newBasicRun(t, "1", "[{at: 1 s, kind: broker_pause, target: broker 1, duration: 2 s}, {at: 6 s, kind: broker_pause, target: broker 1}]")
 	s.addFault(time.Second, 3*time.Second, 1)
 	s.addFault(6*time.Second, 0, 1)
-	s.addPartitionChange(8*time.Second, 0, 0, newRegistration(3, 1, 3))
+	s.addPartitionChange(8*time.Second, 0, 0, newPartitionRegistration(3, 1, 3))
 	got := s.analyzeWithIdleClients()
 	got.checkFailovers(1, 2*time.Second) // the first pause ended before a new leader was elected
 	got.checkAvailability("produce.availability", 4*time.Second, 20)
-	got.checkValues(map[string]float64{"leaderless.time": 0, "under_min_isr.time": 3, "elections.clean": 1})
+	got.checkMetricValues(map[string]float64{"leaderless.time": 0, "under_min_isr.time": 3, "elections.clean": 1})
 }
 
 func TestLoweringMinISRRestoresAvailability(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[{at: 4 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}]")
 	s.addFault(4*time.Second, 0)
-	s.addPartitionChange(2*time.Second, 0, 0, newRegistration(1, 0, 1))
+	s.addPartitionChange(2*time.Second, 0, 0, newPartitionRegistration(1, 0, 1))
 	got := s.analyzeWithIdleClients()
 	got.checkAvailability("produce.availability", 2*time.Second, 20)
 	if under := got.seriesValues("under_min_isr"); under[3] != 0 || under[4] != 1 || under[8] != 0 {
 		t.Errorf("under min ISR over time: %v", under)
 	}
-	got.checkValues(map[string]float64{"under_min_isr.time": 2, "under_replicated.time": 9, "isr.shrinks": 1})
+	got.checkMetricValues(map[string]float64{"under_min_isr.time": 2, "under_replicated.time": 9, "isr.shrinks": 1})
 }
 
-func TestLeaderlessPartitionsAndUncleanElection(t *testing.T) {
+func TestCountsLeaderlessTimeAndUncleanElections(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
 	s.addPartitionChange(2*time.Second, 0, 0, metadatalog.PartitionRegistration{Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ELR: []int32{1}})
-	s.addPartitionChange(3*time.Second, 0, 0, newRegistration(1, 2, 1))
+	s.addPartitionChange(3*time.Second, 0, 0, newPartitionRegistration(1, 2, 1))
 	s.addPartitionChange(4*time.Second, 0, 1, metadatalog.PartitionRegistration{Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{2}})
-	s.addPartitionChange(5*time.Second, 0, 1, newRegistration(3, 2, 3))
-	s.addPartitionChange(20*time.Second, 0, 1, newRegistration(1, 3, 1)) // after the end of the run, so it is ignored
+	s.addPartitionChange(5*time.Second, 0, 1, newPartitionRegistration(3, 2, 3))
+	s.addPartitionChange(20*time.Second, 0, 1, newPartitionRegistration(1, 3, 1)) // this change comes after the end of the run, so it is ignored
 	got := s.analyzeWithIdleClients()
-	got.checkValues(map[string]float64{"leaderless.time": 2, "elections.clean": 1, "elections.unclean": 1, "under_min_isr.time": 9 + 7})
+	got.checkMetricValues(map[string]float64{"leaderless.time": 2, "elections.clean": 1, "elections.unclean": 1, "under_min_isr.time": 9 + 7})
 	got.checkAvailability("produce.availability", 2*time.Second, 20)
 }
 
@@ -144,13 +144,13 @@ func TestControlledShutdownIsNotCountedAsFencing(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[{at: 1 s, kind: broker_stop, target: broker 1, duration: 5 s}]")
 	s.addFault(time.Second, 7*time.Second, 1)
-	s.addBrokerChange(1040*time.Millisecond, metadatalog.BrokerStopping, 1, false)
-	s.addPartitionChange(1040*time.Millisecond, 0, 0, newRegistration(2, 1, 2, 3))
-	s.addPartitionChange(1040*time.Millisecond, 0, 1, newRegistration(2, 0, 2, 3))
-	s.addBrokerChange(3*time.Second, metadatalog.BrokerFenced, 1, true)
+	s.addBrokerMetadataChange(1040*time.Millisecond, metadatalog.BrokerInControlledShutdown, 1, false)
+	s.addPartitionChange(1040*time.Millisecond, 0, 0, newPartitionRegistration(2, 1, 2, 3))
+	s.addPartitionChange(1040*time.Millisecond, 0, 1, newPartitionRegistration(2, 0, 2, 3))
+	s.addBrokerMetadataChange(3*time.Second, metadatalog.BrokerFenced, 1, true)
 	got := s.analyzeWithIdleClients()
 	got.checkFailovers(1, 40*time.Millisecond)
-	got.checkValues(map[string]float64{"fencings": 0, "leaderless.time": 0, "elections.clean": 1})
+	got.checkMetricValues(map[string]float64{"fencings": 0, "leaderless.time": 0, "elections.clean": 1})
 	got.checkAvailability("produce.availability", 0, 20)
 }
 
@@ -158,38 +158,38 @@ func TestRollingRestartFailoverStartsAtStopRequest(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[{at: 1 s, kind: rolling_restart, target: each}]")
 	s.addFault(time.Second, 6*time.Second, 1, 2, 3)
-	s.observed.Faults[0].StopRequestTimes = []time.Time{runStartTime().Add(time.Second), runStartTime().Add(4950 * time.Millisecond)}
-	s.addBrokerChange(1030*time.Millisecond, metadatalog.BrokerStopping, 1, false)
-	s.addPartitionChange(1030*time.Millisecond, 0, 0, newRegistration(2, 1, 2, 3))
-	s.addBrokerChange(2*time.Second, metadatalog.BrokerFenced, 1, true)
-	s.addBrokerChange(4*time.Second, metadatalog.BrokerRegistered, 1, false)
-	s.addPartitionChange(4500*time.Millisecond, 0, 0, newRegistration(2, 1, 1, 2, 3))
-	s.addBrokerChange(5*time.Second, metadatalog.BrokerStopping, 2, false)
-	s.addPartitionChange(5*time.Second, 0, 0, newRegistration(1, 2, 1, 3))
-	s.addPartitionChange(5*time.Second, 0, 1, newRegistration(3, 1, 1, 3))
+	s.observations.Faults[0].StopRequestTimes = []time.Time{runStartTime().Add(time.Second), runStartTime().Add(4950 * time.Millisecond)}
+	s.addBrokerMetadataChange(1030*time.Millisecond, metadatalog.BrokerInControlledShutdown, 1, false)
+	s.addPartitionChange(1030*time.Millisecond, 0, 0, newPartitionRegistration(2, 1, 2, 3))
+	s.addBrokerMetadataChange(2*time.Second, metadatalog.BrokerFenced, 1, true)
+	s.addBrokerMetadataChange(4*time.Second, metadatalog.BrokerRegistered, 1, false)
+	s.addPartitionChange(4500*time.Millisecond, 0, 0, newPartitionRegistration(2, 1, 1, 2, 3))
+	s.addBrokerMetadataChange(5*time.Second, metadatalog.BrokerInControlledShutdown, 2, false)
+	s.addPartitionChange(5*time.Second, 0, 0, newPartitionRegistration(1, 2, 1, 3))
+	s.addPartitionChange(5*time.Second, 0, 1, newPartitionRegistration(3, 1, 1, 3))
 	got := s.analyzeWithIdleClients()
-	got.checkFailovers(3, 50*time.Millisecond) // measured from each broker's stop request
-	got.checkValues(map[string]float64{"fencings": 0, "elections.clean": 3, "leaderless.time": 0})
+	got.checkFailovers(3, 50*time.Millisecond) // failover time is measured from each broker's stop request
+	got.checkMetricValues(map[string]float64{"fencings": 0, "elections.clean": 3, "leaderless.time": 0})
 }
 
-// TestLeaderPartitionedFromClusterButNotClients separates a leader from the controller and the
+// TestAvailabilityWhenLeaderIsIsolatedFromBrokersButNotClients separates a leader from the controller and the
 // other brokers while clients can still reach it.
-func TestLeaderPartitionedFromClusterButNotClients(t *testing.T) {
+func TestAvailabilityWhenLeaderIsIsolatedFromBrokersButNotClients(t *testing.T) {
 	t.Parallel()
 	const networkPartition = "[{at: 1 s, kind: partition, between: [[leader of events-0], [broker 2, broker 3, controller 101]], duration: 8 s}]"
-	for acks, unavailable := range map[string]time.Duration{"1": 0, "all": 6*time.Second - ms(5) + 3*time.Second} {
+	for acks, unavailable := range map[string]time.Duration{"1": 0, "all": 6*time.Second - millis(5) + 3*time.Second} {
 		t.Run(acks, func(t *testing.T) {
 			t.Parallel()
 			s := newBasicRun(t, acks, networkPartition)
-			s.observed.MetadataHistory.Changes = append([]metadatalog.Change{{At: runStartTime().Add(-time.Minute), Kind: metadatalog.ControllerElected, Broker: 101}},
-				s.observed.MetadataHistory.Changes...)
+			s.observations.MetadataHistory.Changes = append([]metadatalog.Change{{At: runStartTime().Add(-time.Minute), Kind: metadatalog.ControllerElected, NodeID: 101}},
+				s.observations.MetadataHistory.Changes...)
 			s.addFault(time.Second, 9*time.Second, 1)
-			s.addPartitionChange(4*time.Second, 0, 0, newRegistration(2, 1, 2, 3))
-			s.addPartitionChange(6995*time.Millisecond, 0, 1, newRegistration(2, 0, 2, 3))
+			s.addPartitionChange(4*time.Second, 0, 0, newPartitionRegistration(2, 1, 2, 3))
+			s.addPartitionChange(6995*time.Millisecond, 0, 1, newPartitionRegistration(2, 0, 2, 3))
 			got := s.analyzeWithIdleClients()
 			got.checkFailovers(1, 3*time.Second)
 			got.checkAvailability("produce.availability", unavailable, 20)
-			got.checkValues(map[string]float64{"leaderless.time": 0})
+			got.checkMetricValues(map[string]float64{"leaderless.time": 0})
 		})
 	}
 }
@@ -204,15 +204,15 @@ func TestTotalPacketLossMakesLeaderUnavailable(t *testing.T) {
 func TestConsumerLagMetrics(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
-	s.observed.Watermarks = nil
+	s.observations.Watermarks = nil
 	p, m := s.addProducer(0), s.addConsumer(1, 0)
 	ids := make([]journal.RecordID, 0, 8)
 	for i := range 8 {
-		id := p.send(time.Second + ms(10*i))
-		p.ack(time.Second+ms(10*i+5), id, 0, int64(i))
+		id := p.send(time.Second + millis(10*i))
+		p.ackSend(time.Second+millis(10*i+5), id, 0, int64(i))
 		ids = append(ids, id)
 	}
-	for at := time.Duration(0); at < 11*time.Second; at += ms(40) {
+	for at := time.Duration(0); at < 11*time.Second; at += millis(40) {
 		switch {
 		case at < 1100*time.Millisecond:
 			s.addWatermark(at, 0, 1, 0)
@@ -227,7 +227,7 @@ func TestConsumerLagMetrics(t *testing.T) {
 		s.addWatermark(at, 1, 2, 0)
 	}
 	m.consume(3*time.Second, 0, 0, 6, ids[:6]...)
-	m.addEntry(5*time.Second, journal.Entry{Kind: journal.Committed, Partition: 0, Offset: 6, Generation: 1})
+	m.addEntry(5*time.Second, journal.Entry{Kind: journal.OffsetCommitted, Partition: 0, Offset: 6, GroupGeneration: 1})
 	m.consume(8*time.Second, 0, 6, 2, ids[6:]...)
 	p.shutDown()
 	m.shutDown()
@@ -237,29 +237,29 @@ func TestConsumerLagMetrics(t *testing.T) {
 	// The lag is 8 records from the first watermark sample after 1.1 s until 3.006 s, and then 2
 	// records until 8.002 s.
 	lag, age, committed := got.observation("lag.records{group=g}").Distribution, got.observation("lag.time").Distribution, got.observation("lag.committed").Distribution
-	if sum := lag.Sum() / float64(ms(50)); sum != 8*38+2*100 {
+	if sum := lag.Sum() / float64(millis(50)); sum != 8*38+2*100 {
 		t.Errorf("the lag sums up to %v samples of a record, want %d", sum, 8*38+2*100)
 	}
-	if lag.Max() != 8 || lag.Count() != 221*uint64(ms(50)) {
+	if lag.Max() != 8 || lag.Count() != 221*uint64(millis(50)) {
 		t.Errorf("lag up to %d, weight %d", lag.Max(), lag.Count())
 	}
 	// The time lag peaks just before the seventh record is polled.
-	if want := 8*time.Second - (time.Second + ms(60)); age.Max() != int64(want) {
+	if want := 8*time.Second - (time.Second + millis(60)); age.Max() != int64(want) {
 		t.Errorf("age up to %v, want %v", time.Duration(age.Max()), want)
 	}
-	if sum := committed.Sum() / float64(ms(50)); sum != 8*77+2*121 {
+	if sum := committed.Sum() / float64(millis(50)); sum != 8*77+2*121 {
 		t.Errorf("what is not committed sums up to %v", sum)
 	}
 	// The drain time runs from the lag peak, first sampled at 1.15 s, until the lag is zero.
-	got.checkValues(map[string]float64{"lag.drain{group=g}": 8.05 - 1.15, "lag.drain": 8.05 - 1.15})
-	line := got.Series[4]
-	if line.Name != "lag.records{group=g}" || line.Values[4] != 8 || line.Values[8] != 2 || line.Values[20] != 0 || !math.IsNaN(line.Values[23]) {
-		t.Errorf("series %s: %v", line.Name, line.Values)
+	got.checkMetricValues(map[string]float64{"lag.drain{group=g}": 8.05 - 1.15, "lag.drain": 8.05 - 1.15})
+	series := got.Series[4]
+	if series.Name != "lag.records{group=g}" || series.Values[4] != 8 || series.Values[8] != 2 || series.Values[20] != 0 || !math.IsNaN(series.Values[23]) {
+		t.Errorf("series %s: %v", series.Name, series.Values)
 	}
 	if generated := got.Series[0]; generated.Values[2] != 2 || generated.Values[3] != 14 || generated.Values[4] != 0 {
 		t.Errorf("series %s: %v", generated.Name, generated.Values)
 	}
-	// Six records are processed in the grid step after 3 s, and two in the step after 8 s.
+	// Six records are processed in the half second after 3 s, and two in the half second after 8 s.
 	if delivered := got.seriesValues("records.delivered"); delivered[7] != 12 || delivered[17] != 4 || delivered[8] != 0 {
 		t.Errorf("delivered over time: %v", delivered)
 	}
@@ -271,25 +271,25 @@ func TestLagIsInferredFromPollsBetweenWatermarkSamples(t *testing.T) {
 	t.Parallel()
 	for next, want := range map[int64]int64{3: 3, 2: 0} {
 		s := newBasicRun(t, "1", "[]")
-		s.observed.Watermarks = nil
+		s.observations.Watermarks = nil
 		p, m := s.addProducer(0), s.addConsumer(1, 0)
 		var ids []journal.RecordID
 		for i := range 3 {
-			id := p.send(time.Second + ms(i))
-			p.ack(time.Second+ms(5), id, 0, int64(i))
+			id := p.send(time.Second + millis(i))
+			p.ackSend(time.Second+millis(5), id, 0, int64(i))
 			ids = append(ids, id)
 		}
-		m.addEntry(1990*time.Millisecond, journal.Entry{Kind: journal.Polled, Partition: 0, Count: 3})
+		m.addEntry(1990*time.Millisecond, journal.Entry{Kind: journal.RecordsPolled, Partition: 0, Count: 3})
 		for i, id := range ids {
-			m.addEntry(2060*time.Millisecond, journal.Entry{Kind: journal.Processed, Partition: 0, Offset: int64(i), ID: id})
+			m.addEntry(2060*time.Millisecond, journal.Entry{Kind: journal.RecordProcessed, Partition: 0, Offset: int64(i), RecordID: id})
 		}
-		for at := time.Duration(0); at < 11*time.Second; at += ms(300) {
+		for at := time.Duration(0); at < 11*time.Second; at += millis(300) {
 			hw := int64(0)
 			if at > 2*time.Second {
 				hw = next
 			}
 			s.addWatermark(at, 0, 1, hw)
-			s.addWatermark(at+ms(1), 0, 3, 9) // broker 3 is not the leader
+			s.addWatermark(at+millis(1), 0, 3, 9) // broker 3 is not the leader
 			s.addWatermark(at, 1, 2, 0)
 		}
 		p.shutDown()
@@ -301,18 +301,18 @@ func TestLagIsInferredFromPollsBetweenWatermarkSamples(t *testing.T) {
 	}
 }
 
-// TestLagOfTruncatedRecords checks the time lag when the record waiting at offset 0 is later
+// TestTimeLagIncludesRecordsThatAreLaterTruncated checks the time lag when the record waiting at offset 0 is later
 // truncated and replaced by another record.
-func TestLagOfTruncatedRecords(t *testing.T) {
+func TestTimeLagIncludesRecordsThatAreLaterTruncated(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
-	s.observed.Watermarks = nil
+	s.observations.Watermarks = nil
 	p, m := s.addProducer(0), s.addConsumer(1, 0)
 	lost := p.send(time.Second)
-	p.ack(time.Second+ms(2), lost, 0, 0)
+	p.ackSend(time.Second+millis(2), lost, 0, 0)
 	kept := p.send(4 * time.Second)
-	p.ack(4*time.Second+ms(2), kept, 0, 0)
-	for at := time.Duration(0); at < 11*time.Second; at += ms(50) {
+	p.ackSend(4*time.Second+millis(2), kept, 0, 0)
+	for at := time.Duration(0); at < 11*time.Second; at += millis(50) {
 		hw := int64(0)
 		if at > time.Second && at < 3*time.Second || at > 4*time.Second {
 			hw = 1
@@ -325,9 +325,9 @@ func TestLagOfTruncatedRecords(t *testing.T) {
 	s.setFinalLog(0, kept)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "lost.acked": 1, "truncated": 1, "in_flight_at_end": 1})
-	line := got.Series[5]
-	if line.Name != "lag.time{group=g}" || line.Values[5] != 1.5 || line.Values[7] != 0 || line.Values[10] != 1 {
-		t.Errorf("series %s: %v", line.Name, line.Values)
+	series := got.Series[5]
+	if series.Name != "lag.time{group=g}" || series.Values[5] != 1.5 || series.Values[7] != 0 || series.Values[10] != 1 {
+		t.Errorf("series %s: %v", series.Name, series.Values)
 	}
 	if len(got.Warnings) != 0 {
 		t.Errorf("warnings: %q", got.Warnings)
@@ -340,20 +340,20 @@ func TestLagOfTruncatedRecords(t *testing.T) {
 func TestLagUsesSimultaneousWatermarkAndPosition(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
-	s.observed.Watermarks = nil
+	s.observations.Watermarks = nil
 	p, m := s.addProducer(0), s.addConsumer(1, 0)
 	var ids []journal.RecordID
 	for i := range 800 { // one record every 10 ms, visible after 2 ms and processed after 8 ms
-		at := time.Second + ms(10*i)
+		at := time.Second + millis(10*i)
 		id := p.send(at)
-		p.ack(at+ms(2), id, 0, int64(i))
-		m.consume(at+ms(7), 0, int64(i), 1, id)
+		p.ackSend(at+millis(2), id, 0, int64(i))
+		m.consume(at+millis(7), 0, int64(i), 1, id)
 		ids = append(ids, id)
 	}
-	for at := time.Duration(0); at < 11*time.Second; at += ms(39) { // a 39 ms step samples every phase of the 10 ms cycle
+	for at := time.Duration(0); at < 11*time.Second; at += millis(39) { // sampling every 39 ms hits every phase of the 10 ms record cycle
 		visible := int64(0)
-		if at >= time.Second+ms(2) {
-			visible = min(800, int64((at-time.Second-ms(2))/ms(10))+1)
+		if at >= time.Second+millis(2) {
+			visible = min(800, int64((at-time.Second-millis(2))/millis(10))+1)
 		}
 		s.addWatermark(at, 0, 1, visible)
 		s.addWatermark(at, 1, 2, 0)

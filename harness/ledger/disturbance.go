@@ -8,67 +8,72 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// Thresholds above which a repetition counts as disturbed.
+// A run on real Kafka is reported as disturbed by outside interference if it exceeds any of these
+// thresholds.
 const (
-	// maxLoadDelay and maxLoadDelayP99 limit the maximum and the 99th percentile of the delay that
+	// maxLoadGeneratorDelay and maxLoadGeneratorDelayP99 limit the maximum and the 99th percentile of the delay that
 	// the load generator itself adds before it sends a record. They are tight because the harness
 	// measures latencies of a few milliseconds.
-	maxLoadDelay    = 200 * time.Millisecond
-	maxLoadDelayP99 = 10 * time.Millisecond
+	maxLoadGeneratorDelay    = 200 * time.Millisecond
+	maxLoadGeneratorDelayP99 = 10 * time.Millisecond
 	// maxClockJump is the largest allowed drift between the wall clock and the monotonic clock from
 	// one sample to the next. NTP slewing (0.5 ms/s) stays far below it.
 	maxClockJump = 20 * time.Millisecond
 	// maxClockSampleGap is the longest allowed time between two clock samples. A longer gap means
 	// that the machine stalled.
 	maxClockSampleGap = time.Second
-	// maxExternalCores is the number of CPU cores that unrelated processes may use on average.
-	maxExternalCores = 0.05
-	// maxFaultDelay is how long after its scheduled time a fault may take effect.
-	maxFaultDelay = 250 * time.Millisecond
-	// maxWatermarkGap is the longest allowed time without a high watermark sample for a partition
+	// maxCoresUsedByOtherProcesses is the number of CPU cores that unrelated processes may use on average.
+	maxCoresUsedByOtherProcesses = 0.05
+	// maxFaultInjectionDelay is how long after its scheduled time an injected fault may take
+	// effect.
+	maxFaultInjectionDelay = 250 * time.Millisecond
+	// maxWatermarkSampleGap is the longest allowed time without a high watermark sample for a partition
 	// whose leader is responsive.
-	maxWatermarkGap = 500 * time.Millisecond
+	maxWatermarkSampleGap = 500 * time.Millisecond
 )
 
-// detectDisturbances adds a warning for each external cause that disturbed the repetition.
+// detectDisturbances adds a warning for each outside cause that made the measurement unreliable,
+// such as a late load generator or a clock jump.
 func (a *runAnalyzer) detectDisturbances() {
 	for p := range a.producers {
-		a.checkLoadDelay("producer "+a.spec.Producers[p].Name, &a.producers[p].generatorDelay)
+		a.checkLoadGeneratorDelay("producer "+a.spec.Producers[p].Name, &a.producers[p].generatorDelay)
 	}
-	a.checkFaultDelays()
-	a.checkLateGroups()
+	a.checkFaultInjectionDelays()
+	a.checkLateGroupAssignments()
 	a.checkClockSamples()
 	a.checkWatermarkGaps()
 }
 
-// checkLoadDelay reports a disturbance if a client's load generator fell behind its schedule.
-func (a *runAnalyzer) checkLoadDelay(clientName string, delays *stats.Sketch) {
+// checkLoadGeneratorDelay adds a disturbance warning if a client's load generator fell behind its
+// schedule.
+func (a *runAnalyzer) checkLoadGeneratorDelay(clientName string, delays *stats.Sketch) {
 	if delays.Count() == 0 {
 		return
 	}
 	p99, maxDelay := time.Duration(delays.Quantile(0.99)), time.Duration(delays.Max())
-	if p99 > maxLoadDelayP99 || maxDelay > maxLoadDelay {
+	if p99 > maxLoadGeneratorDelayP99 || maxDelay > maxLoadGeneratorDelay {
 		a.addDisturbance("the load generator of %s was late by up to %s (99th percentile %s) for reasons of its own",
 			clientName, maxDelay.Round(time.Millisecond), p99.Round(100*time.Microsecond))
 	}
 }
 
-// checkFaultDelays reports a disturbance for each fault that took effect too late.
-func (a *runAnalyzer) checkFaultDelays() {
-	for _, f := range a.observed.Faults {
+// checkFaultInjectionDelays adds a disturbance warning for each injected fault that took effect
+// more than maxFaultInjectionDelay late.
+func (a *runAnalyzer) checkFaultInjectionDelays() {
+	for _, f := range a.observations.Faults {
 		if f.At.IsZero() {
 			continue
 		}
-		if late := a.toRunTime(f.At) - a.spec.Faults[f.Index].At; late > maxFaultDelay {
-			a.addDisturbance("fault %d (line %d) took effect %s late", f.Index+1, a.spec.Faults[f.Index].Line, late.Round(time.Millisecond))
+		if late := a.toScenarioTime(f.At) - a.spec.Faults[f.FaultIndex].At; late > maxFaultInjectionDelay {
+			a.addDisturbance("fault %d (line %d) took effect %s late", f.FaultIndex+1, a.spec.Faults[f.FaultIndex].Line, late.Round(time.Millisecond))
 		}
 	}
 }
 
-// checkLateGroups reports a disturbance for each consumer group that was not fully assigned when
-// the load began, if records were skipped. A group that starts at the end of the log misses the
-// records produced before it joined.
-func (a *runAnalyzer) checkLateGroups() {
+// checkLateGroupAssignments adds a disturbance warning for each consumer group that was not fully
+// assigned when the load began. It warns only if records were skipped: a group that starts at the
+// end of the log misses the records produced before it joined.
+func (a *runAnalyzer) checkLateGroupAssignments() {
 	skipped := int64(0)
 	for p := range a.producers {
 		skipped += a.producers[p].counts.LostSkipped
@@ -83,11 +88,11 @@ func (a *runAnalyzer) checkLateGroups() {
 
 // fullyAssignedAt returns the time by which each of the group's assigned partitions had received
 // its first owner.
-func (b *groupLedger) fullyAssignedAt() (last runTime) {
+func (g *groupLedger) fullyAssignedAt() (last scenarioTime) {
 	owned := map[Partition]bool{}
-	for i := range b.events {
-		e := &b.events[i]
-		if e.kind == eventJournalEntry && e.entry.Kind == journal.Assigned && !owned[partitionOf(e.entry)] {
+	for i := range g.events {
+		e := &g.events[i]
+		if e.kind == eventJournalEntry && e.entry.Kind == journal.PartitionAssigned && !owned[partitionOf(e.entry)] {
 			owned[partitionOf(e.entry)] = true
 			last = max(last, e.at)
 		}
@@ -99,9 +104,9 @@ func (b *groupLedger) fullyAssignedAt() (last runTime) {
 // unrelated processes used too much CPU during the run.
 func (a *runAnalyzer) checkClockSamples() {
 	jump, gap := time.Duration(0), time.Duration(0)
-	for i := 1; i < len(a.observed.Clocks); i++ {
-		x, y := &a.observed.Clocks[i-1], &a.observed.Clocks[i]
-		if at := a.toRunTime(y.Wall); at < 0 || a.toRunTime(x.Wall) > a.end {
+	for i := 1; i < len(a.observations.ClockSamples); i++ {
+		x, y := &a.observations.ClockSamples[i-1], &a.observations.ClockSamples[i]
+		if at := a.toScenarioTime(y.Wall); at < 0 || a.toScenarioTime(x.Wall) > a.runEnd {
 			continue
 		}
 		skew := y.Wall.Sub(x.Wall) - (y.Monotonic - x.Monotonic)
@@ -110,9 +115,9 @@ func (a *runAnalyzer) checkClockSamples() {
 		}
 		gap = max(gap, y.Monotonic-x.Monotonic)
 	}
-	if n := len(a.observed.Clocks); n > 1 {
-		first, last := &a.observed.Clocks[0], &a.observed.Clocks[n-1]
-		if externalCores := float64(last.ExternalCPU-first.ExternalCPU) / float64(last.Monotonic-first.Monotonic); externalCores > maxExternalCores {
+	if n := len(a.observations.ClockSamples); n > 1 {
+		first, last := &a.observations.ClockSamples[0], &a.observations.ClockSamples[n-1]
+		if externalCores := float64(last.ExternalCPU-first.ExternalCPU) / float64(last.Monotonic-first.Monotonic); externalCores > maxCoresUsedByOtherProcesses {
 			a.addDisturbance("others had %.2f processors of the machine", externalCores)
 		}
 	}
@@ -127,46 +132,47 @@ func (a *runAnalyzer) checkClockSamples() {
 // checkWatermarkGaps reports a disturbance if a partition went too long without a high watermark
 // sample although its leader was responsive.
 func (a *runAnalyzer) checkWatermarkGaps() {
-	if len(a.observed.Watermarks) == 0 && len(a.groups) > 0 {
+	if len(a.observations.Watermarks) == 0 && len(a.groups) > 0 {
 		a.addDisturbance("nobody asked for high watermarks, so lags are not known")
 		return
 	}
-	worst, worstPartition, gapStart := time.Duration(0), Partition{}, runTime(0)
-	a.eachPartition(func(at Partition, b *partitionLedger) {
-		if gap, from := b.longestWatermarkGap(a.end); gap > worst {
+	worst, worstPartition, gapStart := time.Duration(0), Partition{}, scenarioTime(0)
+	a.forEachPartition(func(at Partition, p *partitionLedger) {
+		if gap, from := p.longestWatermarkGap(a.runEnd); gap > worst {
 			worst, worstPartition, gapStart = gap, at, from
 		}
 	})
-	if worst > maxWatermarkGap {
+	if worst > maxWatermarkSampleGap {
 		a.addDisturbance("no high watermark of %s was heard for %s from %s on", a.partitionName(worstPartition),
 			worst.Round(time.Millisecond), gapStart.Round(time.Millisecond))
 	}
 }
 
 // longestWatermarkGap returns the length and start of the longest time without a high watermark
-// sample from a responsive leader. A new leader rejects such requests until its followers have
-// fetched in its epoch (kafka.md A.4), and the client needs a moment to reconnect to a leader that
-// has recovered. In both cases, gaps are measured from the first sample that arrives.
-func (b *partitionLedger) longestWatermarkGap(end runTime) (longest, from runTime) {
-	for i := range b.intervals {
-		s := &b.intervals[i]
-		if s.unresponsive {
+// sample from a responsive leader. After a leader change or recovery, gaps count only from the
+// first sample that arrives. The reason is that a new leader rejects offset requests until its
+// followers have fetched in its epoch (kafka.md A.4), and that the client needs a moment to
+// reconnect to a recovered leader.
+func (p *partitionLedger) longestWatermarkGap(end scenarioTime) (longest, from scenarioTime) {
+	for i := range p.stateIntervals {
+		s := &p.stateIntervals[i]
+		if s.leaderUnresponsive {
 			continue
 		}
 		until := end
-		if i+1 < len(b.intervals) {
-			until = b.intervals[i+1].from
+		if i+1 < len(p.stateIntervals) {
+			until = p.stateIntervals[i+1].from
 		}
-		last, hasSample := s.from, i == 0 || !b.intervals[i-1].unresponsive && b.intervals[i-1].epoch == s.epoch
-		addSample := func(at runTime) {
+		last, hasSample := s.from, i == 0 || !p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch
+		addSample := func(at scenarioTime) {
 			if hasSample && at-last > longest {
 				longest, from = at-last, last
 			}
 			last, hasSample = at, true
 		}
-		k, _ := slices.BinarySearchFunc(b.watermarks, s.from, func(m observedWatermark, at runTime) int { return compareTimes(m.at, at) })
-		for _, m := range b.watermarks[k:] {
-			if m.at < until && m.leader == s.leader && !m.inferred {
+		k, _ := slices.BinarySearchFunc(p.watermarks, s.from, func(m observedWatermark, at scenarioTime) int { return compareTimes(m.at, at) })
+		for _, m := range p.watermarks[k:] {
+			if m.at < until && m.leader == s.leader && !m.inferredFromPoll {
 				addSample(m.at)
 			}
 		}

@@ -11,44 +11,44 @@ import (
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 )
 
-func TestDisturbancesProduceWarnings(t *testing.T) {
+func TestExternalInterferenceProducesWarnings(t *testing.T) {
 	t.Parallel()
 	for want, disturb := range map[string]func(s *syntheticRun){
 		"": func(*syntheticRun) {},
 		"repetition 1 was disturbed: the load generator of producer p was late by up to 250ms": func(s *syntheticRun) {
 			p := s.addProducer(0)
-			s.observed.ScheduledTimes[0][0] = []time.Duration{ms(5)}
-			p.addEntry(ms(300), journal.Entry{Kind: journal.Sent, ScheduledAt: runStartTime().Add(ms(5)).UnixNano(), GeneratorDelay: int64(ms(250))})
+			s.observations.RecordScheduledTimes[0][0] = []time.Duration{millis(5)}
+			p.addEntry(millis(300), journal.Entry{Kind: journal.RecordSent, ScheduledAt: runStartTime().Add(millis(5)).UnixNano(), LoadGeneratorDelayNanos: int64(millis(250))})
 			p.shutDown()
 		},
 		"repetition 1 was disturbed: producer p was not there": func(s *syntheticRun) {
 			p := s.addProducer(0)
-			s.observed.ScheduledTimes[0][0] = []time.Duration{ms(5)}
-			p.send(ms(10))
+			s.observations.RecordScheduledTimes[0][0] = []time.Duration{millis(5)}
+			p.send(millis(10))
 			p.shutDown()
 		},
 		"repetition 1 was disturbed: member 1 of group g died unasked at -3s": func(s *syntheticRun) { s.addConsumer(1, 0) },
 		"repetition 1 was disturbed: group g had all its partitions only 200ms after the load had begun": func(s *syntheticRun) {
 			p, m := s.addProducer(0), s.addConsumer(1)
-			skipped, read := p.send(ms(100)), p.send(ms(300))
-			p.ack(ms(105), skipped, 0, 0)
-			p.ack(ms(305), read, 0, 1)
-			m.addEntry(ms(200), journal.Entry{Kind: journal.Assigned, Generation: 1})
-			m.consume(ms(310), 0, 1, 1, read)
+			skipped, read := p.send(millis(100)), p.send(millis(300))
+			p.ackSend(millis(105), skipped, 0, 0)
+			p.ackSend(millis(305), read, 0, 1)
+			m.addEntry(millis(200), journal.Entry{Kind: journal.PartitionAssigned, GroupGeneration: 1})
+			m.consume(millis(310), 0, 1, 1, read)
 			p.shutDown()
 			m.shutDown()
 			s.setFinalLog(0, skipped, read)
 		},
 		"repetition 1 was disturbed: the wall clock jumped by -30ms": func(s *syntheticRun) {
-			for i := range s.observed.Clocks[100:] {
-				s.observed.Clocks[100+i].Wall = s.observed.Clocks[100+i].Wall.Add(-ms(30))
+			for i := range s.observations.ClockSamples[100:] {
+				s.observations.ClockSamples[100+i].Wall = s.observations.ClockSamples[100+i].Wall.Add(-millis(30))
 			}
 		},
 		"repetition 1 was disturbed: the machine stood still for 1.24s": func(s *syntheticRun) {
-			s.observed.Clocks = append(s.observed.Clocks[:100], s.observed.Clocks[130:]...)
+			s.observations.ClockSamples = append(s.observations.ClockSamples[:100], s.observations.ClockSamples[130:]...)
 		},
-		"repetition 1 was disturbed: no high watermark of events-0 was heard for 1.24s from 2.96s on": func(s *syntheticRun) { s.removeWatermarks(3*time.Second, ms(4200)) },
-		"repetition 1 was disturbed: nobody asked for high watermarks":                                func(s *syntheticRun) { s.observed.Watermarks = nil },
+		"repetition 1 was disturbed: no high watermark of events-0 was heard for 1.24s from 2.96s on": func(s *syntheticRun) { s.removeWatermarks(3*time.Second, millis(4200)) },
+		"repetition 1 was disturbed: nobody asked for high watermarks":                                func(s *syntheticRun) { s.observations.Watermarks = nil },
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
@@ -64,18 +64,19 @@ func TestDisturbancesProduceWarnings(t *testing.T) {
 
 // removeWatermarks removes all high watermark samples in [from, to).
 func (s *syntheticRun) removeWatermarks(from, to time.Duration) {
-	kept := s.observed.Watermarks[:0]
-	for _, w := range s.observed.Watermarks {
+	kept := s.observations.Watermarks[:0]
+	for _, w := range s.observations.Watermarks {
 		if at := w.At.Sub(runStartTime()); at < from || at >= to {
 			kept = append(kept, w)
 		}
 	}
-	s.observed.Watermarks = kept
+	s.observations.Watermarks = kept
 }
 
-// TestWatermarkGapDuringFailoverIsNotADisturbance checks that missing samples cause no warning from
-// a leader's crash until the new leader first reports a high watermark.
-func TestWatermarkGapDuringFailoverIsNotADisturbance(t *testing.T) {
+// TestWatermarkGapDuringFailoverProducesNoWarning removes the high watermark samples between a
+// leader's crash and the new leader's first report. This gap is expected, so it must not cause a
+// disturbance warning.
+func TestWatermarkGapDuringFailoverProducesNoWarning(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[{at: 3 s, kind: broker_crash, target: broker 1}, {at: 3 s, kind: broker_crash, target: broker 2}]")
 	s.addFault(3*time.Second, 0, 1)
@@ -84,7 +85,7 @@ func TestWatermarkGapDuringFailoverIsNotADisturbance(t *testing.T) {
 		s.addPartitionChange(5*time.Second, 0, p, metadatalog.PartitionRegistration{Leader: 3, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{3}})
 	}
 	s.removeWatermarks(3*time.Second, 20*time.Second)
-	for at := 7 * time.Second; at < 11*time.Second; at += ms(40) {
+	for at := 7 * time.Second; at < 11*time.Second; at += millis(40) {
 		s.addWatermark(at, 0, 3, 0)
 		s.addWatermark(at, 1, 3, 0)
 	}
@@ -96,12 +97,12 @@ func TestWatermarkGapDuringFailoverIsNotADisturbance(t *testing.T) {
 func TestBrokerUsageMetrics(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
-	s.observed.Spec.Warmup = 2 * time.Second
-	cores := int64(s.observed.Spec.Clusters[0].Brokers[0].Hardware.Cores)
+	s.observations.Spec.Warmup = 2 * time.Second
+	cores := int64(s.observations.Spec.Clusters[0].Brokers[0].Hardware.Cores)
 	sample := func(at time.Duration, node int, n int64) {
-		s.observed.Usage = append(s.observed.Usage, ledger.UsageSample{
-			At: runStartTime().Add(at), Node: node, ClientIn: 1000 * n, InternalIn: 500 * n, ClientOut: 10 * n, InternalOut: n,
-			DiskWritten: 7 * n, CPU: time.Duration(n*cores) * 100 * time.Millisecond,
+		s.observations.UsageSamples = append(s.observations.UsageSamples, ledger.ResourceUsageSample{
+			At: runStartTime().Add(at), NodeID: node, ClientBytesIn: 1000 * n, InternalBytesIn: 500 * n, ClientBytesOut: 10 * n, InternalBytesOut: n,
+			DiskBytesWritten: 7 * n, CPUTime: time.Duration(n*cores) * 100 * time.Millisecond,
 		})
 	}
 	for n := int64(-1); n <= 11; n++ {
@@ -117,7 +118,7 @@ func TestBrokerUsageMetrics(t *testing.T) {
 	}
 	got := s.analyzeWithIdleClients()
 	in := got.observation("network.in{broker=1}").Distribution
-	if in.Count() != 9 || in.Min() != 1500 || in.Max() != 1500 { // one sample for each second from 2 to 10
+	if in.Count() != 9 || in.Min() != 1500 || in.Max() != 1500 { // one network usage sample per second, from 2 s to 10 s
 		t.Errorf("network.in of broker 1: %d of %d to %d", in.Count(), in.Min(), in.Max())
 	}
 	if out := got.observation("network.out{broker=1}").Distribution; out.Max() != 11 {
@@ -126,7 +127,7 @@ func TestBrokerUsageMetrics(t *testing.T) {
 	if disk := got.observation("disk.write").Distribution; disk.Max() != 7 || disk.Min() != 0 || disk.Count() != 18 {
 		t.Errorf("disk.write: %d of %d to %d", disk.Count(), disk.Min(), disk.Max())
 	}
-	got.checkValues(map[string]float64{
+	got.checkMetricValues(map[string]float64{
 		"broker.utilization": 0.1, "broker.utilization{resource=cpu}": 0.1, "broker.utilization{broker=1}": 0.1,
 		// After the warm-up, broker 2 runs for 2 s, is down for 6 s and runs for 1 s more.
 		"broker.utilization{broker=2}": 0.1 * 3 / 9,

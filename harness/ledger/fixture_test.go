@@ -36,7 +36,7 @@ func runStartTime() time.Time { return time.Unix(1_800_000_000, 0) }
 // the cluster.
 type syntheticRun struct {
 	*testing.T
-	observed *ledger.Observations
+	observations *ledger.Observations
 }
 
 // newBasicRun returns a run of basicScenario. Initially brokers 1 and 2 lead the two partitions,
@@ -53,16 +53,16 @@ func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	s := &syntheticRun{T: t, observed: &ledger.Observations{
-		Spec: spec, Grid: result.Grid{Step: 500 * time.Millisecond, Count: 40},
-		Zero: runStartTime(), LoadEnd: runStartTime().Add(spec.Duration), End: runStartTime().Add(spec.Duration + time.Second),
-		Logs: map[ledger.Partition][]ledger.LogRecord{}, LogStart: map[ledger.Partition]int64{},
-		LogEnd: map[ledger.Partition]int64{}, Committed: map[int]map[ledger.Partition]int64{},
+	s := &syntheticRun{T: t, observations: &ledger.Observations{
+		Spec: spec, TimeSeriesGrid: result.Grid{Step: 500 * time.Millisecond, Count: 40},
+		ScenarioStart: runStartTime(), LoadEnd: runStartTime().Add(spec.Duration), End: runStartTime().Add(spec.Duration + time.Second),
+		Logs: map[ledger.Partition][]ledger.LogRecord{}, LogStartOffsets: map[ledger.Partition]int64{},
+		LogEndOffsets: map[ledger.Partition]int64{}, CommittedOffsetsByGroup: map[int]map[ledger.Partition]int64{},
 	}}
-	// An unconsumed offset keeps the run from ending early.
-	s.observed.LogEnd[ledger.Partition{Partition: 1}] = 1
+	// Leave one offset of partition 1 unconsumed, so that the analysis does not end the run early.
+	s.observations.LogEndOffsets[ledger.Partition{Partition: 1}] = 1
 	for p := range spec.Producers {
-		s.observed.ScheduledTimes = append(s.observed.ScheduledTimes, make([][]time.Duration, spec.Producers[p].Instances))
+		s.observations.RecordScheduledTimes = append(s.observations.RecordScheduledTimes, make([][]time.Duration, spec.Producers[p].Instances))
 	}
 	for topic := range spec.Topics {
 		for p := range spec.Topics[topic].Partitions {
@@ -72,7 +72,7 @@ func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 		}
 	}
 	for at := -time.Second; at < spec.Duration+spec.Drain; at += 40 * time.Millisecond {
-		s.observed.Clocks = append(s.observed.Clocks, ledger.ClockSample{Wall: runStartTime().Add(at), Monotonic: at + time.Hour})
+		s.observations.ClockSamples = append(s.observations.ClockSamples, ledger.ClockSample{Wall: runStartTime().Add(at), Monotonic: at + time.Hour})
 		for p := range spec.Topics[0].Partitions {
 			s.addWatermark(at, p, p%3+1, 0)
 		}
@@ -80,122 +80,122 @@ func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 	return s
 }
 
-// addPartitionChange adds a partition registration that takes effect at the given time, one append
-// linger after the controller created it.
+// addPartitionChange adds a partition metadata change that takes effect at the given time. Its
+// timestamp is 25 ms earlier, because the controller delays metadata writes by its append linger.
 func (s *syntheticRun) addPartitionChange(at time.Duration, topic, partition int, r metadatalog.PartitionRegistration) {
-	h := &s.observed.MetadataHistory
+	h := &s.observations.MetadataHistory
 	c := metadatalog.Change{
-		At: runStartTime().Add(at - 25*time.Millisecond), Kind: metadatalog.PartitionRegistered, Topic: s.observed.Spec.Topics[topic].Name,
+		At: runStartTime().Add(at - 25*time.Millisecond), Kind: metadatalog.PartitionRegistered, Topic: s.observations.Spec.Topics[topic].Name,
 		Partition: int32(partition), PartitionRegistration: r,
 	}
 	if before, known := h.PartitionAt(c.At, c.Topic, c.Partition); known {
-		c.Kind, c.Previous = metadatalog.PartitionChanged, before
+		c.Kind, c.PreviousRegistration = metadatalog.PartitionChanged, before
 	}
 	h.Changes = append(h.Changes, c)
 }
 
 // addWatermark records that a broker reported a high watermark.
 func (s *syntheticRun) addWatermark(at time.Duration, partition, leader int, hw int64) {
-	s.observed.Watermarks = append(s.observed.Watermarks, ledger.Watermark{
-		At: runStartTime().Add(at), Partition: ledger.Partition{Partition: int32(partition)}, HW: hw, Leader: leader,
+	s.observations.Watermarks = append(s.observations.Watermarks, ledger.HighWatermarkReading{
+		At: runStartTime().Add(at), Partition: ledger.Partition{Partition: int32(partition)}, HighWatermark: hw, LeaderID: leader,
 	})
 }
 
-// A clientJournal writes the journal of one incarnation of a client process.
-type clientJournal struct {
-	run   *syntheticRun
-	index int
+// A clientJournalBuilder writes the journal of one incarnation of a client process.
+type clientJournalBuilder struct {
+	run          *syntheticRun
+	journalIndex int
 }
 
-func (s *syntheticRun) addJournal(role string, index, member, incarnation int) clientJournal {
-	s.observed.Journals = append(s.observed.Journals, journal.File{Header: journal.Header{Role: role, Index: index, Member: member, Incarnation: incarnation}})
-	return clientJournal{s, len(s.observed.Journals) - 1}
+func (s *syntheticRun) addJournal(role string, index, member, incarnation int) clientJournalBuilder {
+	s.observations.Journals = append(s.observations.Journals, journal.File{Header: journal.Header{Role: role, SpecIndex: index, MemberNumber: member, Incarnation: incarnation}})
+	return clientJournalBuilder{s, len(s.observations.Journals) - 1}
 }
 
 // addProducer starts the journal of one incarnation of the producer.
-func (s *syntheticRun) addProducer(incarnation int) clientJournal {
+func (s *syntheticRun) addProducer(incarnation int) clientJournalBuilder {
 	return s.addJournal(journal.RoleProducer, 0, 0, incarnation)
 }
 
-// addConsumer starts the journal of a consumer's first incarnation. The owned partitions are
-// assigned to it before time 0.
-func (s *syntheticRun) addConsumer(number int, owned ...int32) clientJournal {
+// addConsumer starts the journal of a consumer's first process. The partitions listed in owned are
+// assigned to the consumer before the scenario starts.
+func (s *syntheticRun) addConsumer(number int, owned ...int32) clientJournalBuilder {
 	l := s.addJournal(journal.RoleConsumer, 0, number, 0)
-	l.addEntry(-8*time.Second, journal.Entry{Kind: journal.Ready})
+	l.addEntry(-8*time.Second, journal.Entry{Kind: journal.ClientReady})
 	for _, p := range owned {
-		l.addEntry(-3*time.Second, journal.Entry{Kind: journal.Assigned, Partition: p, Generation: 1})
+		l.addEntry(-3*time.Second, journal.Entry{Kind: journal.PartitionAssigned, Partition: p, GroupGeneration: 1})
 	}
 	return l
 }
 
-func (l clientJournal) addEntry(at time.Duration, e journal.Entry) {
+func (j clientJournalBuilder) addEntry(at time.Duration, e journal.Entry) {
 	e.At = runStartTime().Add(at).UnixNano()
-	file := &l.run.observed.Journals[l.index]
+	file := &j.run.observations.Journals[j.journalIndex]
 	file.Entries = append(file.Entries, e)
 }
 
 // send schedules the producer's next record at the given time and sends it without delay.
-func (l clientJournal) send(at time.Duration) journal.RecordID {
-	list := &l.run.observed.ScheduledTimes[0][0]
+func (j clientJournalBuilder) send(at time.Duration) journal.RecordID {
+	list := &j.run.observations.RecordScheduledTimes[0][0]
 	*list = append(*list, at)
 	id := journal.RecordID{Sequence: uint64(len(*list) - 1)}
-	l.addEntry(at, journal.Entry{Kind: journal.Sent, ID: id, ScheduledAt: runStartTime().Add(at).UnixNano()})
+	j.addEntry(at, journal.Entry{Kind: journal.RecordSent, RecordID: id, ScheduledAt: runStartTime().Add(at).UnixNano()})
 	return id
 }
 
-func (l clientJournal) ack(at time.Duration, id journal.RecordID, partition int32, offset int64) {
-	l.addEntry(at, journal.Entry{Kind: journal.Acked, ID: id, Partition: partition, Offset: offset})
+func (j clientJournalBuilder) ackSend(at time.Duration, id journal.RecordID, partition int32, offset int64) {
+	j.addEntry(at, journal.Entry{Kind: journal.RecordAcked, RecordID: id, Partition: partition, Offset: offset})
 }
 
-func (l clientJournal) fail(at time.Duration, id journal.RecordID, partition int32, code int16) {
-	l.addEntry(at, journal.Entry{Kind: journal.Failed, ID: id, Partition: partition, Code: code})
+func (j clientJournalBuilder) failSend(at time.Duration, id journal.RecordID, partition int32, code int16) {
+	j.addEntry(at, journal.Entry{Kind: journal.RecordFailed, RecordID: id, Partition: partition, ErrorCode: code})
 }
 
 // consume polls consecutive records starting at offset and processes the first processedCount of
 // them, taking one millisecond each.
-func (l clientJournal) consume(at time.Duration, partition int32, offset int64, processedCount int, ids ...journal.RecordID) {
-	l.addEntry(at, journal.Entry{Kind: journal.Polled, Partition: partition, Offset: offset, Count: int32(len(ids))})
+func (j clientJournalBuilder) consume(at time.Duration, partition int32, offset int64, processedCount int, ids ...journal.RecordID) {
+	j.addEntry(at, journal.Entry{Kind: journal.RecordsPolled, Partition: partition, Offset: offset, Count: int32(len(ids))})
 	for i, id := range ids[:processedCount] {
-		l.addEntry(at+time.Duration(i+1)*time.Millisecond, journal.Entry{
-			Kind: journal.Processed, Partition: partition, Offset: offset + int64(i), ID: id,
+		j.addEntry(at+time.Duration(i+1)*time.Millisecond, journal.Entry{
+			Kind: journal.RecordProcessed, Partition: partition, Offset: offset + int64(i), RecordID: id,
 		})
 	}
 }
 
 // shutDown records a clean shutdown of the client after the run. A producer reports that it sent
 // all its scheduled records.
-func (l clientJournal) shutDown() {
-	at := l.run.observed.End.Sub(runStartTime()) + time.Second
-	l.addEntry(at, journal.Entry{Kind: journal.Leaving})
-	if h := l.run.observed.Journals[l.index].Header; h.Role == journal.RoleProducer {
-		for i, list := range l.run.observed.ScheduledTimes[h.Index] {
-			id := journal.RecordID{Producer: uint16(h.Index), Instance: uint16(i), Sequence: uint64(len(list))}
-			l.addEntry(at, journal.Entry{Kind: journal.Ended, ID: id})
+func (j clientJournalBuilder) shutDown() {
+	at := j.run.observations.End.Sub(runStartTime()) + time.Second
+	j.addEntry(at, journal.Entry{Kind: journal.ShutdownRequested})
+	if h := j.run.observations.Journals[j.journalIndex].Header; h.Role == journal.RoleProducer {
+		for i, list := range j.run.observations.RecordScheduledTimes[h.SpecIndex] {
+			id := journal.RecordID{ProducerIndex: uint16(h.SpecIndex), InstanceIndex: uint16(i), Sequence: uint64(len(list))}
+			j.addEntry(at, journal.Entry{Kind: journal.ShutdownCompleted, RecordID: id})
 		}
 		return
 	}
-	l.addEntry(at, journal.Entry{Kind: journal.Ended})
+	j.addEntry(at, journal.Entry{Kind: journal.ShutdownCompleted})
 }
 
 // setFinalLog sets the records that a partition's log holds at the end of the run.
 func (s *syntheticRun) setFinalLog(partition int32, ids ...journal.RecordID) {
 	at := ledger.Partition{Partition: partition}
 	for i, id := range ids {
-		s.observed.Logs[at] = append(s.observed.Logs[at], ledger.LogRecord{Offset: s.observed.LogStart[at] + int64(i), ID: id})
+		s.observations.Logs[at] = append(s.observations.Logs[at], ledger.LogRecord{Offset: s.observations.LogStartOffsets[at] + int64(i), ID: id})
 	}
-	s.observed.LogEnd[at] = s.observed.LogStart[at] + int64(len(ids))
+	s.observations.LogEndOffsets[at] = s.observations.LogStartOffsets[at] + int64(len(ids))
 }
 
 // addIdleClients adds an idle producer and idle consumers for the clients that have no journal yet.
 func (s *syntheticRun) addIdleClients() {
 	roles := map[string]int{}
-	for _, f := range s.observed.Journals {
+	for _, f := range s.observations.Journals {
 		roles[f.Header.Role]++
 	}
 	if roles[journal.RoleProducer] == 0 {
 		s.addProducer(0).shutDown()
 	}
-	for m := roles[journal.RoleConsumer]; len(s.observed.Spec.Groups) > 0 && m < s.observed.Spec.Groups[0].Members; m++ {
+	for m := roles[journal.RoleConsumer]; len(s.observations.Spec.Groups) > 0 && m < s.observations.Spec.Groups[0].Members; m++ {
 		s.addConsumer(m+1, int32(m)).shutDown()
 	}
 }
@@ -216,14 +216,14 @@ type testResult struct {
 
 func (s *syntheticRun) analyze() testResult {
 	s.Helper()
-	r, err := ledger.Analyze(s.observed)
+	r, err := ledger.Analyze(s.observations)
 	if err != nil {
 		s.Fatal(err)
 	}
 	return testResult{s.T, r}
 }
 
-// observation returns the observation with the given name, and fails the test if there is none.
+// observation returns the result of the named metric, and fails the test if there is none.
 func (t testResult) observation(name string) result.Observation {
 	t.Helper()
 	for _, o := range t.Observations {
@@ -247,7 +247,7 @@ func (t testResult) seriesValues(name string) []float64 {
 	return nil
 }
 
-func (t testResult) checkValues(values map[string]float64) {
+func (t testResult) checkMetricValues(values map[string]float64) {
 	t.Helper()
 	for name, want := range values {
 		o := t.observation(name)
@@ -278,5 +278,5 @@ func (t testResult) checkRecordCounts(want map[string]float64) {
 	}
 }
 
-// ms returns a duration of n milliseconds.
-func ms(n int) time.Duration { return time.Duration(n) * time.Millisecond }
+// millis returns a duration of n milliseconds.
+func millis(n int) time.Duration { return time.Duration(n) * time.Millisecond }

@@ -11,14 +11,14 @@ import (
 // A forwardedRecord is a record that a consumer produced to an output topic after processing a
 // source record.
 type forwardedRecord struct {
-	record
+	trackedRecord
 
-	source *record
-	group  int
+	sourceRecord *trackedRecord
+	groupIndex   int
 }
 
-// A forwardOutcome describes what happened to the forwarded versions of a record that were not
-// delivered.
+// A forwardOutcome explains why a record that a consumer should forward to an output topic did not
+// reach the downstream consumers.
 type forwardOutcome uint8
 
 const (
@@ -27,12 +27,13 @@ const (
 	forwardLost                          // the forwarded record was acknowledged but is in no log
 )
 
-// readForwardedRecords reads the records that forwarding consumers produced from their journals.
+// readForwardedRecords reads the consumers' journals and collects the records that they forwarded
+// to output topics.
 func (a *runAnalyzer) readForwardedRecords() error {
-	a.forwardedByID = map[journal.RecordID]int{}
-	for i := range a.observed.Journals {
-		file := &a.observed.Journals[i]
-		if file.Header.Role != journal.RoleConsumer || a.spec.Groups[file.Header.Index].Writer == nil {
+	a.forwardedIndexByID = map[journal.RecordID]int{}
+	for i := range a.observations.Journals {
+		file := &a.observations.Journals[i]
+		if file.Header.Role != journal.RoleConsumer || a.spec.Groups[file.Header.SpecIndex].Writer == nil {
 			continue
 		}
 		if err := a.readForwarderJournal(file); err != nil {
@@ -52,25 +53,25 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 	processed := map[logPosition]journal.RecordID{} // never iterated, so map order is irrelevant
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		at := a.unixToRunTime(e.At)
+		at := a.unixToScenarioTime(e.At)
 		switch e.Kind { //nolint:exhaustive // the others tell of no copy
-		case journal.Processed:
-			processed[logPosition{partitionOf(e), e.Offset}] = e.ID
-		case journal.Sent:
+		case journal.RecordProcessed:
+			processed[logPosition{partitionOf(e), e.Offset}] = e.RecordID
+		case journal.RecordSent:
 			original := a.recordByID(processed[logPosition{partitionOf(e), e.Offset}])
 			if original == nil {
 				return errors.New("a member has copied a record that it has not processed")
 			}
-			a.forwardedByID[e.ID] = len(a.forwarded)
-			a.forwarded = append(a.forwarded, &forwardedRecord{group: file.Header.Index, source: original, record: record{
-				scheduledAt: a.unixToRunTime(e.ScheduledAt), enqueuedAt: at, completedAt: a.end, offset: unknownIndex, partition: unknownIndex,
-				producer: e.ID.Producer, topic: uint16(*a.spec.Groups[file.Header.Index].Forward), sent: true, sentBeforeEnd: at <= a.end,
+			a.forwardedIndexByID[e.RecordID] = len(a.forwardedRecords)
+			a.forwardedRecords = append(a.forwardedRecords, &forwardedRecord{groupIndex: file.Header.SpecIndex, sourceRecord: original, trackedRecord: trackedRecord{
+				scheduledAt: a.unixToScenarioTime(e.ScheduledAt), enqueuedAt: at, completedAt: a.runEnd, offset: unknownOffsetOrPartition, partition: unknownOffsetOrPartition,
+				producerIndex: e.RecordID.ProducerIndex, topicIndex: uint16(*a.spec.Groups[file.Header.SpecIndex].Forward), sent: true, sentBeforeEnd: at <= a.runEnd,
 			}})
-		case journal.Acked, journal.Failed:
-			if c, known := a.forwardedByID[e.ID]; known && at <= a.end {
-				r := &a.forwarded[c].record
+		case journal.RecordAcked, journal.RecordFailed:
+			if c, known := a.forwardedIndexByID[e.RecordID]; known && at <= a.runEnd {
+				r := &a.forwardedRecords[c].trackedRecord
 				r.partition, r.completedAt, r.status = e.Partition, at, sendFailed
-				if e.Kind == journal.Acked {
+				if e.Kind == journal.RecordAcked {
 					r.status, r.offset = sendAcked, e.Offset
 				}
 			}
@@ -82,39 +83,39 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 // classifyForwardedRecords determines the outcome of every forwarded record and propagates it to
 // the source record.
 func (a *runAnalyzer) classifyForwardedRecords() {
-	a.eachPartition(func(at Partition, b *partitionLedger) {
+	a.forEachPartition(func(at Partition, b *partitionLedger) {
 		for i, r := range b.log.records {
-			if r == nil || int(r.producer) < len(a.producers) {
+			if r == nil || int(r.producerIndex) < len(a.producers) {
 				continue
 			}
 			r.timesInLog = 1
-			if missing := a.topics[at.Topic].groupMask &^ r.processedMask; missing != 0 {
+			if missing := a.topics[at.Topic].consumerGroupMask &^ r.processedByGroupMask; missing != 0 {
 				r.forwardOutcome = forwardSkipped
-				if !a.isSkippedByAll(at, b.log.start+int64(i), missing) {
+				if !a.isSkippedByAllGroups(at, b.log.startOffset+int64(i), missing) {
 					r.forwardOutcome = forwardPending
 				}
 				continue
 			}
-			r.forwardedMask = 1
+			r.forwardedByGroupMask = 1
 		}
 	})
-	for _, c := range a.forwarded {
-		exactlyOnce := a.spec.Groups[c.group].Delivery == scenario.ExactlyOnce
+	for _, c := range a.forwardedRecords {
+		exactlyOnce := a.spec.Groups[c.groupIndex].Delivery == scenario.ExactlyOnce
 		switch {
-		case c.forwardedMask != 0:
-			c.source.forwardedMask |= 1 << c.group
+		case c.forwardedByGroupMask != 0:
+			c.sourceRecord.forwardedByGroupMask |= 1 << c.groupIndex
 		case c.forwardOutcome == forwardSkipped:
-			c.source.forwardOutcome = forwardSkipped
+			c.sourceRecord.forwardOutcome = forwardSkipped
 		case c.timesInLog == 0 && c.status == sendAcked && !exactlyOnce: // with exactly-once, a missing record means an aborted transaction
-			c.source.forwardOutcome = forwardLost
+			c.sourceRecord.forwardOutcome = forwardLost
 		}
 	}
 }
 
-// forwardingGroups returns the bit mask of the consumer groups that forward a topic's records.
-// atMostOnce reports whether any of them uses at-most-once delivery, and so never retries a record
-// that it failed to forward.
-func (a *runAnalyzer) forwardingGroups(topic uint16) (groups uint32, atMostOnce bool) {
+// forwardingGroupMask returns the bit mask of the consumer groups that forward a topic's records to
+// an output topic. atMostOnce reports whether any such group uses at-most-once delivery, and so
+// never retries a failed forward.
+func (a *runAnalyzer) forwardingGroupMask(topic uint16) (groups uint32, atMostOnce bool) {
 	for g := range a.spec.Groups {
 		if s := &a.spec.Groups[g]; s.Writer != nil && slices.Contains(s.Topics, int(topic)) {
 			groups |= 1 << g
@@ -127,19 +128,19 @@ func (a *runAnalyzer) forwardingGroups(topic uint16) (groups uint32, atMostOnce 
 // isExactlyOnce reports whether a group uses exactly-once delivery, in which a record counts as
 // processed only when its transaction commits.
 func (a *runAnalyzer) isExactlyOnce(b *groupLedger) bool {
-	return a.spec.Groups[b.index].Delivery == scenario.ExactlyOnce
+	return a.spec.Groups[b.groupIndex].Delivery == scenario.ExactlyOnce
 }
 
-// countCommittedRecords counts as processed the partition's uncommitted records that lie below the
-// newly committed offset.
-func (a *runAnalyzer) countCommittedRecords(b *groupLedger, s *partitionState, committed int64, now runTime) {
-	rest := s.uncommitted[:0]
-	for _, e := range s.uncommitted {
+// countCommittedRecords handles an offset commit of an exactly-once group. The records that the
+// group consumed in a transaction below the committed offset now count as processed.
+func (a *runAnalyzer) countCommittedRecords(b *groupLedger, s *partitionConsumptionState, committed int64, now scenarioTime) {
+	rest := s.uncommittedEntries[:0]
+	for _, e := range s.uncommittedEntries {
 		if e.Offset < committed {
 			a.countProcessed(b, e, now)
 		} else {
 			rest = append(rest, e)
 		}
 	}
-	s.uncommitted = rest
+	s.uncommittedEntries = rest
 }

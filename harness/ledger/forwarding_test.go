@@ -30,65 +30,65 @@ faults: [{at: 1 s, kind: consumer_crash, target: member 1 of g}]
 
 // forward records that the consumer forwarded the input record at offset from, and that the output
 // record was acknowledged at offset to.
-func (l clientJournal) forward(at time.Duration, sequence uint64, from, to int64) journal.RecordID {
-	id := journal.RecordID{Producer: 1, Instance: uint16(l.index), Sequence: sequence}
-	l.addEntry(at, journal.Entry{Kind: journal.Sent, ID: id, Offset: from, ScheduledAt: runStartTime().Add(at).UnixNano()})
-	l.addEntry(at+ms(5), journal.Entry{Kind: journal.Acked, ID: id, Topic: 1, Offset: to})
+func (j clientJournalBuilder) forward(at time.Duration, sequence uint64, from, to int64) journal.RecordID {
+	id := journal.RecordID{ProducerIndex: 1, InstanceIndex: uint16(j.journalIndex), Sequence: sequence}
+	j.addEntry(at, journal.Entry{Kind: journal.RecordSent, RecordID: id, Offset: from, ScheduledAt: runStartTime().Add(at).UnixNano()})
+	j.addEntry(at+millis(5), journal.Entry{Kind: journal.RecordAcked, RecordID: id, TopicIndex: 1, Offset: to})
 	return id
 }
 
-func (l clientJournal) commit(at time.Duration, offset int64) {
-	l.addEntry(at, journal.Entry{Kind: journal.Committed, Offset: offset, Generation: 1})
+func (j clientJournalBuilder) commit(at time.Duration, offset int64) {
+	j.addEntry(at, journal.Entry{Kind: journal.OffsetCommitted, Offset: offset, GroupGeneration: 1})
 }
 
-// TestForwardingConsumerCrashBeforeCommit crashes a consumer that has forwarded a record but not
+// TestForwarderCrashBeforeCommitDuplicatesUnlessExactlyOnce crashes a consumer that has forwarded a record but not
 // committed it, so that its successor forwards the record again. With exactly-once delivery, the
 // first attempt counts as neither processed nor produced.
-func TestForwardingConsumerCrashBeforeCommit(t *testing.T) {
+func TestForwarderCrashBeforeCommitDuplicatesUnlessExactlyOnce(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		delivery                      string
-		wantDuplicates, wantLatencyMs float64 // records processed twice; delivery latency of the second record
+		wantDuplicates, wantLatencyMs float64 // expected duplicate count, and the second record's delivery latency
 	}{{"exactly_once", 0, 4900}, {"at_least_once", 1, 101}} {
 		t.Run(c.delivery, func(t *testing.T) {
 			t.Parallel()
 			s := newRunFromYAML(t, strings.Replace(forwardingScenario, "DELIVERY", c.delivery, 1))
-			s.observed.Faults = []ledger.AppliedFault{{At: runStartTime().Add(time.Second)}}
+			s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(time.Second)}}
 			p := s.addProducer(0)
-			a, b := p.send(ms(100)), p.send(ms(200))
-			p.ack(ms(105), a, 0, 0)
-			p.ack(ms(205), b, 0, 1)
+			a, b := p.send(millis(100)), p.send(millis(200))
+			p.ackSend(millis(105), a, 0, 0)
+			p.ackSend(millis(205), b, 0, 1)
 			p.shutDown()
 
 			crashed, successor := s.addConsumer(1, 0), s.addConsumer(2)
-			crashed.consume(ms(110), 0, 0, 1, a)
-			first := crashed.forward(ms(112), 0, 0, 0)
-			crashed.commit(ms(200), 1) // writes a transaction marker at offset 1
-			crashed.consume(ms(300), 0, 1, 1, b)
-			uncommitted := crashed.forward(ms(302), 1, 1, 2) // followed by a transaction marker at offset 3
-			successor.addEntry(5*time.Second, journal.Entry{Kind: journal.Assigned, Generation: 2})
-			successor.consume(ms(5010), 0, 1, 1, b)
-			second := successor.forward(ms(5012), 0, 1, 4)
-			successor.commit(ms(5100), 2) // writes a transaction marker at offset 5
+			crashed.consume(millis(110), 0, 0, 1, a)
+			first := crashed.forward(millis(112), 0, 0, 0)
+			crashed.commit(millis(200), 1) // writes a transaction marker at offset 1
+			crashed.consume(millis(300), 0, 1, 1, b)
+			uncommitted := crashed.forward(millis(302), 1, 1, 2) // this output record is followed by a transaction marker at offset 3
+			successor.addEntry(5*time.Second, journal.Entry{Kind: journal.PartitionAssigned, GroupGeneration: 2})
+			successor.consume(millis(5010), 0, 1, 1, b)
+			second := successor.forward(millis(5012), 0, 1, 4)
+			successor.commit(millis(5100), 2) // writes a transaction marker at offset 5
 			successor.shutDown()
 
 			downstream := s.addJournal(journal.RoleConsumer, 1, 1, 0)
-			downstream.addEntry(-3*time.Second, journal.Entry{Kind: journal.Assigned, Topic: 1, Generation: 1})
+			downstream.addEntry(-3*time.Second, journal.Entry{Kind: journal.PartitionAssigned, TopicIndex: 1, GroupGeneration: 1})
 			for i, id := range []journal.RecordID{first, second} {
-				at := []time.Duration{ms(210), ms(5110)}[i]
-				downstream.addEntry(at, journal.Entry{Kind: journal.Polled, Topic: 1, Offset: int64(4 * i), Count: 1})
-				downstream.addEntry(at+ms(1), journal.Entry{Kind: journal.Processed, Topic: 1, Offset: int64(4 * i), ID: id})
+				at := []time.Duration{millis(210), millis(5110)}[i]
+				downstream.addEntry(at, journal.Entry{Kind: journal.RecordsPolled, TopicIndex: 1, Offset: int64(4 * i), Count: 1})
+				downstream.addEntry(at+millis(1), journal.Entry{Kind: journal.RecordProcessed, TopicIndex: 1, Offset: int64(4 * i), RecordID: id})
 			}
 			downstream.shutDown()
 
 			s.setFinalLog(0, a, b)
 			output := ledger.Partition{Topic: 1}
-			s.observed.Logs[output] = []ledger.LogRecord{{Offset: 0, ID: first}, {Offset: 4, ID: second}}
+			s.observations.Logs[output] = []ledger.LogRecord{{Offset: 0, ID: first}, {Offset: 4, ID: second}}
 			if c.delivery == "at_least_once" {
-				s.observed.Logs[output] = append(s.observed.Logs[output], ledger.LogRecord{Offset: 2, ID: uncommitted})
+				s.observations.Logs[output] = append(s.observations.Logs[output], ledger.LogRecord{Offset: 2, ID: uncommitted})
 			}
-			s.observed.Markers = map[ledger.Partition][]int64{output: {1, 3, 5}}
-			s.observed.LogEnd[output] = 6
+			s.observations.TransactionMarkerOffsets = map[ledger.Partition][]int64{output: {1, 3, 5}}
+			s.observations.LogEndOffsets[output] = 6
 			got := s.analyze()
 			got.checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "delivered": 2, "duplicated.consumed": c.wantDuplicates})
 			if d := got.observation("delivery.latency{group=g}").Distribution; d.Max() != int64(c.wantLatencyMs)*int64(time.Millisecond) {

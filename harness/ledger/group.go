@@ -15,55 +15,55 @@ const noOwner = -1
 
 // A groupLedger holds the observed history and the statistics of one consumer group.
 type groupLedger struct {
-	index             int
-	partitions        []Partition
-	partitionIndex    map[Partition]int      // index into partitions; never iterated
-	members           []memberLedger         // one entry per incarnation of a consumer process
-	events            []groupEvent           // sorted by time
-	nextEvent         int                    // index of the first event not yet applied
-	partitionStates   []partitionState       // indexed like partitions
-	initialGeneration int32                  // highest group generation before time 0
-	newGenerations    map[int32]bool         // generations started after time 0; used to count rebalances
-	lastSequence      map[orderingKey]uint64 // sequence number of the latest delivered record; never iterated
-	groupBit          uint32
+	groupIndex            int
+	partitions            []Partition
+	indexByPartition      map[Partition]int           // index into partitions; never iterated
+	members               []consumerIncarnation       // one entry per incarnation of a consumer process
+	events                []groupEvent                // sorted by time
+	nextEventIndex        int                         // index of the first event not yet applied
+	partitionStates       []partitionConsumptionState // indexed like partitions
+	initialGeneration     int32                       // highest group generation before the scenario starts
+	generationsAfterStart map[int32]bool              // generations begun after the scenario starts; counts rebalances
+	lastSequenceByKey     map[orderingKey]uint64      // sequence number of the latest delivered record; never iterated
+	groupMaskBit          uint32
 
-	lagRecords, lagTime, lagCommitted stats.Sketch
-	memberCount                       stats.Sketch
-	memberTime, longestPause          runTime
-	hasPaused                         bool
-	peakLag                           tally.LagPeak
-	topicReads                        []readLedger // indexed like Spec.Topics
-	committed                         map[Partition]int64
+	lagRecords, lagTime, committedOffsetLag stats.Sketch
+	memberCount                             stats.Sketch
+	totalConsumerUptime, longestPause       scenarioTime
+	hasPaused                               bool
+	peakLag                                 tally.LagPeakTracker
+	consumptionByTopic                      []topicConsumptionStats // indexed like Spec.Topics
+	finalCommittedOffsets                   map[Partition]int64
 }
 
-// An orderingKey identifies the records of one producer instance in one partition. Record order is
-// defined only among records with the same key.
+// An orderingKey identifies the records of one producer instance in one partition. Kafka guarantees
+// order only among the records that have the same orderingKey.
 type orderingKey struct {
 	partitionIndex     int
 	producer, instance uint16
 }
 
-// A readLedger holds the statistics of one consumer group's reads from one topic.
-type readLedger struct {
-	duplicated, outOfOrder int64
-	deliveryLatency        stats.Sketch
+// A topicConsumptionStats holds the statistics of one consumer group's reads from one topic.
+type topicConsumptionStats struct {
+	duplicateCount, outOfOrderCount int64
+	deliveryLatency                 stats.Sketch
 }
 
-// A partitionState is the consumption state of one partition within a consumer group.
-type partitionState struct {
-	owner         int   // index into groupLedger.members, or noOwner
-	needsPosition bool  // the owner has not reported its position yet
-	position      int64 // offset of the next record to process
-	committed     int64 // committed offset, or unknownIndex if there is none
-	stopped       bool  // the partition has not been consumed since stoppedAt
-	stoppedAt     runTime
-	lastLagSample lagSample        // offsets at the latest high watermark sample
-	uncommitted   []*journal.Entry // records processed in transactions that are still open
+// A partitionConsumptionState is the consumption state of one partition within a consumer group.
+type partitionConsumptionState struct {
+	ownerMemberIndex   int   // index into groupLedger.members, or noOwner
+	needsPosition      bool  // the partition's new consumer has not reported its position yet
+	position           int64 // offset of the next record to process
+	committedOffset    int64 // committed offset, or unknownOffsetOrPartition if there is none
+	stopped            bool  // the partition has not been consumed since stoppedAt
+	stoppedAt          scenarioTime
+	lastLagSample      lagSample        // group offsets when the high watermark was last sampled
+	uncommittedEntries []*journal.Entry // records processed in transactions that are still open
 }
 
-// A memberLedger describes one incarnation of a consumer process.
-type memberLedger struct {
-	startedAt, endedAt runTime // lifetime of the process
+// A consumerIncarnation describes one incarnation of a consumer process.
+type consumerIncarnation struct {
+	startedAt, endedAt scenarioTime // lifetime of the process
 }
 
 // A groupEventKind identifies the type of a groupEvent.
@@ -78,7 +78,7 @@ const (
 
 // A groupEvent is an event in the history of a consumer group.
 type groupEvent struct {
-	at          runTime
+	at          scenarioTime
 	kind        groupEventKind
 	memberIndex int // index into groupLedger.members
 	// entry is the consumer's journal entry. It is set only for eventJournalEntry.
@@ -88,8 +88,8 @@ type groupEvent struct {
 
 // A pollResult holds the records that one poll returned to a consumer.
 type pollResult struct {
-	ranges    []polledRange
-	processed []*journal.Entry // journal entries of the records that were processed
+	offsetRanges     []polledRange
+	processedEntries []*journal.Entry // journal entries of the records that were processed
 }
 
 // A polledRange is the range of offsets that a poll returned from one partition.
@@ -98,22 +98,22 @@ type polledRange struct {
 	firstOffset, nextOffset int64
 }
 
-// readGroups builds the event history of every consumer group from the journals of its members.
-func (a *runAnalyzer) readGroups() error {
+// readConsumerGroups builds the event history of every consumer group from the journals of its members.
+func (a *runAnalyzer) readConsumerGroups() error {
 	a.groups = make([]groupLedger, len(a.spec.Groups))
 	for g := range a.groups {
 		spec := &a.spec.Groups[g]
 		b := &a.groups[g]
 		*b = groupLedger{
-			index: g, partitionIndex: map[Partition]int{}, lastSequence: map[orderingKey]uint64{}, newGenerations: map[int32]bool{}, groupBit: 1 << g,
-			topicReads: make([]readLedger, len(a.spec.Topics)), committed: a.observed.Committed[g],
+			groupIndex: g, indexByPartition: map[Partition]int{}, lastSequenceByKey: map[orderingKey]uint64{}, generationsAfterStart: map[int32]bool{}, groupMaskBit: 1 << g,
+			consumptionByTopic: make([]topicConsumptionStats, len(a.spec.Topics)), finalCommittedOffsets: a.observations.CommittedOffsetsByGroup[g],
 		}
 		for _, t := range spec.Topics {
 			for p := range a.spec.Topics[t].Partitions {
 				at := Partition{uint16(t), int32(p)}
-				b.partitionIndex[at] = len(b.partitions)
+				b.indexByPartition[at] = len(b.partitions)
 				b.partitions = append(b.partitions, at)
-				b.partitionStates = append(b.partitionStates, partitionState{owner: noOwner, committed: unknownIndex})
+				b.partitionStates = append(b.partitionStates, partitionConsumptionState{ownerMemberIndex: noOwner, committedOffset: unknownOffsetOrPartition})
 			}
 		}
 		for m := 1; m <= spec.MaxMembers(); m++ {
@@ -122,42 +122,42 @@ func (a *runAnalyzer) readGroups() error {
 				return fmt.Errorf("member %d of group %s has left no journal", m, spec.Name)
 			}
 			for _, file := range files {
-				if err := a.readMember(b, m, file); err != nil {
+				if err := a.readConsumerJournal(b, m, file); err != nil {
 					return fmt.Errorf("member %d of group %s: %w", m, spec.Name, err)
 				}
 			}
 		}
-		a.readPauses(b)
+		a.readConsumerPauses(b)
 		slices.SortStableFunc(b.events, func(x, y groupEvent) int { return compareTimes(x.at, y.at) })
 	}
-	a.eachPartition(func(_ Partition, b *partitionLedger) { b.mergeInferredWatermarks() })
+	a.forEachPartition(func(_ Partition, b *partitionLedger) { b.mergeInferredWatermarks() })
 	return nil
 }
 
-// A memberJournalReader converts the journal of one consumer incarnation into group events.
-type memberJournalReader struct {
+// A consumerJournalReader converts the journal of one consumer incarnation into group events.
+type consumerJournalReader struct {
 	*runAnalyzer
 	group       *groupLedger
 	memberIndex int
 	currentPoll *pollResult
 }
 
-// readMember adds the events from the journal of one consumer incarnation to the group's ledger.
-func (a *runAnalyzer) readMember(b *groupLedger, member int, file *journal.File) error {
-	r := memberJournalReader{runAnalyzer: a, group: b, memberIndex: len(b.members)}
-	m := memberLedger{startedAt: a.end, endedAt: a.end}
+// readConsumerJournal adds the events from the journal of one consumer incarnation to the group's ledger.
+func (a *runAnalyzer) readConsumerJournal(b *groupLedger, member int, file *journal.File) error {
+	r := consumerJournalReader{runAnalyzer: a, group: b, memberIndex: len(b.members)}
+	m := consumerIncarnation{startedAt: a.runEnd, endedAt: a.runEnd}
 	leaving := false
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		at := a.unixToRunTime(e.At)
+		at := a.unixToScenarioTime(e.At)
 		if k == 0 {
 			m.startedAt = at
 		}
-		leaving = leaving || e.Kind == journal.Leaving || e.Kind == journal.Ended
-		if at > a.end {
+		leaving = leaving || e.Kind == journal.ShutdownRequested || e.Kind == journal.ShutdownCompleted
+		if at > a.runEnd {
 			continue
 		}
-		if e.Kind == journal.Ended {
+		if e.Kind == journal.ShutdownCompleted {
 			m.endedAt = at
 		}
 		if err := r.trackPoll(e); err != nil {
@@ -167,24 +167,24 @@ func (a *runAnalyzer) readMember(b *groupLedger, member int, file *journal.File)
 	}
 	r.finishPoll()
 	if !leaving {
-		m.endedAt = a.memberCrashTime(b.index, member, file)
+		m.endedAt = a.memberCrashTime(b.groupIndex, member, file)
 	}
-	if m.endedAt < a.end {
+	if m.endedAt < a.runEnd {
 		r.addEvent(groupEvent{at: m.endedAt, kind: eventMemberExit})
 	}
 	b.members = append(b.members, m)
 	return nil
 }
 
-func (r *memberJournalReader) addEvent(e groupEvent) {
+func (r *consumerJournalReader) addEvent(e groupEvent) {
 	e.memberIndex = r.memberIndex
 	r.group.events = append(r.group.events, e)
 }
 
 // trackPoll adds a Polled or Processed journal entry to the poll that it belongs to.
-func (r *memberJournalReader) trackPoll(e *journal.Entry) error {
+func (r *consumerJournalReader) trackPoll(e *journal.Entry) error {
 	switch e.Kind { //nolint:exhaustive // the others are no part of a poll
-	case journal.Polled:
+	case journal.RecordsPolled:
 		if r.currentPoll != nil && r.currentPoll.isEndedBy(e) {
 			r.finishPoll()
 		}
@@ -192,62 +192,63 @@ func (r *memberJournalReader) trackPoll(e *journal.Entry) error {
 			r.currentPoll = &pollResult{}
 		}
 		next := e.Offset + int64(e.Count)
-		r.currentPoll.ranges = append(r.currentPoll.ranges, polledRange{partitionOf(e), e.Offset, next})
-		if at := r.unixToRunTime(e.At); at >= 0 && r.hasPartition(partitionOf(e)) {
+		r.currentPoll.offsetRanges = append(r.currentPoll.offsetRanges, polledRange{partitionOf(e), e.Offset, next})
+		if at := r.unixToScenarioTime(e.At); at >= 0 && r.hasPartition(partitionOf(e)) {
 			b := r.partition(partitionOf(e))
-			b.inferredWatermarks = append(b.inferredWatermarks, observedWatermark{at: at, hw: next, inferred: true})
+			b.inferredWatermarks = append(b.inferredWatermarks, observedWatermark{at: at, highWatermark: next, inferredFromPoll: true})
 		}
-	case journal.Processed:
+	case journal.RecordProcessed:
 		if r.currentPoll == nil {
 			return fmt.Errorf("it processed offset %d of partition %d without having polled it", e.Offset, e.Partition)
 		}
-		r.currentPoll.processed = append(r.currentPoll.processed, e)
+		r.currentPoll.processedEntries = append(r.currentPoll.processedEntries, e)
 	}
 	return nil
 }
 
-// finishPoll closes the current poll. Its completion event gets the time of its last processed
-// record.
-func (r *memberJournalReader) finishPoll() {
-	if r.currentPoll != nil && len(r.currentPoll.processed) > 0 {
-		last := r.currentPoll.processed[len(r.currentPoll.processed)-1]
-		r.addEvent(groupEvent{at: r.unixToRunTime(last.At), kind: eventPollDone, poll: r.currentPoll})
+// finishPoll ends the poll that is being read from the journal. If the poll processed any records,
+// it adds an eventPollDone at the time of the last one.
+func (r *consumerJournalReader) finishPoll() {
+	if r.currentPoll != nil && len(r.currentPoll.processedEntries) > 0 {
+		last := r.currentPoll.processedEntries[len(r.currentPoll.processedEntries)-1]
+		r.addEvent(groupEvent{at: r.unixToScenarioTime(last.At), kind: eventPollDone, poll: r.currentPoll})
 	}
 	r.currentPoll = nil
 }
 
 // isEndedBy reports whether the Polled entry e starts a new poll instead of continuing p.
 func (p *pollResult) isEndedBy(e *journal.Entry) bool {
-	return len(p.processed) > 0 || slices.ContainsFunc(p.ranges, func(r polledRange) bool { return r.partition == partitionOf(e) })
+	return len(p.processedEntries) > 0 || slices.ContainsFunc(p.offsetRanges, func(r polledRange) bool { return r.partition == partitionOf(e) })
 }
 
-func partitionOf(e *journal.Entry) Partition { return Partition{e.Topic, e.Partition} }
+func partitionOf(e *journal.Entry) Partition { return Partition{e.TopicIndex, e.Partition} }
 
-// memberCrashTime returns when a consumer process that did not shut down cleanly died. It reports a
-// disturbance if no fault explains the crash.
-func (a *runAnalyzer) memberCrashTime(group, member int, file *journal.File) runTime {
+// memberCrashTime returns the time of death of a consumer process that did not shut down cleanly.
+// It adds a disturbance warning if no injected fault explains the crash.
+func (a *runAnalyzer) memberCrashTime(group, member int, file *journal.File) scenarioTime {
 	last := a.lastEntryTime(file)
 	at, expected := a.findKillTime(scenario.ConsumerCrash, last, func(t *scenario.Target) bool {
-		return t.Kind == scenario.TargetMember && t.Group == group && t.Node == member
+		return t.Kind == scenario.TargetGroupMember && t.Group == group && t.Node == member
 	})
 	if !expected {
 		a.addDisturbance("member %d of group %s died unasked at %s", member, a.spec.Groups[group].Name, last)
 		return last
 	}
-	return min(at, a.end)
+	return min(at, a.runEnd)
 }
 
-// readPauses adds an event for each time that a fault paused one of the group's consumers.
-func (a *runAnalyzer) readPauses(b *groupLedger) {
-	for i := range a.observed.Faults {
-		f := &a.observed.Faults[i]
-		s := &a.spec.Faults[f.Index]
-		if s.Kind != scenario.ConsumerPause || f.At.IsZero() || s.Target.Group != b.index {
+// readConsumerPauses adds an event for each injected fault that paused one of the group's
+// consumers.
+func (a *runAnalyzer) readConsumerPauses(b *groupLedger) {
+	for i := range a.observations.Faults {
+		f := &a.observations.Faults[i]
+		s := &a.spec.Faults[f.FaultIndex]
+		if s.Kind != scenario.ConsumerPause || f.At.IsZero() || s.Target.Group != b.groupIndex {
 			continue
 		}
-		at, first := a.toRunTime(f.At), 0
-		for m := 1; m <= a.spec.Groups[b.index].Members; m++ {
-			incarnations := len(a.journalsOf(journal.RoleConsumer, b.index, m))
+		at, first := a.toScenarioTime(f.At), 0
+		for m := 1; m <= a.spec.Groups[b.groupIndex].Members; m++ {
+			incarnations := len(a.journalsOf(journal.RoleConsumer, b.groupIndex, m))
 			for memberIndex := first; memberIndex < first+incarnations; memberIndex++ {
 				if m == s.Target.Node && b.members[memberIndex].isRunning(at) {
 					b.events = append(b.events, groupEvent{at: at, kind: eventMemberPause, memberIndex: memberIndex})
@@ -260,18 +261,20 @@ func (a *runAnalyzer) readPauses(b *groupLedger) {
 
 // isRunning reports whether the consumer process exists at the given time. A paused process counts
 // as running.
-func (m *memberLedger) isRunning(at runTime) bool { return m.startedAt <= at && at <= m.endedAt }
+func (c *consumerIncarnation) isRunning(at scenarioTime) bool {
+	return c.startedAt <= at && at <= c.endedAt
+}
 
 // counts returns the group's statistics, including its reads from each of the given topics.
-func (b *groupLedger) counts(topics []int) tally.Group {
+func (g *groupLedger) counts(topics []int) tally.Group {
 	s := tally.Group{
-		Rebalances: int64(len(b.newGenerations)), LongestPause: b.longestPause, HasPaused: b.hasPaused, LagPeak: b.peakLag,
-		LagRecords: &b.lagRecords, LagTime: &b.lagTime, LagCommitted: &b.lagCommitted,
-		Members: &b.memberCount, MemberTime: b.memberTime,
+		Rebalances: int64(len(g.generationsAfterStart)), LongestRebalancePause: g.longestPause, HasRebalancePause: g.hasPaused, LagPeak: g.peakLag,
+		LagRecords: &g.lagRecords, LagTime: &g.lagTime, LagCommitted: &g.committedOffsetLag,
+		MemberCounts: &g.memberCount, MemberTime: g.totalConsumerUptime,
 	}
 	for _, t := range topics {
-		r := &b.topicReads[t]
-		s.Consumption = append(s.Consumption, tally.TopicConsumption{Duplicated: r.duplicated, OutOfOrder: r.outOfOrder, DeliveryLatency: &r.deliveryLatency})
+		r := &g.consumptionByTopic[t]
+		s.ConsumptionByTopic = append(s.ConsumptionByTopic, tally.TopicConsumption{Duplicated: r.duplicateCount, OutOfOrder: r.outOfOrderCount, DeliveryLatency: &r.deliveryLatency})
 	}
 	return s
 }

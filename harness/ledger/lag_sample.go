@@ -9,35 +9,35 @@ import (
 // every 50 ms, and the responses take some additional time.
 const maxLagSampleAge = 80 * time.Millisecond
 
-// A watermarkSample is a high watermark that a partition's registered leader reported at one point
-// in time.
+// A watermarkSample is a high watermark that was reported by the partition's leader according to
+// the cluster metadata.
 type watermarkSample struct {
-	at        runTime
-	partition Partition
-	hw        int64
+	at            scenarioTime
+	partition     Partition
+	highWatermark int64
 }
 
 // A lagSample holds a partition's high watermark and a consumer group's offsets at the same point
 // in time. They must be taken together: comparing a 50 ms old high watermark with the current
 // position would show too little lag, or none.
 type lagSample struct {
-	valid                   bool
-	at                      runTime
-	hw, position, committed int64
+	valid                                    bool
+	at                                       scenarioTime
+	highWatermark, position, committedOffset int64
 }
 
-// collectWatermarkSamples lists, in time order, the high watermarks that the registered leaders of
-// all partitions reported.
+// collectWatermarkSamples gathers the high watermarks of all partitions in time order. It keeps
+// only those reported by the broker that the cluster metadata listed as leader at the time.
 func (a *runAnalyzer) collectWatermarkSamples() {
-	a.eachPartition(func(partition Partition, b *partitionLedger) {
-		span := 0
+	a.forEachPartition(func(partition Partition, b *partitionLedger) {
+		intervalIndex := 0
 		for i := range b.watermarks {
 			m := &b.watermarks[i]
-			for span+1 < len(b.intervals) && b.intervals[span+1].from <= m.at {
-				span++
+			for intervalIndex+1 < len(b.stateIntervals) && b.stateIntervals[intervalIndex+1].from <= m.at {
+				intervalIndex++
 			}
-			if !m.inferred && m.leader == b.intervals[span].leader {
-				a.watermarkSamples = append(a.watermarkSamples, watermarkSample{m.at, partition, m.hw})
+			if !m.inferredFromPoll && m.leader == b.stateIntervals[intervalIndex].leader {
+				a.watermarkSamples = append(a.watermarkSamples, watermarkSample{m.at, partition, m.highWatermark})
 			}
 		}
 	})
@@ -46,15 +46,15 @@ func (a *runAnalyzer) collectWatermarkSamples() {
 
 // updateLagSamples processes the watermark samples up to now, pairing each with the offsets that
 // the consumer groups had at that time.
-func (a *runAnalyzer) updateLagSamples(now runTime) {
-	for ; a.nextWatermarkSample < len(a.watermarkSamples) && a.watermarkSamples[a.nextWatermarkSample].at <= now; a.nextWatermarkSample++ {
-		l := &a.watermarkSamples[a.nextWatermarkSample]
+func (a *runAnalyzer) updateLagSamples(now scenarioTime) {
+	for ; a.nextWatermarkSampleIndex < len(a.watermarkSamples) && a.watermarkSamples[a.nextWatermarkSampleIndex].at <= now; a.nextWatermarkSampleIndex++ {
+		l := &a.watermarkSamples[a.nextWatermarkSampleIndex]
 		for g := range a.groups {
 			b := &a.groups[g]
-			if partitionIndex, subscribed := b.partitionIndex[l.partition]; subscribed {
-				a.advanceGroup(b, l.at)
+			if partitionIndex, subscribed := b.indexByPartition[l.partition]; subscribed {
+				a.applyGroupEventsUntil(b, l.at)
 				s := &b.partitionStates[partitionIndex]
-				s.lastLagSample = lagSample{true, l.at, l.hw, s.position, max(s.committed, 0)}
+				s.lastLagSample = lagSample{true, l.at, l.highWatermark, s.position, max(s.committedOffset, 0)}
 			}
 		}
 	}
@@ -62,10 +62,10 @@ func (a *runAnalyzer) updateLagSamples(now runTime) {
 
 // lagSampleAt returns the latest lag sample of a group's partition. If that sample is too old, it
 // returns the last known high watermark with the group's current offsets.
-func (a *runAnalyzer) lagSampleAt(b *groupLedger, partitionIndex int, now runTime) lagSample {
+func (a *runAnalyzer) lagSampleAt(b *groupLedger, partitionIndex int, now scenarioTime) lagSample {
 	s := &b.partitionStates[partitionIndex]
 	if s.lastLagSample.valid && now-s.lastLagSample.at <= maxLagSampleAge {
 		return s.lastLagSample
 	}
-	return lagSample{true, now, a.partition(b.partitions[partitionIndex]).hw, s.position, max(s.committed, 0)}
+	return lagSample{true, now, a.partition(b.partitions[partitionIndex]).highWatermark, s.position, max(s.committedOffset, 0)}
 }

@@ -14,21 +14,21 @@ func TestConsumedRecordCountsAsDelivered(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
 	p, m := s.addProducer(0), s.addConsumer(1, 0)
-	a := p.send(ms(100))
-	p.ack(ms(105), a, 0, 0)
-	m.consume(ms(110), 0, 0, 1, a)
+	a := p.send(millis(100))
+	p.ackSend(millis(105), a, 0, 0)
+	m.consume(millis(110), 0, 0, 1, a)
 	p.shutDown()
 	m.shutDown()
 	s.setFinalLog(0, a)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 1, "acked": 1, "delivered": 1})
-	if d := got.observation("produce.latency").Distribution; d.Count() != 1 || d.Max() != int64(ms(5)) {
+	if d := got.observation("produce.latency").Distribution; d.Count() != 1 || d.Max() != int64(millis(5)) {
 		t.Errorf("produce.latency: %d of up to %d ns", d.Count(), d.Max())
 	}
-	if d := got.observation("delivery.latency{group=g}").Distribution; d.Max() != int64(ms(11)) {
+	if d := got.observation("delivery.latency{group=g}").Distribution; d.Max() != int64(millis(11)) {
 		t.Errorf("delivery.latency up to %d ns", d.Max())
 	}
-	got.checkValues(map[string]float64{"loss.bound.acked": math.NaN(), "lag.drain": math.NaN(), "rebalances": 0})
+	got.checkMetricValues(map[string]float64{"loss.bound.acked": math.NaN(), "lag.drain": math.NaN(), "rebalances": 0})
 	if len(got.Warnings) > 0 {
 		t.Errorf("warnings: %q", got.Warnings)
 	}
@@ -38,47 +38,47 @@ func TestTruncatedAckedRecordIsLostUnlessConsumed(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
 	p, m := s.addProducer(0), s.addConsumer(1, 0)
-	lost, read, kept := p.send(ms(100)), p.send(ms(200)), p.send(ms(300))
-	p.ack(ms(105), lost, 0, 1)
-	p.ack(ms(205), read, 0, 2)
-	p.ack(ms(305), kept, 0, 1)
-	m.consume(ms(210), 0, 2, 1, read) // consumed before the log was truncated
-	m.consume(ms(310), 0, 1, 1, kept)
+	lost, read, kept := p.send(millis(100)), p.send(millis(200)), p.send(millis(300))
+	p.ackSend(millis(105), lost, 0, 1)
+	p.ackSend(millis(205), read, 0, 2)
+	p.ackSend(millis(305), kept, 0, 1)
+	m.consume(millis(210), 0, 2, 1, read) // consumed before the log was truncated
+	m.consume(millis(310), 0, 1, 1, kept)
 	p.shutDown()
 	m.shutDown()
-	s.observed.LogStart[ledger.Partition{}] = 1
+	s.observations.LogStartOffsets[ledger.Partition{}] = 1
 	s.setFinalLog(0, kept)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 3, "acked": 3, "delivered": 2, "lost.acked": 1, "truncated": 2})
-	got.checkValues(map[string]float64{"records.lost.acked{producer=p}": 1, "records.lost.acked{topic=events}": 1})
+	got.checkMetricValues(map[string]float64{"records.lost.acked{producer=p}": 1, "records.lost.acked{topic=events}": 1})
 }
 
 func TestFailedSendsAreClassifiedByError(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
 	p := s.addProducer(0)
-	expired, phantom, dropped, pending := p.send(ms(100)), p.send(ms(200)), p.send(ms(300)), p.send(ms(400))
-	p.fail(ms(900), expired, 0, journal.CodeTimedOut)
-	p.fail(ms(900), phantom, 0, journal.CodeTimedOut)
-	p.fail(ms(900), dropped, -1, journal.CodeBufferFull)
+	expired, phantom, dropped, pending := p.send(millis(100)), p.send(millis(200)), p.send(millis(300)), p.send(millis(400))
+	p.failSend(millis(900), expired, 0, journal.CodeTimedOut)
+	p.failSend(millis(900), phantom, 0, journal.CodeTimedOut)
+	p.failSend(millis(900), dropped, -1, journal.CodeBufferFull)
 	p.shutDown()
-	p.fail(13*time.Second, pending, 1, journal.CodeClosed)
+	p.failSend(13*time.Second, pending, 1, journal.CodeClientClosed)
 	s.setFinalLog(0, phantom)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{
 		"generated": 4, "lost.expired": 1, "lost.buffer": 1, "phantom": 1, "in_flight_at_end": 2,
 	})
 	// The pending record waits from 400 ms until the end of the run.
-	got.checkValues(map[string]float64{"produce.stall{topic=events}": 10.6})
+	got.checkMetricValues(map[string]float64{"produce.stall{topic=events}": 10.6})
 }
 
 func TestMissingRecordWithAcksZeroIsLostUnconfirmed(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "0", "[]")
 	p := s.addProducer(0)
-	a, b := p.send(ms(100)), p.send(ms(200))
-	p.ack(ms(100), a, 0, -1)
-	p.ack(ms(200), b, 0, -1)
+	a, b := p.send(millis(100)), p.send(millis(200))
+	p.ackSend(millis(100), a, 0, -1)
+	p.ackSend(millis(200), b, 0, -1)
 	p.shutDown()
 	s.setFinalLog(0, b)
 	s.analyzeWithIdleClients().checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "lost.unconfirmed": 1, "in_flight_at_end": 1})
@@ -87,16 +87,16 @@ func TestMissingRecordWithAcksZeroIsLostUnconfirmed(t *testing.T) {
 func TestProducerCrashAndRestartLosesUnwrittenRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[{at: 2 s, kind: producer_crash, target: producer p, duration: 3 s}]")
-	s.observed.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second), HealedAt: runStartTime().Add(5 * time.Second)}}
+	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second), HealedAt: runStartTime().Add(5 * time.Second)}}
 	p := s.addProducer(0)
-	inMemory, written := p.send(ms(1998)), p.send(ms(1999))
-	s.observed.ScheduledTimes[0][0] = append(s.observed.ScheduledTimes[0][0], ms(3000), ms(4000)) // generated while the producer is down
+	inMemory, written := p.send(millis(1998)), p.send(millis(1999))
+	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(3000), millis(4000)) // generated while the producer is down
 	p = s.addProducer(1)
-	after := p.send(ms(6000))
-	p.ack(ms(6004), after, 0, 1)
-	s.observed.ScheduledTimes[0][0] = append(s.observed.ScheduledTimes[0][0], ms(9000)) // still queued in the application at the end
-	p.addEntry(12*time.Second, journal.Entry{Kind: journal.Leaving})
-	p.addEntry(12*time.Second, journal.Entry{Kind: journal.Ended, ID: journal.RecordID{Sequence: 5}, Count: 1})
+	after := p.send(millis(6000))
+	p.ackSend(millis(6004), after, 0, 1)
+	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(9000)) // still queued in the application at the end
+	p.addEntry(12*time.Second, journal.Entry{Kind: journal.ShutdownRequested})
+	p.addEntry(12*time.Second, journal.Entry{Kind: journal.ShutdownCompleted, RecordID: journal.RecordID{Sequence: 5}, Count: 1})
 	s.setFinalLog(0, written, after)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 6, "acked": 1, "lost.client_crash": 3, "in_flight_at_end": 3})
@@ -105,11 +105,11 @@ func TestProducerCrashAndRestartLosesUnwrittenRecords(t *testing.T) {
 	}
 }
 
-func TestUnexpectedProducerCrashIsADisturbance(t *testing.T) {
+func TestUnexpectedProducerCrashProducesWarning(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
-	s.addProducer(0).send(ms(500))
-	s.observed.ScheduledTimes[0][0] = append(s.observed.ScheduledTimes[0][0], ms(9000))
+	s.addProducer(0).send(millis(500))
+	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(9000))
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 2, "lost.client_crash": 2})
 	if len(got.Warnings) != 1 || !strings.HasPrefix(got.Warnings[0], "repetition 1 was disturbed: producer p died unasked at 500ms") {
@@ -121,14 +121,14 @@ func TestRetentionLosesOnlyUnconsumedRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
 	p, m := s.addProducer(0), s.addConsumer(1, 0)
-	read, unread, kept := p.send(ms(100)), p.send(ms(200)), p.send(ms(300))
+	read, unread, kept := p.send(millis(100)), p.send(millis(200)), p.send(millis(300))
 	for i, id := range []journal.RecordID{read, unread, kept} {
-		p.ack(ms(400+i), id, 0, int64(i))
+		p.ackSend(millis(400+i), id, 0, int64(i))
 	}
-	m.consume(ms(500), 0, 0, 1, read)
+	m.consume(millis(500), 0, 0, 1, read)
 	p.shutDown()
 	m.shutDown()
-	s.observed.LogStart[ledger.Partition{}] = 2
+	s.observations.LogStartOffsets[ledger.Partition{}] = 2
 	s.setFinalLog(0, kept)
 	s.analyzeWithIdleClients().checkRecordCounts(map[string]float64{
 		"generated": 3, "acked": 3, "delivered": 1, "lost.retention": 1, "in_flight_at_end": 1,
@@ -138,27 +138,28 @@ func TestRetentionLosesOnlyUnconsumedRecords(t *testing.T) {
 func TestConsumerCrashAfterEarlyCommitSkipsRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[{at: 2 s, kind: consumer_crash, target: member 1 of g}]")
-	s.observed.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second)}}
+	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second)}}
 	p, m, successor := s.addProducer(0), s.addConsumer(1, 0), s.addConsumer(2, 1)
 	ids := make([]journal.RecordID, 0, 6)
 	for i := range 6 {
-		id := p.send(ms(100 + i))
-		p.ack(ms(110+i), id, 0, int64(i))
+		id := p.send(millis(100 + i))
+		p.ackSend(millis(110+i), id, 0, int64(i))
 		ids = append(ids, id)
 	}
-	m.addEntry(ms(1990), journal.Entry{Kind: journal.Committed, Partition: 0, Offset: 4, Generation: 1})
-	m.consume(ms(1990), 0, 0, 2, ids[:4]...)
-	successor.addEntry(ms(7000), journal.Entry{Kind: journal.Assigned, Partition: 0, Generation: 3}) // generation 2 had no members
-	successor.addEntry(ms(7006), journal.Entry{Kind: journal.FirstFetched, Partition: 0})
-	successor.consume(ms(7010), 0, 4, 1, ids[4:]...)
+	m.addEntry(millis(1990), journal.Entry{Kind: journal.OffsetCommitted, Partition: 0, Offset: 4, GroupGeneration: 1})
+	m.consume(millis(1990), 0, 0, 2, ids[:4]...)
+	successor.addEntry(millis(7000), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 3}) // generation 2 had no members
+	successor.addEntry(millis(7006), journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
+	successor.consume(millis(7010), 0, 4, 1, ids[4:]...)
 	p.shutDown()
 	successor.shutDown()
 	s.setFinalLog(0, ids...)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 6, "acked": 6, "delivered": 3, "lost.skipped": 2, "in_flight_at_end": 1})
-	got.checkValues(map[string]float64{"rebalances": 1, "rebalance.pause{group=g}": 5.006})
-	// The group has two members for 41 samples and one member afterwards. Each sample weighs 50 ms.
-	if d := got.observation("consumers.members{group=g}").Distribution; d.Max() != 2 || d.Min() != 1 || d.Count() != 221*uint64(ms(50)) {
+	got.checkMetricValues(map[string]float64{"rebalances": 1, "rebalance.pause{group=g}": 5.006})
+	// The consumer group has two members for the first 41 samples and one member afterwards. Each
+	// sample has a weight of 50 ms, the sampling interval.
+	if d := got.observation("consumers.members{group=g}").Distribution; d.Max() != 2 || d.Min() != 1 || d.Count() != 221*uint64(millis(50)) {
 		t.Errorf("members from %d to %d, weight %d", d.Min(), d.Max(), d.Count())
 	}
 }
@@ -167,15 +168,15 @@ func TestCountsDuplicateAndOutOfOrderRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
 	p, m, other := s.addProducer(0), s.addConsumer(1, 0), s.addConsumer(2, 1)
-	a, b, c := p.send(ms(100)), p.send(ms(101)), p.send(ms(102))
+	a, b, c := p.send(millis(100)), p.send(millis(101)), p.send(millis(102))
 	for i, id := range []journal.RecordID{a, b, c} {
-		p.ack(ms(110+i), id, 0, 0)
+		p.ackSend(millis(110+i), id, 0, 0)
 	}
-	m.consume(ms(200), 0, 0, 4, b, a, b, c) // record b was written twice, and record a arrived after it
-	m.addEntry(ms(300), journal.Entry{Kind: journal.Revoked, Partition: 0, Generation: 1})
-	other.addEntry(ms(400), journal.Entry{Kind: journal.Assigned, Partition: 0, Generation: 2})
-	other.consume(ms(500), 0, 3, 1, c)
-	for _, l := range []clientJournal{p, m, other} {
+	m.consume(millis(200), 0, 0, 4, b, a, b, c) // record b was written twice, and record a arrived after it
+	m.addEntry(millis(300), journal.Entry{Kind: journal.PartitionRevoked, Partition: 0, GroupGeneration: 1})
+	other.addEntry(millis(400), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 2})
+	other.consume(millis(500), 0, 3, 1, c)
+	for _, l := range []clientJournalBuilder{p, m, other} {
 		l.shutDown()
 	}
 	s.setFinalLog(0, b, a, b, c)
@@ -188,37 +189,38 @@ func TestEventsAfterRunEndAreIgnored(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
 	p, m := s.addProducer(0), s.addConsumer(1, 0)
-	a, b := p.send(ms(9990)), p.send(ms(9991))
-	p.ack(ms(9995), a, 0, 0)
-	p.ack(11*time.Second+ms(1), b, 0, 1)
-	m.consume(11*time.Second+ms(1), 0, 0, 2, a, b)
-	m.addEntry(12*time.Second, journal.Entry{Kind: journal.Revoked, Partition: 0, Generation: 9})
+	a, b := p.send(millis(9990)), p.send(millis(9991))
+	p.ackSend(millis(9995), a, 0, 0)
+	p.ackSend(11*time.Second+millis(1), b, 0, 1)
+	m.consume(11*time.Second+millis(1), 0, 0, 2, a, b)
+	m.addEntry(12*time.Second, journal.Entry{Kind: journal.PartitionRevoked, Partition: 0, GroupGeneration: 9})
 	p.shutDown()
 	m.shutDown()
 	s.setFinalLog(0, a, b)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 2, "acked": 1, "in_flight_at_end": 2})
-	got.checkValues(map[string]float64{"rebalances": 0})
+	got.checkMetricValues(map[string]float64{"rebalances": 0})
 }
 
-// TestRunEndsWhenAllRecordsAreConsumed checks that a measured run, like a simulated one, ends at
-// the first sample time after the last record is consumed, and not when the harness detects it.
+// TestRunEndsWhenAllRecordsAreConsumed checks that a measured run ends at the first lag sample
+// after the last record is consumed, as a simulated run does. The harness itself notices the end
+// later.
 func TestRunEndsWhenAllRecordsAreConsumed(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
-	s.observed.LogEnd = map[ledger.Partition]int64{}
+	s.observations.LogEndOffsets = map[ledger.Partition]int64{}
 	p, m := s.addProducer(0), s.addConsumer(1, 0)
-	a := p.send(ms(9990))
-	p.ack(ms(10_020), a, 0, 0)
-	m.consume(ms(10_110), 0, 0, 1, a)
-	m.addEntry(ms(10_300), journal.Entry{Kind: journal.Revoked, Partition: 0, Generation: 1})
-	m.addEntry(ms(10_400), journal.Entry{Kind: journal.Assigned, Partition: 0, Generation: 2})
+	a := p.send(millis(9990))
+	p.ackSend(millis(10_020), a, 0, 0)
+	m.consume(millis(10_110), 0, 0, 1, a)
+	m.addEntry(millis(10_300), journal.Entry{Kind: journal.PartitionRevoked, Partition: 0, GroupGeneration: 1})
+	m.addEntry(millis(10_400), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 2})
 	p.shutDown()
 	m.shutDown()
 	s.setFinalLog(0, a)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 1, "acked": 1, "delivered": 1})
-	got.checkValues(map[string]float64{"consumers.time": 2 * (10.15 + 0.05), "rebalances": 0})
+	got.checkMetricValues(map[string]float64{"consumers.time": 2 * (10.15 + 0.05), "rebalances": 0})
 	if line := got.Series[2]; math.IsNaN(line.Values[20]) || !math.IsNaN(line.Values[21]) {
 		t.Errorf("series %s: %v", line.Name, line.Values)
 	}
@@ -230,43 +232,51 @@ func TestInconsistentObservationsReturnError(t *testing.T) {
 		"a record that nobody has sent": func(s *syntheticRun) { s.setFinalLog(0, journal.RecordID{Sequence: 7}) },
 		"two records at offset 0": func(s *syntheticRun) {
 			p := s.addProducer(0)
-			a := p.send(ms(1))
+			a := p.send(millis(1))
 			p.shutDown()
 			s.setFinalLog(0, a)
 			s.setFinalLog(0, a)
 		},
 		"ended twice": func(s *syntheticRun) {
 			p := s.addProducer(0)
-			a := p.send(ms(1))
-			p.ack(ms(2), a, 0, 0)
-			p.ack(ms(3), a, 0, 0)
+			a := p.send(millis(1))
+			p.ackSend(millis(2), a, 0, 0)
+			p.ackSend(millis(3), a, 0, 0)
 		},
 		"sent record 2 after record 0": func(s *syntheticRun) {
 			p := s.addProducer(0)
-			p.send(ms(1))
-			s.observed.ScheduledTimes[0][0] = append(s.observed.ScheduledTimes[0][0], ms(2))
-			p.send(ms(3))
+			p.send(millis(1))
+			s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(2))
+			p.send(millis(3))
 		},
-		"never sent":         func(s *syntheticRun) { s.addProducer(0).ack(ms(3), journal.RecordID{}, 0, 0) },
-		"which the scenario": func(s *syntheticRun) { s.addProducer(0).send(ms(1)); s.observed.ScheduledTimes[0][0] = nil },
-		"due at 1ms":         func(s *syntheticRun) { s.addProducer(0).send(ms(1)); s.observed.ScheduledTimes[0][0][0] = ms(2) },
+		"never sent": func(s *syntheticRun) { s.addProducer(0).ackSend(millis(3), journal.RecordID{}, 0, 0) },
+		"which the scenario": func(s *syntheticRun) {
+			s.addProducer(0).send(millis(1))
+			s.observations.RecordScheduledTimes[0][0] = nil
+		},
+		"due at 1ms": func(s *syntheticRun) {
+			s.addProducer(0).send(millis(1))
+			s.observations.RecordScheduledTimes[0][0][0] = millis(2)
+		},
 		"no journal": func(s *syntheticRun) {
-			s.observed.Spec.Groups[0].Members = 3
+			s.observations.Spec.Groups[0].Members = 3
 			s.addConsumer(1)
 			s.addConsumer(2)
 			s.addConsumer(4)
 		},
-		"without having polled": func(s *syntheticRun) { s.addConsumer(1, 0).addEntry(ms(5), journal.Entry{Kind: journal.Processed}) },
-		"is missing":            func(s *syntheticRun) { s.addIdleClients(); s.observed.ScheduledTimes = nil },
-		"before its time 0":     func(s *syntheticRun) { s.observed.End = runStartTime() },
-		"fault 3 is none":       func(s *syntheticRun) { s.observed.Faults = []ledger.AppliedFault{{Index: 3}} },
+		"without having polled": func(s *syntheticRun) {
+			s.addConsumer(1, 0).addEntry(millis(5), journal.Entry{Kind: journal.RecordProcessed})
+		},
+		"is missing":        func(s *syntheticRun) { s.addIdleClients(); s.observations.RecordScheduledTimes = nil },
+		"before its time 0": func(s *syntheticRun) { s.observations.End = runStartTime() },
+		"fault 3 is none":   func(s *syntheticRun) { s.observations.Faults = []ledger.AppliedFault{{FaultIndex: 3}} },
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
 			s := newBasicRun(t, "all", "[]")
 			change(s)
 			s.addIdleClients()
-			if _, err := ledger.Analyze(s.observed); err == nil || !strings.Contains(err.Error(), want) {
+			if _, err := ledger.Analyze(s.observations); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("want an error with %q, got %v", want, err)
 			}
 		})
@@ -274,15 +284,15 @@ func TestInconsistentObservationsReturnError(t *testing.T) {
 }
 
 // TestAbortedRecordIsNotCountedAsTruncated uses two acknowledged records that are missing from the
-// log. The offset of the first still exists and returns nothing, so that record was aborted. The
-// offset of the second now holds a transaction marker, so that record was truncated.
+// log. The first record's offset is empty, so its transaction was aborted. The second record's
+// offset now holds a transaction marker, so that record was truncated.
 func TestAbortedRecordIsNotCountedAsTruncated(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all, transactional.id: mine", "[{at: 1 s, kind: producer_crash, target: p}]")
-	s.observed.Faults = []ledger.AppliedFault{{At: runStartTime().Add(time.Second)}}
+	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(time.Second)}}
 	p := s.addProducer(0)
-	p.ack(ms(105), p.send(ms(100)), 0, 0)
-	p.ack(ms(205), p.send(ms(200)), 0, 1)
-	s.observed.LogEnd[ledger.Partition{}], s.observed.Markers = 2, map[ledger.Partition][]int64{{}: {1}}
+	p.ackSend(millis(105), p.send(millis(100)), 0, 0)
+	p.ackSend(millis(205), p.send(millis(200)), 0, 1)
+	s.observations.LogEndOffsets[ledger.Partition{}], s.observations.TransactionMarkerOffsets = 2, map[ledger.Partition][]int64{{}: {1}}
 	s.analyzeWithIdleClients().checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "lost.client_crash": 1, "lost.acked": 1, "truncated": 1})
 }

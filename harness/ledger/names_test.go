@@ -25,8 +25,8 @@ func TestMetricNamesMatchBatchModel(t *testing.T) {
 			s := newRunFromYAML(t, string(e.Source))
 			// Shorten the scenario, because the simulation time grows with the duration of the
 			// load.
-			s.observed.Spec.Duration, s.observed.Spec.Drain, s.observed.Spec.Faults = 2*time.Second, time.Second, nil
-			model, err := batch.New(s.observed.Spec)
+			s.observations.Spec.Duration, s.observations.Spec.Drain, s.observations.Spec.Faults = 2*time.Second, time.Second, nil
+			model, err := batch.New(s.observations.Spec)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -34,13 +34,13 @@ func TestMetricNamesMatchBatchModel(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s.observed.Grid = model.Grid()
-			s.observed.End = runStartTime().Add(2 * time.Second)
-			for p := range s.observed.Spec.Producers {
+			s.observations.TimeSeriesGrid = model.Grid()
+			s.observations.End = runStartTime().Add(2 * time.Second)
+			for p := range s.observations.Spec.Producers {
 				s.addJournal(journal.RoleProducer, p, 0, 0).shutDown()
 			}
-			for g := range s.observed.Spec.Groups {
-				for m := range s.observed.Spec.Groups[g].Members {
+			for g := range s.observations.Spec.Groups {
+				for m := range s.observations.Spec.Groups[g].Members {
 					s.addJournal(journal.RoleConsumer, g, m+1, 0).shutDown()
 				}
 			}
@@ -52,13 +52,13 @@ func TestMetricNamesMatchBatchModel(t *testing.T) {
 			for _, o := range measured.Observations {
 				got = append(got, o.Name)
 			}
-			for _, line := range simulated.Series {
-				want = append(want, "series "+line.Name)
+			for _, series := range simulated.Series {
+				want = append(want, "series "+series.Name)
 			}
-			for i, line := range measured.Series {
-				got = append(got, "series "+line.Name)
-				if minPoints := len(simulated.Series[i].Values); len(line.Values) < minPoints { // the simulated run may end earlier
-					t.Errorf("series %s has %d points, simulated %d", line.Name, len(line.Values), minPoints)
+			for i, series := range measured.Series {
+				got = append(got, "series "+series.Name)
+				if minPoints := len(simulated.Series[i].Values); len(series.Values) < minPoints { // the simulated run may end earlier
+					t.Errorf("series %s has %d points, simulated %d", series.Name, len(series.Values), minPoints)
 				}
 			}
 			if diff := cmp.Diff(want, got); diff != "" {

@@ -27,36 +27,37 @@ type LogRecord struct {
 	Timestamp time.Time
 }
 
-// A Watermark is a high watermark reported by a broker that considered itself the partition's
+// A HighWatermarkReading is a high watermark reported by a broker that considered itself the partition's
 // leader.
-type Watermark struct {
-	At        time.Time
-	Partition Partition
-	HW        int64
-	Leader    int // ID of the broker that was queried
+type HighWatermarkReading struct {
+	At            time.Time
+	Partition     Partition
+	HighWatermark int64
+	LeaderID      int // ID of the broker that was queried
 }
 
 // An AppliedFault records when and how one of the scenario's faults was injected.
 type AppliedFault struct {
-	Index            int         // index into Spec.Faults
+	FaultIndex       int         // index into Spec.Faults
 	At               time.Time   // when the fault took effect; zero if it never did
 	HealedAt         time.Time   // when the fault ended; zero if it lasted until the end of the run
-	Brokers          []int       // IDs of the affected brokers
-	StopRequestTimes []time.Time // rolling restart only: when each of Brokers was asked to stop, if it was
-	SkipReason       string      // why the fault was not injected; empty if it was
+	BrokerIDs        []int       // IDs of the affected brokers
+	StopRequestTimes []time.Time // rolling restart only: when each broker in BrokerIDs was asked to stop
+	SkipReason       string      // why the fault was not injected; empty for an injected fault
 }
 
-// A UsageSample holds a node's cumulative network, disk and CPU usage since its container was
+// A ResourceUsageSample holds a node's cumulative network, disk and CPU usage since its container was
 // created.
-type UsageSample struct {
-	At   time.Time
-	Node int // node ID: brokers start at 1, dedicated controllers at 101
-	// The Client fields count bytes on the client network, and the Internal fields bytes on the
-	// network between brokers and controllers. Both include TCP, IP and Ethernet headers.
-	ClientIn, ClientOut     int64
-	InternalIn, InternalOut int64
-	DiskWritten             int64 // bytes written to disk
-	CPU                     time.Duration
+type ResourceUsageSample struct {
+	At     time.Time
+	NodeID int // node ID: brokers start at 1, dedicated controllers at 101
+	// ClientBytesIn and ClientBytesOut count bytes on the client network. InternalBytesIn and
+	// InternalBytesOut count bytes on the network between brokers and controllers. All four include
+	// TCP, IP and Ethernet headers.
+	ClientBytesIn, ClientBytesOut     int64
+	InternalBytesIn, InternalBytesOut int64
+	DiskBytesWritten                  int64 // bytes written to disk
+	CPUTime                           time.Duration
 }
 
 // A ClockSample is a simultaneous reading of the machine's wall clock, monotonic clock and CPU
@@ -70,31 +71,32 @@ type ClockSample struct {
 
 // Observations holds all the data collected during one run on real Kafka.
 type Observations struct {
-	Spec  *scenario.Spec
-	Index int         // zero-based repetition number
-	Grid  result.Grid // sample times of the result's time series
+	Spec            *scenario.Spec
+	RepetitionIndex int         // zero-based repetition number
+	TimeSeriesGrid  result.Grid // sample times of the result's time series
 
-	Zero    time.Time // wall-clock time of scenario time 0
-	LoadEnd time.Time // end of load generation: Zero + Spec.Duration
+	ScenarioStart time.Time // wall-clock time of scenario time 0
+	LoadEnd       time.Time // end of load generation: ScenarioStart + Spec.Duration
 	// End is the time at which the run ended. Later client activity is part of the shutdown and is
 	// ignored.
 	End time.Time
 
 	Journals []journal.File // one journal per incarnation of each client process
-	// ScheduledTimes holds the time at which the scenario generates each record, relative to time 0
-	// and indexed by producer, instance and sequence number (see load.ScheduledTimes). A record
-	// counts as generated even if no producer process was running to send it.
-	ScheduledTimes [][][]time.Duration
+	// RecordScheduledTimes holds the time at which the scenario generates each record, relative to
+	// the scenario start and indexed by producer, instance and sequence number (see
+	// load.ScheduledSendTimes). A record counts as generated even if no producer process was
+	// running to send it.
+	RecordScheduledTimes [][][]time.Duration
 
-	Logs             map[Partition][]LogRecord // complete logs at the end of the run, in offset order
-	LogStart, LogEnd map[Partition]int64
-	// Markers holds the offsets of each partition's transaction markers, in ascending order.
-	Markers         map[Partition][]int64
-	Committed       map[int]map[Partition]int64 // committed offsets at the end of the run, by group index
-	MetadataHistory metadatalog.History
-	Watermarks      []Watermark
-	Faults          []AppliedFault
-	Operations      tally.Operations
-	Usage           []UsageSample
-	Clocks          []ClockSample
+	Logs                           map[Partition][]LogRecord // complete logs at the end of the run, in offset order
+	LogStartOffsets, LogEndOffsets map[Partition]int64
+	// TransactionMarkerOffsets holds the offsets of each partition's transaction markers, in ascending order.
+	TransactionMarkerOffsets map[Partition][]int64
+	CommittedOffsetsByGroup  map[int]map[Partition]int64 // committed offsets at the end of the run, by group index
+	MetadataHistory          metadatalog.History
+	Watermarks               []HighWatermarkReading
+	Faults                   []AppliedFault
+	Operations               tally.ClusterOperations
+	UsageSamples             []ResourceUsageSample
+	ClockSamples             []ClockSample
 }

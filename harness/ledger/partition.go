@@ -11,62 +11,62 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// maxGroups is the largest supported number of consumer groups. Each record tracks groups in a
+// maxConsumerGroups is the largest supported number of consumer groups. Each record tracks groups in a
 // 32-bit mask.
-const maxGroups = 32
+const maxConsumerGroups = 32
 
 // compareTimes orders two times for sorting and binary search.
-func compareTimes(x, y runTime) int { return cmp.Compare(x, y) }
+func compareTimes(x, y scenarioTime) int { return cmp.Compare(x, y) }
 
 // A topicLedger holds the observed history and the statistics of one topic.
 type topicLedger struct {
-	partitions    []partitionLedger
-	hasAcksAll    bool   // at least one producer of the topic uses acks=all
-	groupMask     uint32 // bit mask of the groups that consume the topic
-	failoverTimes stats.Sketch
+	partitions         []partitionLedger
+	hasAcksAllProducer bool   // at least one producer of the topic uses acks=all
+	consumerGroupMask  uint32 // bit mask of the groups that consume the topic
+	failoverTimes      stats.Sketch
 
 	cleanElections, uncleanElections, isrShrinks, isrExpansions int64
 }
 
 // A partitionLedger holds the observed history and the statistics of one partition.
 type partitionLedger struct {
-	intervals    []stateInterval // contiguous from time 0 to the end of the run
-	longestStall runTime
+	stateIntervals      []partitionStateInterval // contiguous from the start to the end of the run
+	longestProduceStall scenarioTime
 
-	leaderlessTime, underReplicatedTime, underMinISRTime, unavailableTime runTime
+	leaderlessTime, underReplicatedTime, underMinISRTime, unavailableTime scenarioTime
 
-	log                finalLog
-	watermarks         []observedWatermark // sorted by time
-	inferredWatermarks []observedWatermark // derived from consumer polls; emptied by mergeInferredWatermarks
-	hw                 int64               // latest high watermark from the registered leader
-	nextWatermark      int
-	intervalIndex      int
-	pendingChanges     []pendingChange
+	log                 finalLog
+	watermarks          []observedWatermark // sorted by time
+	inferredWatermarks  []observedWatermark // derived from consumer polls; emptied by mergeInferredWatermarks
+	highWatermark       int64               // latest high watermark reported by the current leader
+	nextWatermarkIndex  int
+	intervalIndex       int
+	pendingRecordEvents []pendingRecordEvent
 }
 
-// A stateInterval is a period in which a partition's leader and health did not change.
-type stateInterval struct {
-	from   runTime
-	leader int32
-	epoch  int32
+// A partitionStateInterval is a period in which a partition's leader and health did not change.
+type partitionStateInterval struct {
+	from        scenarioTime
+	leader      int32
+	leaderEpoch int32
 
 	tally.PartitionHealth
-	unresponsive bool // the partition has no leader that responds to clients
+	leaderUnresponsive bool // the partition has no leader that responds to clients
 }
 
 // An observedWatermark is a high watermark that a broker reported or that was inferred from a
 // consumer's poll. Polls give a lower bound, because consumers never receive records at or above
 // the high watermark.
 type observedWatermark struct {
-	at       runTime
-	leader   int32
-	hw       int64
-	inferred bool
+	at               scenarioTime
+	leader           int32
+	highWatermark    int64
+	inferredFromPoll bool
 }
 
 // A partitionChange is a change to a partition's metadata, with the time at which it was committed.
 type partitionChange struct {
-	at     runTime
+	at     scenarioTime
 	change *metadatalog.Change
 }
 
@@ -78,34 +78,34 @@ func (a *runAnalyzer) readPartitions() error {
 	}
 	for p := range a.spec.Producers {
 		if a.spec.Producers[p].Config.Acks == scenario.AcksAll {
-			a.topics[a.spec.Producers[p].Topic].hasAcksAll = true
+			a.topics[a.spec.Producers[p].Topic].hasAcksAllProducer = true
 		}
 	}
 	for g := range a.spec.Groups {
 		if w := a.spec.Groups[g].Writer; w != nil && w.Config.Acks == scenario.AcksAll {
-			a.topics[w.Topic].hasAcksAll = true
+			a.topics[w.Topic].hasAcksAllProducer = true
 		}
 	}
-	if n := len(a.spec.Groups); n > maxGroups {
-		return fmt.Errorf("%d groups; at most %d are told apart", n, maxGroups)
+	if n := len(a.spec.Groups); n > maxConsumerGroups {
+		return fmt.Errorf("%d groups; at most %d are told apart", n, maxConsumerGroups)
 	}
 	for g := range a.spec.Groups {
 		for _, t := range a.spec.Groups[g].Topics {
-			a.topics[t].groupMask |= 1 << g
+			a.topics[t].consumerGroupMask |= 1 << g
 		}
 	}
 	changes := a.partitionChanges()
-	a.eachPartition(func(at Partition, _ *partitionLedger) {
+	a.forEachPartition(func(at Partition, _ *partitionLedger) {
 		a.replayPartition(int(at.Topic), int(at.Partition), changes[at.Topic][at.Partition])
 	})
-	for i := range a.observed.Watermarks {
-		w := &a.observed.Watermarks[i]
+	for i := range a.observations.Watermarks {
+		w := &a.observations.Watermarks[i]
 		if a.hasPartition(w.Partition) {
 			pl := a.partition(w.Partition)
-			pl.watermarks = append(pl.watermarks, observedWatermark{at: a.toRunTime(w.At), leader: int32(w.Leader), hw: w.HW})
+			pl.watermarks = append(pl.watermarks, observedWatermark{at: a.toScenarioTime(w.At), leader: int32(w.LeaderID), highWatermark: w.HighWatermark})
 		}
 	}
-	a.eachPartition(func(_ Partition, b *partitionLedger) {
+	a.forEachPartition(func(_ Partition, b *partitionLedger) {
 		slices.SortStableFunc(b.watermarks, func(x, y observedWatermark) int { return compareTimes(x.at, y.at) })
 	})
 	return nil
@@ -122,14 +122,14 @@ func (a *runAnalyzer) partitionChanges() [][][]partitionChange {
 		index[a.spec.Topics[t].Name] = t
 		changes[t] = make([][]partitionChange, a.spec.Topics[t].Partitions)
 	}
-	for i := range a.observed.MetadataHistory.Changes {
-		c := &a.observed.MetadataHistory.Changes[i]
+	for i := range a.observations.MetadataHistory.Changes {
+		c := &a.observations.MetadataHistory.Changes[i]
 		if c.Kind != metadatalog.PartitionRegistered && c.Kind != metadatalog.PartitionChanged {
 			continue
 		}
 		t, inScenario := index[c.Topic]
-		at := a.toRunTime(c.At) + linger
-		if inScenario && int(c.Partition) < len(changes[t]) && at <= a.end {
+		at := a.toScenarioTime(c.At) + linger
+		if inScenario && int(c.Partition) < len(changes[t]) && at <= a.runEnd {
 			changes[t][c.Partition] = append(changes[t][c.Partition], partitionChange{at, c})
 		}
 	}
@@ -144,7 +144,7 @@ func (a *runAnalyzer) replayPartition(t, p int, changes []partitionChange) {
 		if m.at < 0 {
 			continue
 		}
-		elected, unclean := m.change.Election()
+		elected, unclean := m.change.IsElection()
 		switch {
 		case unclean:
 			topic.uncleanElections++
@@ -159,45 +159,45 @@ func (a *runAnalyzer) replayPartition(t, p int, changes []partitionChange) {
 		}
 	}
 	a.measureFailovers(topic, changes)
-	boundaries := []runTime{0}
+	boundaries := []scenarioTime{0}
 	for _, m := range changes {
 		boundaries = append(boundaries, max(m.at, 0))
 	}
-	boundaries = append(boundaries, a.faults.changeTimes...)
+	boundaries = append(boundaries, a.faults.stateChangeTimes...)
 	slices.Sort(boundaries)
 	next := 0
 	state := metadatalog.PartitionRegistration{Leader: metadatalog.NoLeader}
 	for _, at := range slices.Compact(boundaries) {
-		if at < 0 || at >= a.end {
+		if at < 0 || at >= a.runEnd {
 			continue
 		}
 		for next < len(changes) && changes[next].at <= at {
 			state = changes[next].change.PartitionRegistration
 			next++
 		}
-		pl.intervals = append(pl.intervals, a.newStateInterval(t, at, &state))
+		pl.stateIntervals = append(pl.stateIntervals, a.newStateInterval(t, at, &state))
 	}
-	for i := range pl.intervals {
-		until := a.end
-		if i+1 < len(pl.intervals) {
-			until = pl.intervals[i+1].from
+	for i := range pl.stateIntervals {
+		until := a.runEnd
+		if i+1 < len(pl.stateIntervals) {
+			until = pl.stateIntervals[i+1].from
 		}
-		pl.addIntervalTime(&pl.intervals[i], until, a.loadEnd)
+		pl.addUnhealthyTime(&pl.stateIntervals[i], until, a.loadEnd)
 	}
 }
 
 // newStateInterval returns the partition state that results from registration r and the faults
 // active at the given time.
-func (a *runAnalyzer) newStateInterval(topic int, at runTime, r *metadatalog.PartitionRegistration) stateInterval {
-	w := &a.faults
-	s := stateInterval{from: at, leader: r.Leader, epoch: r.LeaderEpoch, unresponsive: true}
-	state := tally.PartitionState{Replicas: len(r.Replicas), AddingReplicas: len(r.AddingReplicas), InSync: len(r.ISR), MinISR: a.minISRAt(topic, at), AcksAll: a.topics[topic].hasAcksAll}
-	if leader := int(r.Leader); r.Leader != metadatalog.NoLeader && w.canLead(leader, at) {
+func (a *runAnalyzer) newStateInterval(topic int, at scenarioTime, r *metadatalog.PartitionRegistration) partitionStateInterval {
+	faults := &a.faults
+	s := partitionStateInterval{from: at, leader: r.Leader, leaderEpoch: r.LeaderEpoch, leaderUnresponsive: true}
+	state := tally.PartitionState{ReplicaCount: len(r.Replicas), AddingReplicaCount: len(r.AddingReplicas), ISRSize: len(r.ISR), MinISR: a.minISRAt(topic, at), AcksAll: a.topics[topic].hasAcksAllProducer}
+	if leader := int(r.Leader); r.Leader != metadatalog.NoLeader && faults.canLead(leader, at) {
 		state.HasLeader = true
-		state.LeaderResponds = w.isResponsive(leader, at) && w.isReachable(clientsNodeID, leader, at)
-		s.unresponsive = !state.LeaderResponds
+		state.LeaderResponds = faults.isResponsive(leader, at) && faults.isReachable(clientsNodeID, leader, at)
+		s.leaderUnresponsive = !state.LeaderResponds
 		for _, b := range r.ISR {
-			if int(b) != leader && (!w.isResponsive(int(b), at) || !w.isReachable(int(b), leader, at)) {
+			if int(b) != leader && (!faults.isResponsive(int(b), at) || !faults.isReachable(int(b), leader, at)) {
 				state.HasUnresponsiveFollower = true
 			}
 		}
@@ -206,21 +206,22 @@ func (a *runAnalyzer) newStateInterval(topic int, at runTime, r *metadatalog.Par
 	return s
 }
 
-// addIntervalTime adds the length of s to the total of each unhealthy state that s was in.
-// Unavailability counts only until loadEnd, because no writes are attempted after that.
-func (b *partitionLedger) addIntervalTime(s *stateInterval, until, loadEnd runTime) {
+// addUnhealthyTime adds the length of interval s to the partition's leaderless, under-replicated,
+// under-min-ISR and unavailable times, where these states apply. Unavailability counts only until
+// loadEnd, because no writes are attempted after that.
+func (p *partitionLedger) addUnhealthyTime(s *partitionStateInterval, until, loadEnd scenarioTime) {
 	length := until - s.from
 	if s.Leaderless {
-		b.leaderlessTime += length
+		p.leaderlessTime += length
 	}
 	if s.UnderReplicated {
-		b.underReplicatedTime += length
+		p.underReplicatedTime += length
 	}
 	if s.UnderMinISR {
-		b.underMinISRTime += length
+		p.underMinISRTime += length
 	}
 	if s.Unavailable {
-		b.unavailableTime += max(0, min(until, loadEnd)-s.from)
+		p.unavailableTime += max(0, min(until, loadEnd)-s.from)
 	}
 }
 
@@ -228,13 +229,13 @@ func (b *partitionLedger) addIntervalTime(s *stateInterval, until, loadEnd runTi
 // registered. Nothing is recorded if the old leader recovers first.
 func (a *runAnalyzer) measureFailovers(topic *topicLedger, changes []partitionChange) {
 	leader := metadatalog.NoLeader
-	failedAt, leaderFailed := runTime(0), false
+	failedAt, leaderFailed := scenarioTime(0), false
 	next := 0
-	applyTransitions := func(until runTime) {
-		for ; next < len(a.faults.transitions) && a.faults.transitions[next].at <= until; next++ {
-			b := &a.faults.transitions[next]
+	applyTransitions := func(until scenarioTime) {
+		for ; next < len(a.faults.healthChanges) && a.faults.healthChanges[next].at <= until; next++ {
+			b := &a.faults.healthChanges[next]
 			switch {
-			case int32(b.node) != leader:
+			case int32(b.brokerID) != leader:
 			case b.recovered:
 				leaderFailed = false
 			case !leaderFailed:
@@ -245,7 +246,7 @@ func (a *runAnalyzer) measureFailovers(topic *topicLedger, changes []partitionCh
 	for _, m := range changes {
 		applyTransitions(m.at)
 		c := m.change
-		if leaderFailed && c.Leader != metadatalog.NoLeader && c.LeaderEpoch != c.Previous.LeaderEpoch {
+		if leaderFailed && c.Leader != metadatalog.NoLeader && c.LeaderEpoch != c.PreviousRegistration.LeaderEpoch {
 			topic.failoverTimes.Add(int64(m.at-failedAt), 1)
 			leaderFailed = false
 		}
@@ -257,9 +258,9 @@ func (a *runAnalyzer) measureFailovers(topic *topicLedger, changes []partitionCh
 // excludes the fencing that completes a controlled shutdown.
 func (a *runAnalyzer) countFencings() (n int64) {
 	linger := a.spec.Clusters[0].Config.QuorumAppendLinger
-	for i := range a.observed.MetadataHistory.Changes {
-		c := &a.observed.MetadataHistory.Changes[i]
-		if at := a.toRunTime(c.At); c.Kind == metadatalog.BrokerFenced && !c.InControlledShutdown && at >= 0 && at+linger <= a.end {
+	for i := range a.observations.MetadataHistory.Changes {
+		c := &a.observations.MetadataHistory.Changes[i]
+		if at := a.toScenarioTime(c.At); c.Kind == metadatalog.BrokerFenced && !c.InControlledShutdown && at >= 0 && at+linger <= a.runEnd {
 			n++
 		}
 	}
@@ -268,64 +269,64 @@ func (a *runAnalyzer) countFencings() (n int64) {
 
 // intervalAt returns the state interval that contains now. Successive calls must not go back in
 // time.
-func (b *partitionLedger) intervalAt(now runTime) *stateInterval {
-	for b.intervalIndex+1 < len(b.intervals) && b.intervals[b.intervalIndex+1].from <= now {
-		b.intervalIndex++
+func (p *partitionLedger) intervalAt(now scenarioTime) *partitionStateInterval {
+	for p.intervalIndex+1 < len(p.stateIntervals) && p.stateIntervals[p.intervalIndex+1].from <= now {
+		p.intervalIndex++
 	}
-	return &b.intervals[b.intervalIndex]
+	return &p.stateIntervals[p.intervalIndex]
 }
 
-// advanceWatermark sets hw to the latest high watermark from the registered leader as of now. It
-// ignores reports from a former leader that has not yet learned of its replacement.
-func (b *partitionLedger) advanceWatermark(now runTime) {
-	for b.nextWatermark < len(b.watermarks) && b.watermarks[b.nextWatermark].at <= now {
-		m := &b.watermarks[b.nextWatermark]
+// advanceWatermark sets highWatermark to the latest value that the current leader had reported as
+// of now. It ignores reports from a former leader that has not yet learned of its replacement.
+func (p *partitionLedger) advanceWatermark(now scenarioTime) {
+	for p.nextWatermarkIndex < len(p.watermarks) && p.watermarks[p.nextWatermarkIndex].at <= now {
+		m := &p.watermarks[p.nextWatermarkIndex]
 		switch {
-		case m.inferred:
-			b.hw = max(b.hw, m.hw)
-		case m.at < 0 || b.intervalAt(m.at).leader == m.leader:
-			b.hw = m.hw
+		case m.inferredFromPoll:
+			p.highWatermark = max(p.highWatermark, m.highWatermark)
+		case m.at < 0 || p.intervalAt(m.at).leader == m.leader:
+			p.highWatermark = m.highWatermark
 		}
-		b.nextWatermark++
+		p.nextWatermarkIndex++
 	}
-	b.intervalAt(now)
+	p.intervalAt(now)
 }
 
-// mergeInferredWatermarks adds the high watermarks inferred from consumer polls to the reported
-// ones. High watermarks are polled only every 50 ms, and in that time a consumer may read
-// everything that a jump of the high watermark made visible. A read from a former leader is
-// discarded; it is recognized by the registered leader's next high watermark being lower.
-func (b *partitionLedger) mergeInferredWatermarks() {
+// mergeInferredWatermarks adds the high watermarks inferred from consumer polls to those reported
+// by brokers. Brokers are queried only every 50 ms, and a consumer may read a whole burst of
+// records between two queries. An inferred value is discarded if the current leader next reports a
+// lower one, because the consumer then read from a former leader.
+func (p *partitionLedger) mergeInferredWatermarks() {
 	byTime := func(x, y observedWatermark) int { return compareTimes(x.at, y.at) }
-	slices.SortStableFunc(b.inferredWatermarks, byTime)
+	slices.SortStableFunc(p.inferredWatermarks, byTime)
 	var accepted []observedWatermark
 	next, current := 0, 0
-	for _, r := range b.inferredWatermarks {
-		for current+1 < len(b.intervals) && b.intervals[current+1].from <= r.at {
+	for _, r := range p.inferredWatermarks {
+		for current+1 < len(p.stateIntervals) && p.stateIntervals[current+1].from <= r.at {
 			current++
 		}
-		for next < len(b.watermarks) && (b.watermarks[next].at < r.at || b.watermarks[next].leader != b.intervals[current].leader) {
+		for next < len(p.watermarks) && (p.watermarks[next].at < r.at || p.watermarks[next].leader != p.stateIntervals[current].leader) {
 			next++
 		}
-		if next < len(b.watermarks) && b.watermarks[next].hw >= r.hw {
+		if next < len(p.watermarks) && p.watermarks[next].highWatermark >= r.highWatermark {
 			accepted = append(accepted, r)
 		}
 	}
-	b.watermarks = append(b.watermarks, accepted...)
-	slices.SortStableFunc(b.watermarks, byTime)
-	b.inferredWatermarks = nil
+	p.watermarks = append(p.watermarks, accepted...)
+	slices.SortStableFunc(p.watermarks, byTime)
+	p.inferredWatermarks = nil
 }
 
 // counts returns the topic's statistics, aggregated over its partitions.
 func (t *topicLedger) counts() tally.Topic {
-	s := tally.Topic{CleanElections: t.cleanElections, UncleanElections: t.uncleanElections, ISRShrinks: t.isrShrinks, ISRExpands: t.isrExpansions, Failover: &t.failoverTimes}
+	s := tally.Topic{CleanElections: t.cleanElections, UncleanElections: t.uncleanElections, ISRShrinks: t.isrShrinks, ISRExpands: t.isrExpansions, FailoverTimes: &t.failoverTimes}
 	for p := range t.partitions {
 		b := &t.partitions[p]
-		s.Stall = max(s.Stall, b.longestStall)
-		s.Leaderless += b.leaderlessTime
-		s.UnderReplicated += b.underReplicatedTime
-		s.UnderMinISR += b.underMinISRTime
-		s.Unavailable += b.unavailableTime
+		s.LongestProduceStall = max(s.LongestProduceStall, b.longestProduceStall)
+		s.LeaderlessTime += b.leaderlessTime
+		s.UnderReplicatedTime += b.underReplicatedTime
+		s.UnderMinISRTime += b.underMinISRTime
+		s.UnavailableTime += b.unavailableTime
 	}
 	return s
 }

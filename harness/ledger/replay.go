@@ -2,30 +2,31 @@ package ledger
 
 import "github.com/kafkasim/kafkasim/models/result"
 
-// replay steps through the run at SampleInterval and samples consumer lag, group sizes and the time
-// series. All events before time 0 are applied before the first sample.
-func (a *runAnalyzer) replay() []result.Series {
+// replayTimeline steps through the run at SampleInterval and samples consumer lag, consumer group
+// sizes and the time series. Events from before the scenario starts are applied before the first
+// sample.
+func (a *runAnalyzer) replayTimeline() []result.Series {
 	series := a.newSeries()
 	a.collectWatermarkSamples()
 	point, last := 0, max(a.lastCompletionTime(), a.services.idleSince)
-	for now := runTime(0); now <= a.end; now += SampleInterval {
-		a.advanceAll(now)
+	for now := scenarioTime(0); now <= a.runEnd; now += SampleInterval {
+		a.advanceStateTo(now)
 		for g := range a.groups {
-			a.sampleGroup(&a.groups[g], now)
+			a.sampleConsumerGroup(&a.groups[g], now)
 		}
-		if point < a.observed.Grid.Count && now >= a.observed.Grid.Start+runTime(point)*a.observed.Grid.Step {
+		if point < a.observations.TimeSeriesGrid.Count && now >= a.observations.TimeSeriesGrid.Start+scenarioTime(point)*a.observations.TimeSeriesGrid.Step {
 			a.sampleSeries(series, point, now)
 			point++
 		}
-		if now >= max(a.loadEnd, last) && a.drainedAt == a.end && a.isFullyConsumed(now) {
+		if now >= max(a.loadEnd, last) && a.drainedAt == a.runEnd && a.isFullyConsumed(now) {
 			a.drainedAt = now
 		}
 	}
-	a.advanceAll(a.end)
+	a.advanceStateTo(a.runEnd)
 	for g := range a.groups {
 		b := &a.groups[g]
 		for partitionIndex := range b.partitionStates {
-			a.countCommittedRecords(b, &b.partitionStates[partitionIndex], b.committed[b.partitions[partitionIndex]], a.end)
+			a.countCommittedRecords(b, &b.partitionStates[partitionIndex], b.finalCommittedOffsets[b.partitions[partitionIndex]], a.runEnd)
 		}
 	}
 	a.fillRateSeries(series, point)
@@ -35,10 +36,10 @@ func (a *runAnalyzer) replay() []result.Series {
 
 // lastCompletionTime returns when the last send completed, or the end of the run if any record is
 // still pending.
-func (a *runAnalyzer) lastCompletionTime() (last runTime) {
-	a.eachRecord(func(_ int, r *record) {
+func (a *runAnalyzer) lastCompletionTime() (last scenarioTime) {
+	a.forEachRecord(func(_ int, r *trackedRecord) {
 		if r.status == sendPending {
-			last = a.end
+			last = a.runEnd
 		} else if r.sent {
 			last = max(last, r.completedAt)
 		}
@@ -48,36 +49,36 @@ func (a *runAnalyzer) lastCompletionTime() (last runTime) {
 
 // isFullyConsumed reports whether every partition has a leader and every group has consumed its
 // partitions to the log end offset.
-func (a *runAnalyzer) isFullyConsumed(now runTime) bool {
+func (a *runAnalyzer) isFullyConsumed(now scenarioTime) bool {
 	all := true
-	a.eachPartition(func(_ Partition, b *partitionLedger) { all = all && b.hasLeader(now) })
+	a.forEachPartition(func(_ Partition, b *partitionLedger) { all = all && b.hasLeader(now) })
 	for g := range a.groups {
 		b := &a.groups[g]
 		for partitionIndex, at := range b.partitions {
-			all = all && a.partition(at).log.skipMarkers(b.partitionStates[partitionIndex].position) >= a.observed.LogEnd[at]
+			all = all && a.partition(at).log.skipTransactionMarkers(b.partitionStates[partitionIndex].position) >= a.observations.LogEndOffsets[at]
 		}
 	}
 	return all
 }
 
-func (a *runAnalyzer) advanceAll(now runTime) {
+func (a *runAnalyzer) advanceStateTo(now scenarioTime) {
 	a.updateLagSamples(now)
-	a.eachPartition(func(_ Partition, b *partitionLedger) { b.advanceWatermark(now) })
+	a.forEachPartition(func(_ Partition, b *partitionLedger) { b.advanceWatermark(now) })
 	for g := range a.groups {
-		a.advanceGroup(&a.groups[g], now)
+		a.applyGroupEventsUntil(&a.groups[g], now)
 	}
 }
 
-// sampleGroup accumulates a group's consumer running time. After the warm-up it also samples the
-// group's size and lag.
-func (a *runAnalyzer) sampleGroup(b *groupLedger, now runTime) {
+// sampleConsumerGroup adds one sampling interval to the total uptime of the group's consumers.
+// After the warm-up it also samples the group's size and lag.
+func (a *runAnalyzer) sampleConsumerGroup(b *groupLedger, now scenarioTime) {
 	running := int64(0)
 	for m := range b.members {
 		if b.members[m].isRunning(now) {
 			running++
 		}
 	}
-	b.memberTime += runTime(running) * SampleInterval
+	b.totalConsumerUptime += scenarioTime(running) * SampleInterval
 	if now < a.warmupEnd {
 		return
 	}
@@ -89,33 +90,33 @@ func (a *runAnalyzer) sampleGroup(b *groupLedger, now runTime) {
 	lag, age := a.groupLag(b, now)
 	b.lagRecords.Add(lag, uint64(SampleInterval))
 	b.lagTime.Add(int64(age), uint64(SampleInterval))
-	b.lagCommitted.Add(committedLag, uint64(SampleInterval))
+	b.committedOffsetLag.Add(committedLag, uint64(SampleInterval))
 	b.peakLag.Observe(now, lag, now < a.warmupEnd+SampleInterval)
 }
 
 // committedLag returns the number of records between the group's committed offset and the
 // partition's high watermark.
-func (a *runAnalyzer) committedLag(b *groupLedger, partitionIndex int, now runTime) int64 {
-	if s := a.lagSampleAt(b, partitionIndex, now); a.partition(b.partitions[partitionIndex]).hasLeader(now) && s.hw > s.committed {
-		return a.partition(b.partitions[partitionIndex]).log.countRecords(s.committed, s.hw)
+func (a *runAnalyzer) committedLag(b *groupLedger, partitionIndex int, now scenarioTime) int64 {
+	if s := a.lagSampleAt(b, partitionIndex, now); a.partition(b.partitions[partitionIndex]).hasLeader(now) && s.highWatermark > s.committedOffset {
+		return a.partition(b.partitions[partitionIndex]).log.countRecords(s.committedOffset, s.highWatermark)
 	}
 	return 0
 }
 
 // hasLeader reports whether the partition has a registered leader at time now.
-func (b *partitionLedger) hasLeader(now runTime) bool { return b.intervalAt(now).leader >= 0 }
+func (p *partitionLedger) hasLeader(now scenarioTime) bool { return p.intervalAt(now).leader >= 0 }
 
 // groupLag returns a group's lag in records (high watermark minus position, summed over its
 // partitions) and the age of the oldest unprocessed record below the high watermark.
-func (a *runAnalyzer) groupLag(b *groupLedger, now runTime) (lag int64, oldest runTime) {
+func (a *runAnalyzer) groupLag(b *groupLedger, now scenarioTime) (lag int64, oldest scenarioTime) {
 	for partitionIndex := range b.partitions {
 		p := a.partition(b.partitions[partitionIndex])
 		s := a.lagSampleAt(b, partitionIndex, now)
-		if !p.hasLeader(now) || s.hw <= s.position {
+		if !p.hasLeader(now) || s.highWatermark <= s.position {
 			continue
 		}
-		lag += p.log.countRecords(s.position, s.hw)
-		if r := p.log.oldestRecord(max(s.position, p.log.start), s.hw, s.at); r != nil {
+		lag += p.log.countRecords(s.position, s.highWatermark)
+		if r := p.log.oldestRecord(max(s.position, p.log.startOffset), s.highWatermark, s.at); r != nil {
 			oldest = max(oldest, s.at-r.scheduledAt)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 func (a *runAnalyzer) newSeries() (series []result.Series) {
 	a.seriesLayout = tally.NewSeriesLayout(a.spec)
 	for _, name := range a.seriesLayout.Names {
-		values := make([]float64, a.observed.Grid.Count)
+		values := make([]float64, a.observations.TimeSeriesGrid.Count)
 		for i := range values {
 			values[i] = math.NaN()
 		}
@@ -23,12 +23,12 @@ func (a *runAnalyzer) newSeries() (series []result.Series) {
 }
 
 // sampleSeries fills in one point of every time series except the rates.
-func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now runTime) {
+func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now scenarioTime) {
 	leaderless, underReplicated, underMinISR := 0, 0, 0
 	for b := range a.seriesLayout.BrokerCount() {
-		series[a.seriesLayout.BrokerIndex(b, tally.SeriesLeaders)].Values[point] = 0
+		series[a.seriesLayout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[point] = 0
 	}
-	a.eachPartition(func(_ Partition, b *partitionLedger) {
+	a.forEachPartition(func(_ Partition, b *partitionLedger) {
 		s := b.intervalAt(now)
 		if s.UnderReplicated {
 			underReplicated++
@@ -39,82 +39,82 @@ func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now runTim
 		if s.Leaderless {
 			leaderless++
 		} else if leader := int(s.leader) - 1; leader < a.seriesLayout.BrokerCount() {
-			series[a.seriesLayout.BrokerIndex(leader, tally.SeriesLeaders)].Values[point]++
+			series[a.seriesLayout.BrokerSeriesIndex(leader, tally.SeriesLeaderCount)].Values[point]++
 		}
 	})
 	series[tally.SeriesLeaderless].Values[point] = float64(leaderless)
 	series[tally.SeriesUnderReplicated].Values[point] = float64(underReplicated)
-	series[a.seriesLayout.UnderMinISRIndex()].Values[point] = float64(underMinISR)
+	series[a.seriesLayout.UnderMinISRSeriesIndex()].Values[point] = float64(underMinISR)
 	for g := range a.groups {
 		lag, age := a.groupLag(&a.groups[g], now)
-		series[a.seriesLayout.GroupIndex(g, tally.SeriesLagRecords)].Values[point] = float64(lag)
-		series[a.seriesLayout.GroupIndex(g, tally.SeriesLagTime)].Values[point] = age.Seconds()
+		series[a.seriesLayout.GroupSeriesIndex(g, tally.SeriesLagRecords)].Values[point] = float64(lag)
+		series[a.seriesLayout.GroupSeriesIndex(g, tally.SeriesLagTime)].Values[point] = age.Seconds()
 		a.sampleCommittedLag(series, point, g, now)
 	}
 }
 
 // sampleCommittedLag adds the lag of a group's committed offsets to one point of the committed-lag
 // series.
-func (a *runAnalyzer) sampleCommittedLag(series []result.Series, point, group int, now runTime) {
+func (a *runAnalyzer) sampleCommittedLag(series []result.Series, point, group int, now scenarioTime) {
 	b := &a.groups[group]
 	for partitionIndex, p := range b.partitions {
-		if line, has := a.seriesLayout.CommittedLagIndex(group, int(p.Topic), int(p.Partition)); has {
-			tally.AddToSeries(&series[line], point, a.committedLag(b, partitionIndex, now))
+		if seriesIndex, has := a.seriesLayout.CommittedLagSeriesIndex(group, int(p.Topic), int(p.Partition)); has {
+			tally.AddToSeries(&series[seriesIndex], point, a.committedLag(b, partitionIndex, now))
 		}
 	}
 }
 
-// fillRateSeries fills in the given number of leading points of the rate series: generated,
-// acknowledged and delivered records, and each broker's network and disk bytes. Each rate covers
-// the grid step before its point.
+// fillRateSeries fills in the first points values of each rate series: generated, acknowledged and
+// delivered records, and each broker's network and disk bytes. Each value is the average rate over
+// the preceding time step.
 func (a *runAnalyzer) fillRateSeries(series []result.Series, points int) {
 	generatedTimes, ackTimes, deliveryTimes := a.recordTimes()
 	for _, l := range []struct {
-		line  int
-		times []runTime
-	}{{tally.SeriesGenerated, generatedTimes}, {tally.SeriesAcked, ackTimes}, {a.seriesLayout.DeliveredIndex(), deliveryTimes}} {
-		a.fillEventRates(series[l.line].Values[:points], l.times)
+		seriesIndex int
+		times       []scenarioTime
+	}{{tally.SeriesGeneratedRate, generatedTimes}, {tally.SeriesAckedRate, ackTimes}, {a.seriesLayout.DeliveredSeriesIndex(), deliveryTimes}} {
+		a.fillEventRates(series[l.seriesIndex].Values[:points], l.times)
 	}
 	for b := range a.seriesLayout.BrokerCount() {
 		samples := a.usageSamples(b + 1)
 		for _, l := range []struct {
-			line      int
-			byteCount func(s *UsageSample) int64
+			seriesIndex int
+			byteCount   func(s *ResourceUsageSample) int64
 		}{
-			{tally.SeriesNetworkIn, func(s *UsageSample) int64 { return s.ClientIn + s.InternalIn }},
-			{tally.SeriesNetworkOut, func(s *UsageSample) int64 { return s.ClientOut + s.InternalOut }},
-			{tally.SeriesDiskWrite, func(s *UsageSample) int64 { return s.DiskWritten }},
+			{tally.SeriesNetworkIn, func(s *ResourceUsageSample) int64 { return s.ClientBytesIn + s.InternalBytesIn }},
+			{tally.SeriesNetworkOut, func(s *ResourceUsageSample) int64 { return s.ClientBytesOut + s.InternalBytesOut }},
+			{tally.SeriesDiskWrite, func(s *ResourceUsageSample) int64 { return s.DiskBytesWritten }},
 		} {
-			a.fillByteRates(series[a.seriesLayout.BrokerIndex(b, l.line)].Values[:points], samples, l.byteCount)
+			a.fillByteRates(series[a.seriesLayout.BrokerSeriesIndex(b, l.seriesIndex)].Values[:points], samples, l.byteCount)
 		}
 	}
 }
 
-// fillEventRates sets each value to the number of events per second in the grid step before its
-// point. times must be sorted in ascending order.
-func (a *runAnalyzer) fillEventRates(values []float64, times []runTime) {
+// fillEventRates sets each element of values to the number of events per second in the preceding
+// time step of the series. times must be sorted in ascending order.
+func (a *runAnalyzer) fillEventRates(values []float64, times []scenarioTime) {
 	n, before := 0, 0
 	for point := range values {
-		for n < len(times) && times[n] <= a.gridTime(point) {
+		for n < len(times) && times[n] <= a.seriesPointTime(point) {
 			n++
 		}
-		values[point], before = float64(n-before)/a.observed.Grid.Step.Seconds(), n
+		values[point], before = float64(n-before)/a.observations.TimeSeriesGrid.Step.Seconds(), n
 	}
 }
 
-func (a *runAnalyzer) gridTime(point int) runTime {
-	return a.observed.Grid.Start + runTime(point)*a.observed.Grid.Step
+func (a *runAnalyzer) seriesPointTime(point int) scenarioTime {
+	return a.observations.TimeSeriesGrid.Start + scenarioTime(point)*a.observations.TimeSeriesGrid.Step
 }
 
-// fillByteRates sets each value to the byte rate between the two usage samples that surround the
-// middle of the preceding grid step. Samples are about a second apart, so shorter bursts are
-// averaged out. If they are much farther apart, the broker was down and the value stays NaN. The
-// first point has no rate, as in the batch model.
-func (a *runAnalyzer) fillByteRates(values []float64, samples []UsageSample, byteCount func(*UsageSample) int64) {
+// fillByteRates sets each element of values to a rate in bytes per second. It uses the two usage
+// samples that surround the middle of the preceding time step. Samples are about a second apart, so
+// shorter bursts are averaged out. If two samples are much farther apart, the broker was down and
+// the value stays NaN. The first element has no rate, as in the batch model.
+func (a *runAnalyzer) fillByteRates(values []float64, samples []ResourceUsageSample, byteCount func(*ResourceUsageSample) int64) {
 	const maxSampleGap = 2500 * time.Millisecond
 	for point := range values {
-		middle := a.gridTime(point) - a.observed.Grid.Step/2
-		next, _ := slices.BinarySearchFunc(samples, middle, func(s UsageSample, t runTime) int { return compareTimes(a.toRunTime(s.At), t) })
+		middle := a.seriesPointTime(point) - a.observations.TimeSeriesGrid.Step/2
+		next, _ := slices.BinarySearchFunc(samples, middle, func(s ResourceUsageSample, t scenarioTime) int { return compareTimes(a.toScenarioTime(s.At), t) })
 		if point == 0 || next == 0 || next == len(samples) {
 			continue
 		}

@@ -14,35 +14,35 @@ import (
 
 // A serviceLedger holds the observed history of the scenario's services and their callers.
 type serviceLedger struct {
-	requests                    []tally.RequestCounts
-	requestTimes, responseTimes []runTime             // across all callers, in ascending order
-	threadChanges               [][]threadCountChange // indexed by service, then sorted by time
-	idleSince                   runTime               // time after which no service handles a request
-	origins                     map[journal.RecordID]recordOrigin
+	requestCountsByCaller       []tally.RequestCounts
+	requestTimes, responseTimes []scenarioTime        // across all callers, in ascending order
+	threadChangesByService      [][]threadCountChange // indexed by service, then sorted by time
+	idleSince                   scenarioTime          // time after which no service handles a request
+	originByRecordID            map[journal.RecordID]recordOrigin
 }
 
 // A threadCountChange is a change in the number of busy threads of a service.
 type threadCountChange struct {
-	at    runTime
+	at    scenarioTime
 	delta int
 }
 
 // A recordOrigin identifies the request that caused a service to publish a record.
 type recordOrigin struct {
 	callerIndex int
-	requestedAt runTime
+	requestedAt scenarioTime
 }
 
 // readServices reads the request outcomes and the services' thread usage from the journals.
 func (a *runAnalyzer) readServices() error {
 	b := &a.services
-	b.origins = map[journal.RecordID]recordOrigin{}
+	b.originByRecordID = map[journal.RecordID]recordOrigin{}
 	for i := range a.spec.Requests {
-		files := a.journalsOf(journal.RoleRequests, i, 0)
+		files := a.journalsOf(journal.RoleRequestGenerator, i, 0)
 		if len(files) != 1 {
 			return fmt.Errorf("requests of %s have left %d journals", a.spec.Requests[i].Name, len(files))
 		}
-		b.requests = append(b.requests, a.readRequests(a.spec.Requests[i].Name, files[0]))
+		b.requestCountsByCaller = append(b.requestCountsByCaller, a.readRequests(a.spec.Requests[i].Name, files[0]))
 	}
 	slices.Sort(b.requestTimes)
 	slices.Sort(b.responseTimes)
@@ -52,7 +52,7 @@ func (a *runAnalyzer) readServices() error {
 			steps = a.readThreadChanges(file, steps)
 		}
 		slices.SortStableFunc(steps, func(x, y threadCountChange) int { return compareTimes(x.at, y.at) })
-		if b.threadChanges = append(b.threadChanges, steps); len(steps) > 0 {
+		if b.threadChangesByService = append(b.threadChangesByService, steps); len(steps) > 0 {
 			b.idleSince = max(b.idleSince, steps[len(steps)-1].at)
 		}
 	}
@@ -65,18 +65,18 @@ func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.R
 	var late stats.Sketch
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		at, requestedAt := a.unixToRunTime(e.At), a.unixToRunTime(e.ScheduledAt)
+		at, requestedAt := a.unixToScenarioTime(e.At), a.unixToScenarioTime(e.ScheduledAt)
 		switch {
-		case e.Kind == journal.Requested:
+		case e.Kind == journal.RequestSent:
 			sum.Total++
 			b.requestTimes = append(b.requestTimes, requestedAt)
-			late.Add(max(0, e.GeneratorDelay), 1)
+			late.Add(max(0, e.LoadGeneratorDelayNanos), 1)
 			continue
-		case e.Kind != journal.Replied || at > a.end:
+		case e.Kind != journal.RequestCompleted || at > a.runEnd:
 			continue
-		case e.Code == journal.CodeBufferFull:
+		case e.ErrorCode == journal.CodeBufferFull:
 			sum.Dropped++
-		case e.Code != 0:
+		case e.ErrorCode != 0:
 			sum.Failed++
 		default:
 			sum.Answered++
@@ -88,44 +88,44 @@ func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.R
 		b.idleSince = max(b.idleSince, at)
 	}
 	if sum.InFlight = sum.Total - sum.Answered - sum.Failed - sum.Dropped; sum.InFlight > 0 {
-		b.idleSince = a.end
+		b.idleSince = a.runEnd
 	}
-	a.checkLoadDelay("requests "+name, &late)
+	a.checkLoadGeneratorDelay("requests "+name, &late)
 	return sum
 }
 
-// readThreadChanges appends the thread usage of one incarnation of a service instance to steps. A
-// crash frees all of the instance's threads.
-func (a *runAnalyzer) readThreadChanges(file *journal.File, steps []threadCountChange) []threadCountChange {
+// readThreadChanges reads the journal of one service process and appends each change in its number
+// of busy threads to changes. A crash frees all of the process's threads.
+func (a *runAnalyzer) readThreadChanges(file *journal.File, changes []threadCountChange) []threadCountChange {
 	busyThreads, leaving := 0, false
 	for k := range file.Entries {
 		switch e := &file.Entries[k]; e.Kind { //nolint:exhaustive // the others are its producer's
 		case journal.ThreadAcquired:
-			busyThreads, steps = busyThreads+1, append(steps, threadCountChange{a.unixToRunTime(e.At), 1})
+			busyThreads, changes = busyThreads+1, append(changes, threadCountChange{a.unixToScenarioTime(e.At), 1})
 		case journal.ThreadReleased:
-			busyThreads, steps = busyThreads-1, append(steps, threadCountChange{a.unixToRunTime(e.At), -1})
-		case journal.PublishedForRequest:
-			a.services.origins[e.ID] = recordOrigin{int(e.Count), a.unixToRunTime(e.ScheduledAt)}
-		case journal.Leaving:
+			busyThreads, changes = busyThreads-1, append(changes, threadCountChange{a.unixToScenarioTime(e.At), -1})
+		case journal.RecordPublishedForRequest:
+			a.services.originByRecordID[e.RecordID] = recordOrigin{int(e.Count), a.unixToScenarioTime(e.ScheduledAt)}
+		case journal.ShutdownRequested:
 			leaving = true
 		}
 	}
 	if leaving {
-		return steps
+		return changes
 	}
-	at, expected := a.instanceCrashTime(file)
+	at, expected := a.serviceInstanceCrashTime(file)
 	if !expected {
-		a.addDisturbance("instance %d of %s died unasked at %s", file.Header.Member, a.spec.Services[file.Header.Index].Name, at)
+		a.addDisturbance("instance %d of %s died unasked at %s", file.Header.MemberNumber, a.spec.Services[file.Header.SpecIndex].Name, at)
 	}
-	return append(steps, threadCountChange{at, -busyThreads})
+	return append(changes, threadCountChange{at, -busyThreads})
 }
 
-// instanceCrashTime returns when a service instance that did not shut down cleanly died, and
-// whether an injected fault killed it.
-func (a *runAnalyzer) instanceCrashTime(file *journal.File) (runTime, bool) {
+// serviceInstanceCrashTime returns the time of death of a service instance that did not shut down
+// cleanly, and whether an injected fault killed it.
+func (a *runAnalyzer) serviceInstanceCrashTime(file *journal.File) (scenarioTime, bool) {
 	last, h := a.lastEntryTime(file), &file.Header
 	at, expected := a.findKillTime(scenario.ServiceCrash, last, func(t *scenario.Target) bool {
-		return t.Service == h.Index && (t.Node == 0 || t.Node == h.Member)
+		return t.Service == h.SpecIndex && (t.Node == 0 || t.Node == h.MemberNumber)
 	})
 	if !expected {
 		return last, false
@@ -133,27 +133,28 @@ func (a *runAnalyzer) instanceCrashTime(file *journal.File) (runTime, bool) {
 	return max(at, last), true
 }
 
-// producerJournals returns the journals of the processes that run the clients of producer p. These
-// are service instances if a service publishes through p.
+// producerJournals returns the journals of the processes that run the Kafka clients of producer p.
+// If a service publishes through p, the processes are that service's instances.
 func (a *runAnalyzer) producerJournals(p int) []*journal.File {
-	if s := a.spec.PublisherOf(p); s >= 0 {
+	if s := a.spec.ServiceOwningProducer(p); s >= 0 {
 		return a.journalsOf(journal.RoleService, s, 0)
 	}
 	return a.journalsOf(journal.RoleProducer, p, 0)
 }
 
-// recordViewAge records the time from a request until the record that it caused was processed. It
-// ignores records that no request caused.
-func (b *serviceLedger) recordViewAge(id journal.RecordID, at runTime) {
-	if c, found := b.origins[id]; found {
-		b.requests[c.callerIndex].ViewAge.Add(max(0, int64(at-c.requestedAt)), 1)
+// recordRequestToProcessingTime records the delay between a service request and the processing of
+// the Kafka record that the request published. It ignores records that were not published for a
+// request.
+func (s *serviceLedger) recordRequestToProcessingTime(id journal.RecordID, at scenarioTime) {
+	if c, found := s.originByRecordID[id]; found {
+		s.requestCountsByCaller[c.callerIndex].TimeUntilWriteVisible.Add(max(0, int64(at-c.requestedAt)), 1)
 	}
 }
 
 // addServiceCounts adds the statistics of the services and their callers to s.
 func (a *runAnalyzer) addServiceCounts(s *tally.Counts) {
-	s.Requests = a.services.requests
-	for i, steps := range a.services.threadChanges {
+	s.Requests = a.services.requestCountsByCaller
+	for i, steps := range a.services.threadChangesByService {
 		busy := time.Duration(0)
 		for _, x := range steps {
 			busy += time.Duration(x.delta) * (a.loadEnd - min(max(x.at, 0), a.loadEnd))
@@ -163,21 +164,21 @@ func (a *runAnalyzer) addServiceCounts(s *tally.Counts) {
 	}
 }
 
-// fillServiceSeries fills in the given number of leading points of the request rate and service
+// fillServiceSeries fills in the first points values of the request rate, response rate and service
 // utilization series.
 func (a *runAnalyzer) fillServiceSeries(series []result.Series, points int) {
 	if len(a.spec.Services) == 0 {
 		return
 	}
-	a.fillEventRates(series[a.seriesLayout.RequestsIndex()].Values[:points], a.services.requestTimes)
-	a.fillEventRates(series[a.seriesLayout.RequestsIndex()+1].Values[:points], a.services.responseTimes)
-	for i, steps := range a.services.threadChanges {
+	a.fillEventRates(series[a.seriesLayout.RequestRateSeriesIndex()].Values[:points], a.services.requestTimes)
+	a.fillEventRates(series[a.seriesLayout.RequestRateSeriesIndex()+1].Values[:points], a.services.responseTimes)
+	for i, steps := range a.services.threadChangesByService {
 		busyThreads, v := 0, &a.spec.Services[i]
 		for at := range points {
-			for ; len(steps) > 0 && steps[0].at <= a.gridTime(at); steps = steps[1:] {
+			for ; len(steps) > 0 && steps[0].at <= a.seriesPointTime(at); steps = steps[1:] {
 				busyThreads += steps[0].delta
 			}
-			series[a.seriesLayout.ServiceIndex(i)].Values[at] = float64(busyThreads) / float64(v.Instances*v.Threads)
+			series[a.seriesLayout.ServiceBusySeriesIndex(i)].Values[at] = float64(busyThreads) / float64(v.Instances*v.Threads)
 		}
 	}
 }

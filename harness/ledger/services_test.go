@@ -16,38 +16,38 @@ func TestServiceCrashLosesInFlightRecord(t *testing.T) {
 services: {api: {threads: 2, time: 1 ms, publishes: events, answers: acknowledged}}
 requests: [{name: devices, to: api, rate: 10/s}]`,
 		"FAULTS", "[{at: 3 s, kind: service_crash, target: api}]").Replace(basicScenario))
-	s.observed.Faults = []ledger.AppliedFault{{At: runStartTime().Add(3 * time.Second)}}
-	devices, api := s.addJournal(journal.RoleRequests, 0, 0, 0), s.addJournal(journal.RoleService, 0, 1, 0)
+	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(3 * time.Second)}}
+	devices, api := s.addJournal(journal.RoleRequestGenerator, 0, 0, 0), s.addJournal(journal.RoleService, 0, 1, 0)
 	request := func(at time.Duration) int64 {
 		requestedAt := runStartTime().Add(at).UnixNano()
-		devices.addEntry(at, journal.Entry{Kind: journal.Requested, ScheduledAt: requestedAt})
+		devices.addEntry(at, journal.Entry{Kind: journal.RequestSent, ScheduledAt: requestedAt})
 		return requestedAt
 	}
 	publish := func(at time.Duration, requestedAt int64) journal.RecordID {
 		api.addEntry(at, journal.Entry{Kind: journal.ThreadAcquired})
-		id := api.send(at + ms(100))
-		api.addEntry(at+ms(100), journal.Entry{Kind: journal.PublishedForRequest, ID: id, ScheduledAt: requestedAt})
+		id := api.send(at + millis(100))
+		api.addEntry(at+millis(100), journal.Entry{Kind: journal.RecordPublishedForRequest, RecordID: id, ScheduledAt: requestedAt})
 		return id
 	}
 	first := request(time.Second)
 	a := publish(time.Second, first)
-	api.ack(ms(1500), a, 0, 0)
-	api.addEntry(ms(1500), journal.Entry{Kind: journal.ThreadReleased})
-	devices.addEntry(ms(1500), journal.Entry{Kind: journal.Replied, ScheduledAt: first})
+	api.ackSend(millis(1500), a, 0, 0)
+	api.addEntry(millis(1500), journal.Entry{Kind: journal.ThreadReleased})
+	devices.addEntry(millis(1500), journal.Entry{Kind: journal.RequestCompleted, ScheduledAt: first})
 	second := request(2 * time.Second)
 	publish(2*time.Second, second) // this request holds its thread until the instance crashes
-	devices.addEntry(3*time.Second, journal.Entry{Kind: journal.Replied, ScheduledAt: second, Code: journal.CodeRetriesExhausted})
-	devices.addEntry(4*time.Second, journal.Entry{Kind: journal.Replied, ScheduledAt: request(4 * time.Second), Code: journal.CodeBufferFull})
+	devices.addEntry(3*time.Second, journal.Entry{Kind: journal.RequestCompleted, ScheduledAt: second, ErrorCode: journal.CodeRetriesExhausted})
+	devices.addEntry(4*time.Second, journal.Entry{Kind: journal.RequestCompleted, ScheduledAt: request(4 * time.Second), ErrorCode: journal.CodeBufferFull})
 	request(5 * time.Second)
 	m := s.addConsumer(1, 0, 1)
-	m.consume(ms(2999), 0, 0, 1, a)
+	m.consume(millis(2999), 0, 0, 1, a)
 	m.shutDown()
 	s.addConsumer(2).shutDown()
 	s.setFinalLog(0, a)
 
 	got := s.analyze()
 	got.checkRecordCounts(map[string]float64{"generated": 2, "acked": 1, "delivered": 1, "lost.client_crash": 1})
-	got.checkValues(map[string]float64{
+	got.checkMetricValues(map[string]float64{
 		"requests.total": 4, "requests.answered": 1, "requests.failed": 1, "requests.dropped": 1, "requests.in_flight_at_end": 1,
 	})
 	for name, want := range map[string][2]float64{"requests.availability": {1, 3}, "service.busy{service=api}": {1.5, 20}} {
@@ -55,7 +55,7 @@ requests: [{name: devices, to: api, rate: 10/s}]`,
 			t.Errorf("%s is %v of %v, want %v", name, o.Numerator, o.Denominator, want)
 		}
 	}
-	for name, want := range map[string]time.Duration{"requests.latency": ms(500), "view.age": 2 * time.Second} {
+	for name, want := range map[string]time.Duration{"requests.latency": millis(500), "view.age": 2 * time.Second} {
 		if d := got.observation(name).Distribution; d.Count() != 1 || d.Max() != int64(want) {
 			t.Errorf("%s has %d values up to %d ns, want one of %s", name, d.Count(), d.Max(), want)
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// addBrokerUsage adds each broker's resource usage to s. For every second of load after the
+// addBrokerResourceUsage adds each broker's resource usage to s. For every second of load after the
 // warm-up, it records the bytes that the broker received and sent (to and from clients, brokers and
 // controllers combined) and the bytes that its container wrote to disk.
 //
@@ -20,7 +20,7 @@ import (
 // A broker's utilization is the CPU time of all threads in its container, including the JVM's
 // compiler and garbage collector, divided by the available core time. Network and disk utilization
 // cannot be observed from outside, so the CPU is reported as the busiest resource.
-func (a *runAnalyzer) addBrokerUsage(s *tally.Counts) {
+func (a *runAnalyzer) addBrokerResourceUsage(s *tally.Counts) {
 	s.Brokers = make([]tally.Broker, len(a.spec.Clusters[0].Brokers))
 	for b := range s.Brokers {
 		broker := &s.Brokers[b]
@@ -30,58 +30,58 @@ func (a *runAnalyzer) addBrokerUsage(s *tally.Counts) {
 			a.addThroughputSample(broker, &samples[i-1], &samples[i])
 		}
 		broker.MeanUtilization, broker.PeakUtilization = a.cpuUtilization(samples, max(1, a.spec.Clusters[0].Brokers[b].Hardware.Cores))
-		if broker.MeanUtilization.Known && broker.MeanUtilization.Value >= s.MeanUtilization.Value {
+		if broker.MeanUtilization.Known && broker.MeanUtilization.BusyFraction >= s.MeanUtilization.BusyFraction {
 			s.MeanUtilization = broker.MeanUtilization
 		}
-		if broker.PeakUtilization.Known && broker.PeakUtilization.Value >= s.PeakUtilization.Value {
+		if broker.PeakUtilization.Known && broker.PeakUtilization.BusyFraction >= s.PeakUtilization.BusyFraction {
 			s.PeakUtilization = broker.PeakUtilization
 		}
 	}
-	s.Resources = []tally.Resource{{Name: "cpu", MeanUtilization: s.MeanUtilization, PeakUtilization: s.PeakUtilization}, {Name: "network"}, {Name: "disk"}}
+	s.Resources = []tally.ResourceUtilization{{Name: "cpu", MeanUtilization: s.MeanUtilization, PeakUtilization: s.PeakUtilization}, {Name: "network"}, {Name: "disk"}}
 }
 
 // cpuUtilization returns the fraction of its cores that a broker used during the load, on average
 // and in the busiest second.
-func (a *runAnalyzer) cpuUtilization(samples []UsageSample, cores int) (mean, peak tally.Utilization) {
+func (a *runAnalyzer) cpuUtilization(samples []ResourceUsageSample, cores int) (mean, peak tally.Utilization) {
 	used, length := time.Duration(0), time.Duration(0)
 	for i := 1; i < len(samples); i++ {
 		x, y := &samples[i-1], &samples[i]
 		if !a.isDuringLoad(x, y) {
 			continue
 		}
-		busy, elapsed := time.Duration(counterIncrease(int64(x.CPU), int64(y.CPU))), y.At.Sub(x.At)
+		busy, elapsed := time.Duration(counterIncrease(int64(x.CPUTime), int64(y.CPUTime))), y.At.Sub(x.At)
 		used, length = used+busy, length+elapsed
 		peak.Known = true
-		peak.Value = max(peak.Value, busy.Seconds()/(elapsed.Seconds()*float64(cores)))
+		peak.BusyFraction = max(peak.BusyFraction, busy.Seconds()/(elapsed.Seconds()*float64(cores)))
 	}
 	if length > 0 {
-		mean = tally.Utilization{Value: used.Seconds() / (length.Seconds() * float64(cores)), Known: true}
+		mean = tally.Utilization{BusyFraction: used.Seconds() / (length.Seconds() * float64(cores)), Known: true}
 	}
 	return mean, peak
 }
 
 // isDuringLoad reports whether the interval between two samples ends after the warm-up and before
 // the load stops.
-func (a *runAnalyzer) isDuringLoad(x, y *UsageSample) bool {
-	at := a.toRunTime(y.At)
+func (a *runAnalyzer) isDuringLoad(x, y *ResourceUsageSample) bool {
+	at := a.toScenarioTime(y.At)
 	return at >= a.warmupEnd && at <= a.loadEnd && y.At.After(x.At)
 }
 
 // usageSamples returns the usage samples of a node during the run, sorted by time.
-func (a *runAnalyzer) usageSamples(node int) (list []UsageSample) {
-	for i := range a.observed.Usage {
-		if at := a.toRunTime(a.observed.Usage[i].At); a.observed.Usage[i].Node == node && at >= 0 && at <= a.end {
-			list = append(list, a.observed.Usage[i])
+func (a *runAnalyzer) usageSamples(node int) (list []ResourceUsageSample) {
+	for i := range a.observations.UsageSamples {
+		if at := a.toScenarioTime(a.observations.UsageSamples[i].At); a.observations.UsageSamples[i].NodeID == node && at >= 0 && at <= a.runEnd {
+			list = append(list, a.observations.UsageSamples[i])
 		}
 	}
-	slices.SortStableFunc(list, func(x, y UsageSample) int { return x.At.Compare(y.At) })
+	slices.SortStableFunc(list, func(x, y ResourceUsageSample) int { return x.At.Compare(y.At) })
 	return list
 }
 
 // addThroughputSample records the network and disk rates between two usage samples, which are
 // normally about a second apart. While a broker is down the gap can be longer, so the rates are
 // weighted by its length in seconds.
-func (a *runAnalyzer) addThroughputSample(b *tally.Broker, x, y *UsageSample) {
+func (a *runAnalyzer) addThroughputSample(b *tally.Broker, x, y *ResourceUsageSample) {
 	if !a.isDuringLoad(x, y) {
 		return
 	}
@@ -90,13 +90,13 @@ func (a *runAnalyzer) addThroughputSample(b *tally.Broker, x, y *UsageSample) {
 	rate := func(before, after int64) int64 {
 		return int64(math.Round(float64(counterIncrease(before, after)) / length.Seconds()))
 	}
-	b.NetworkIn.Add(rate(x.ClientIn, y.ClientIn)+rate(x.InternalIn, y.InternalIn), seconds)
-	b.NetworkOut.Add(rate(x.ClientOut, y.ClientOut)+rate(x.InternalOut, y.InternalOut), seconds)
-	b.DiskWrite.Add(rate(x.DiskWritten, y.DiskWritten), seconds)
+	b.NetworkIn.Add(rate(x.ClientBytesIn, y.ClientBytesIn)+rate(x.InternalBytesIn, y.InternalBytesIn), seconds)
+	b.NetworkOut.Add(rate(x.ClientBytesOut, y.ClientBytesOut)+rate(x.InternalBytesOut, y.InternalBytesOut), seconds)
+	b.DiskWrite.Add(rate(x.DiskBytesWritten, y.DiskBytesWritten), seconds)
 }
 
-// counterIncrease returns how much a counter has increased. A lower value than before means that
-// the counter was reset along with its container.
+// counterIncrease returns how much a cumulative counter grew from before to after. If after is
+// lower, the counter was reset along with its container, and the result is after.
 func counterIncrease(before, after int64) int64 {
 	if after < before {
 		return after

@@ -6,13 +6,13 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestBlockedTimeMatchesBruteForce compares blockedTime.since with a count of every blocked
-// nanosecond.
+// TestBlockedTimeMatchesBruteForce adds random blocked intervals and compares the tracker's total
+// with a nanosecond-by-nanosecond count.
 func TestBlockedTimeMatchesBruteForce(t *testing.T) {
 	t.Parallel()
 	s := rng.New(1, "load", "blocking")
 	for range 200 {
-		var b blockedTime
+		var b blockedTimeTracker
 		var busy [400]bool
 		queryAt, end := int64(0), int64(0)
 		for range 20 {
@@ -29,7 +29,7 @@ func TestBlockedTimeMatchesBruteForce(t *testing.T) {
 					want++
 				}
 			}
-			if got := b.since(queryAt); got != want {
+			if got := b.blockedNanosSince(queryAt); got != want {
 				t.Fatalf("%d ns blocked since %d, want %d", got, queryAt, want)
 			}
 		}

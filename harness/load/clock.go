@@ -18,9 +18,9 @@ type preciseSleeper struct {
 	alarm *timer.Alarm // created on first use; nil if unavailable
 }
 
-// sleepUntil sleeps until the Unix time at, in nanoseconds. On Linux it is accurate to 0.1 ms plus
-// scheduling delay. It returns false immediately if stop is closed before the last few
-// milliseconds.
+// sleepUntil sleeps until the given time in Unix nanoseconds. On Linux it is accurate to 0.1 ms
+// plus scheduling delay. It returns false immediately if stop is closed, except during the last few
+// milliseconds of the sleep, which cannot be interrupted.
 func (s *preciseSleeper) sleepUntil(at int64, stop <-chan struct{}) bool {
 	for {
 		left := time.Duration(at - nowNanos())
@@ -57,6 +57,6 @@ func (s *preciseSleeper) sleepPrecisely(d time.Duration) {
 // close releases the sleeper's timer.
 func (s *preciseSleeper) close() {
 	if s.alarm != nil {
-		_ = s.alarm.Close() // the timer has no data to lose
+		_ = s.alarm.Close() // an error from closing a timer is harmless
 	}
 }

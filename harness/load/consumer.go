@@ -16,40 +16,40 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// leaveTimeout is how long a consumer that is shutting down waits for its final commit and for the
+// leaveGroupTimeout is how long a consumer that is shutting down waits for its final commit and for the
 // coordinator's response.
-const leaveTimeout = 12 * time.Second
+const leaveGroupTimeout = 12 * time.Second
 
 // A consumer is one consumer group member: a Kafka client and the simulated application that polls
 // it.
 type consumer struct {
-	*runner
-	group         *scenario.Group
-	client        *kgo.Client
-	topicIndexes  map[string]uint16 // topic name to index into Spec.Topics
-	positions     positionTracker
-	processor     recordProcessor
-	forwarder     *forwarder      // nil if the consumer does not forward records
-	serviceClient *service.Client // nil until the first service call
+	*clientRunner
+	group            *scenario.Group
+	client           *kgo.Client
+	topicIndexByName map[string]uint16 // topic name to index into Spec.Topics
+	positions        positionTracker
+	processor        recordProcessor
+	forwarder        *forwarder      // nil if the consumer does not forward records
+	serviceClient    *service.Client // nil until the first service call
 }
 
-// runConsumer runs a consumer process, which is one group member.
-func (r *runner) runConsumer(ctx context.Context) error {
-	g := &r.plan.Spec.Groups[r.plan.Index]
-	m := &consumer{runner: r, group: g, topicIndexes: map[string]uint16{}, positions: newPositionTracker(), processor: newRecordProcessor(&r.plan, g), forwarder: newForwarder(r, g)}
+// runConsumer runs this process as one member of a consumer group until it is shut down.
+func (r *clientRunner) runConsumer(ctx context.Context) error {
+	g := &r.processConfig.Spec.Groups[r.processConfig.Index]
+	m := &consumer{clientRunner: r, group: g, topicIndexByName: map[string]uint16{}, positions: newPositionTracker(), processor: newRecordProcessor(&r.processConfig, g), forwarder: newForwarder(r, g)}
 	for _, t := range g.Topics {
-		m.topicIndexes[r.plan.Spec.Topics[t].Name] = uint16(t)
+		m.topicIndexByName[r.processConfig.Spec.Topics[t].Name] = uint16(t)
 	}
 	s, err := m.buildOptions()
 	if err == nil {
-		err = r.createJournal(s.notes)
+		err = r.createJournal(s.descriptionByName)
 	}
 	if err != nil {
 		return err
 	}
 	m.awaitStartDelay(ctx)
 	if err = m.createClient(s.options); err != nil {
-		return fmt.Errorf("load: member %d of %s: %w", r.plan.Member, g.Name, err)
+		return fmt.Errorf("load: member %d of %s: %w", r.processConfig.Member, g.Name, err)
 	}
 	go m.signalWhenReady(ctx)
 	defer m.processor.close()
@@ -76,28 +76,28 @@ func (m *consumer) isTransactional() bool { return m.group.Delivery == scenario.
 // awaitStartDelay waits until the consumer may start its client.
 func (m *consumer) awaitStartDelay(ctx context.Context) {
 	select {
-	case <-time.After(m.plan.startDelay()):
+	case <-time.After(m.processConfig.startDelay()):
 	case <-ctx.Done():
 	}
 }
 
-// startDelay returns how long a consumer waits after its process starts before it starts its
-// client. A restarted consumer waits for the group's startup time.
+// startDelay returns how long a consumer process waits before it starts its Kafka client. A
+// restarted consumer waits for the group's startup time.
 //
-// At the beginning of a run, consumers are staggered randomly by up to one auto-commit interval,
-// within the first half of the time before the load starts. kgo times its auto-commits from client
-// start (consumer_group.go loopCommit) and Java from the join, so without the stagger a fault would
-// occur at the same point of the commit cycle in every repetition.
-func (p *Plan) startDelay() time.Duration {
+// At the beginning of a run, each consumer waits for a random time of up to one auto-commit
+// interval, but at most half of the time left before the load starts. kgo times its auto-commits
+// from client start (consumer_group.go loopCommit) and Java from the group join. Without the random
+// delay, an injected fault would hit the same point of the commit cycle in every repeated run.
+func (p *ClientProcessConfig) startDelay() time.Duration {
 	g := &p.Spec.Groups[p.Index]
-	if p.Life > 0 && g.Autoscaler == nil { // an autoscaler has already waited for the startup time
+	if p.Life > 0 && g.Autoscaler == nil { // an autoscaler applies the startup time itself, before it starts the process
 		return g.Startup
 	}
 	maxStagger := min(g.Config.AutoCommitInterval, time.Until(p.Zero)/2)
 	if maxStagger <= 0 {
 		return 0
 	}
-	stream := rng.New(p.Seed, p.entityName(0), "start")
+	stream := rng.New(p.Seed, p.simulatedClientName(0), "start")
 	return stream.UniformDuration(0, maxStagger)
 }
 
@@ -111,7 +111,7 @@ func (m *consumer) signalWhenReady(ctx context.Context) {
 			return
 		}
 	}
-	m.recordNow(journal.Entry{Kind: journal.Ready})
+	m.journalWithCurrentTime(journal.Entry{Kind: journal.ClientReady})
 	m.reportStatus(statusReady)
 }
 
@@ -129,8 +129,8 @@ func (m *consumer) poll(ctx, pollCtx context.Context) error {
 	pollStart := nowNanos()
 	fetches := m.client.PollRecords(pollCtx, maxRecords)
 	polledAt := nowNanos()
-	if polledAt-pollStart > int64(maxBackloggedPollTime) {
-		m.processor.overslept = 0 // the poll waited for records, so there is no backlog to catch up on
+	if polledAt-pollStart > int64(maxPollTimeWithBacklog) {
+		m.processor.oversleepInLastPoll = 0 // the consumer was idle, so it need not make up for earlier oversleeping
 	}
 	m.reportFetchErrors(fetches)
 	advanced := m.positions.markPolled(fetches)
@@ -138,17 +138,17 @@ func (m *consumer) poll(ctx, pollCtx context.Context) error {
 	if m.group.Delivery == scenario.AtMostOnce {
 		records = m.commitBeforeProcessing(ctx, pollCtx, advanced, records)
 	} else if m.group.Commit == scenario.CommitBeforeProcessing {
-		if at := m.positions.uncommitted(true); len(at) > 0 {
+		if at := m.positions.uncommittedOffsets(true); len(at) > 0 {
 			m.client.CommitOffsets(ctx, at, m.onCommit)
 		}
 	}
-	m.process(ctx, polledAt, records)
+	m.processRecords(ctx, polledAt, records)
 	if err := m.forwardRecords(ctx, records); err != nil {
 		return err
 	}
 	m.positions.markProcessed(advanced)
 	switch {
-	case m.isTransactional() && nowNanos() >= m.forwarder.commitDeadline:
+	case m.isTransactional() && nowNanos() >= m.forwarder.commitDeadlineNanos:
 		m.endTransaction(ctx)
 	case !m.isTransactional() && m.group.Commit == scenario.CommitAfterEachPoll:
 		m.commit(ctx)
@@ -159,7 +159,7 @@ func (m *consumer) poll(ctx, pollCtx context.Context) error {
 // commitBeforeProcessing commits the offsets of a poll for at-most-once delivery, retrying until it
 // succeeds or the partitions are lost. It returns the records whose offsets were committed, which
 // no other consumer will receive.
-func (m *consumer) commitBeforeProcessing(ctx, pollCtx context.Context, advanced []*position, records []polledRecord) []polledRecord {
+func (m *consumer) commitBeforeProcessing(ctx, pollCtx context.Context, advanced []*partitionPosition, records []polledRecord) []polledRecord {
 	for {
 		m.commit(ctx)
 		pending, owned := m.positions.pendingCommits(advanced)
@@ -181,9 +181,9 @@ func (m *consumer) collectRecords(fetches kgo.Fetches, polledAt int64) (records 
 		if len(f.Records) == 0 {
 			return
 		}
-		topic := m.topicIndexes[f.Topic]
+		topic := m.topicIndexByName[f.Topic]
 		m.journal.Append(journal.Entry{
-			Kind: journal.Polled, At: polledAt, Topic: topic, Partition: f.Partition,
+			Kind: journal.RecordsPolled, At: polledAt, TopicIndex: topic, Partition: f.Partition,
 			Offset: f.Records[0].Offset, Count: int32(len(f.Records)),
 		})
 		for _, record := range f.Records {
@@ -197,7 +197,7 @@ func (m *consumer) collectRecords(fetches kgo.Fetches, polledAt int64) (records 
 // fetch of each assigned partition in the journal.
 func (m *consumer) OnFetchBatchRead(_ kgo.BrokerMetadata, topic string, partition int32, _ kgo.FetchBatchMetrics) {
 	if m.positions.markFirstFetch(topic, partition) {
-		m.recordNow(journal.Entry{Kind: journal.FirstFetched, Topic: m.topicIndexes[topic], Partition: partition})
+		m.journalWithCurrentTime(journal.Entry{Kind: journal.FirstFetchAfterAssignment, TopicIndex: m.topicIndexByName[topic], Partition: partition})
 	}
 }
 
@@ -209,8 +209,8 @@ func (m *consumer) reportFetchErrors(fetches kgo.Fetches) {
 		switch {
 		case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded), errors.Is(err, kgo.ErrClientClosed):
 		case errors.As(err, &loss):
-			m.recordNow(journal.Entry{
-				Kind: journal.OffsetReset, Topic: m.topicIndexes[topic], Partition: partition, Code: journal.CodeDataLoss,
+			m.journalWithCurrentTime(journal.Entry{
+				Kind: journal.OffsetReset, TopicIndex: m.topicIndexByName[topic], Partition: partition, ErrorCode: journal.CodeDataLoss,
 				Offset: loss.ResetTo, Count: int32(loss.ConsumedTo - loss.ResetTo),
 			})
 		default:
@@ -222,7 +222,7 @@ func (m *consumer) reportFetchErrors(fetches kgo.Fetches) {
 // commit synchronously commits the consumer's uncommitted positions.
 func (m *consumer) commit(ctx context.Context) {
 	early := m.group.Commit == scenario.CommitBeforeProcessing
-	if at := m.positions.uncommitted(early); len(at) > 0 {
+	if at := m.positions.uncommittedOffsets(early); len(at) > 0 {
 		m.client.CommitOffsetsSync(ctx, at, m.onCommit)
 	}
 }
@@ -232,17 +232,17 @@ func (m *consumer) onCommit(_ *kgo.Client, request *kmsg.OffsetCommitRequest, re
 	at := nowNanos()
 	for i := range request.Topics {
 		t := &request.Topics[i]
-		topic := m.topicIndexes[t.Topic]
+		topic := m.topicIndexByName[t.Topic]
 		for k := range t.Partitions {
 			p := &t.Partitions[k]
 			e := journal.Entry{
-				Kind: journal.Committed, At: at, Topic: topic, Partition: p.Partition, Offset: p.Offset,
-				Generation: request.Generation,
+				Kind: journal.OffsetCommitted, At: at, TopicIndex: topic, Partition: p.Partition, Offset: p.Offset,
+				GroupGeneration: request.Generation,
 			}
-			if e.Code = journalErrorCode(err); err == nil {
-				e.Code = commitErrorCode(response, i, t, p.Partition)
+			if e.ErrorCode = journalErrorCode(err); err == nil {
+				e.ErrorCode = commitErrorCode(response, i, t, p.Partition)
 			}
-			if e.Code != 0 {
+			if e.ErrorCode != 0 {
 				e.Kind = journal.CommitFailed
 			} else {
 				m.positions.markCommitted(t.Topic, p.Partition, p.Offset)
@@ -266,23 +266,23 @@ func commitErrorCode(response *kmsg.OffsetCommitResponse, index int, requested *
 			}
 		}
 	}
-	return journal.CodeOther
+	return journal.CodeOtherError
 }
 
 // onAssigned is the rebalance callback for newly assigned partitions.
 func (m *consumer) onAssigned(_ context.Context, cl *kgo.Client, partitions map[string][]int32) {
 	m.positions.assign(partitions)
-	m.recordOwnershipChange(journal.Assigned, cl, partitions)
-	m.reportStatus(statusJoined)
+	m.journalAssignmentChange(journal.PartitionAssigned, cl, partitions)
+	m.reportStatus(statusJoinedGroup)
 }
 
 // onRevoked is the rebalance callback for revoked partitions. Like kgo's default callback
 // (consumer_group.go defaultRevoke), it commits all committable offsets, whichever partitions are
 // revoked.
 func (m *consumer) onRevoked(ctx context.Context, cl *kgo.Client, partitions map[string][]int32) {
-	m.recordOwnershipChange(journal.Revoked, cl, partitions)
+	m.journalAssignmentChange(journal.PartitionRevoked, cl, partitions)
 	if m.isTransactional() {
-		m.forwarder.revoked.Store(true) // the open transaction will be aborted
+		m.forwarder.partitionsRevoked.Store(true) // the open transaction will be aborted
 	} else {
 		m.commit(ctx)
 	}
@@ -290,18 +290,18 @@ func (m *consumer) onRevoked(ctx context.Context, cl *kgo.Client, partitions map
 }
 
 func (m *consumer) onLost(_ context.Context, cl *kgo.Client, partitions map[string][]int32) {
-	m.recordOwnershipChange(journal.PartitionLost, cl, partitions)
+	m.journalAssignmentChange(journal.PartitionLost, cl, partitions)
 	if m.isTransactional() {
-		m.forwarder.revoked.Store(true)
+		m.forwarder.partitionsRevoked.Store(true)
 	}
 	m.positions.unassign(partitions)
 }
 
-func (m *consumer) recordOwnershipChange(kind journal.Kind, cl *kgo.Client, partitions map[string][]int32) {
+func (m *consumer) journalAssignmentChange(kind journal.EntryKind, cl *kgo.Client, partitions map[string][]int32) {
 	_, generation := cl.GroupMetadata()
 	at := nowNanos()
 	eachPartition(partitions, func(topic string, partition int32) {
-		m.journal.Append(journal.Entry{Kind: kind, At: at, Topic: m.topicIndexes[topic], Partition: partition, Generation: generation})
+		m.journal.Append(journal.Entry{Kind: kind, At: at, TopicIndex: m.topicIndexByName[topic], Partition: partition, GroupGeneration: generation})
 	})
 }
 
@@ -310,18 +310,18 @@ func (m *consumer) shutDown(ctx context.Context) {
 	done := make(chan struct{})
 	timeout := closeTimeout
 	if ctx.Err() == nil {
-		m.recordNow(m.meter.usageEntry())
-		m.recordNow(journal.Entry{Kind: journal.Leaving})
-		timeout = leaveTimeout
+		m.journalWithCurrentTime(m.resourceMeter.resourceUsageEntry())
+		m.journalWithCurrentTime(journal.Entry{Kind: journal.ShutdownRequested})
+		timeout = leaveGroupTimeout
 	}
 	go func() {
 		defer close(done)
-		m.client.Close() // calls onRevoked, which commits
+		m.client.Close() // closing triggers onRevoked, which commits the final offsets
 	}()
 	select {
 	case <-done:
 		if ctx.Err() == nil {
-			m.recordNow(journal.Entry{Kind: journal.Ended})
+			m.journalWithCurrentTime(journal.Entry{Kind: journal.ShutdownCompleted})
 		}
 	case <-time.After(timeout):
 	}

@@ -10,24 +10,24 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// buildOptions returns the kgo options for a consumer. It explicitly sets everything that the
-// simulation models assume about a franz-go consumer.
+// buildOptions returns the kgo options for a consumer. It sets every option that the simulation of
+// a franz-go consumer depends on, instead of relying on kgo's defaults.
 func (m *consumer) buildOptions() (*clientOptions, error) {
 	c := &m.group.Config
 	s := &clientOptions{}
-	if m.forwarder != nil { // consumer options override the forwarder's producer options
+	if m.forwarder != nil { // start from the producer options, so that consumer options override them
 		var err error
 		if s, err = m.forwarder.buildOptions(); err != nil {
 			return nil, err
 		}
 	}
-	name := m.plan.entityName(0)
-	s.setCommon(&m.plan, ClientID(&m.group.Config.Quota, name))
+	name := m.processConfig.simulatedClientName(0)
+	s.setCommonOptions(&m.processConfig, ClientID(&m.group.Config.Quota, name))
 	s.addScenarioSettingsNote(m.group.Settings)
-	group := m.plan.groupID()
+	group := m.processConfig.groupID()
 	topics := make([]string, 0, len(m.group.Topics))
 	for _, t := range m.group.Topics {
-		topics = append(topics, m.plan.Spec.Topics[t].Name)
+		topics = append(topics, m.processConfig.Spec.Topics[t].Name)
 	}
 	s.set("ConsumerGroup", group, kgo.ConsumerGroup(group))
 	s.set("ConsumeTopics", strings.Join(topics, ","), kgo.ConsumeTopics(topics...))
@@ -38,7 +38,7 @@ func (m *consumer) buildOptions() (*clientOptions, error) {
 	}
 	s.set("RebalanceTimeout", c.RebalanceTimeout, kgo.RebalanceTimeout(c.RebalanceTimeout))
 	if c.StaticMembership {
-		instance := settingValue(m.group.Settings, "group.instance.id") + "-" + strconv.Itoa(m.plan.Member)
+		instance := settingValue(m.group.Settings, "group.instance.id") + "-" + strconv.Itoa(m.processConfig.Member)
 		s.set("InstanceID", instance, kgo.InstanceID(instance))
 	}
 	s.set("FetchMinBytes", int64(c.FetchMinBytes), kgo.FetchMinBytes(int32(c.FetchMinBytes)))
@@ -52,12 +52,12 @@ func (m *consumer) buildOptions() (*clientOptions, error) {
 	if c.ReadCommitted {
 		s.set("FetchIsolationLevel", "read_committed", kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	}
-	s.setRetryBackoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(m.plan.Seed, name, "back-off"))
+	s.setRetryBackoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(m.processConfig.Seed, name, "back-off"))
 	m.setOffsetReset(s)
 	m.setAutoCommit(s)
-	// Transaction markers occupy offsets, so they are needed to detect that a partition has been
-	// read to its end.
-	s.options = append(s.options, kgo.KeepControlRecords(), kgo.WithHooks(m, &m.meter),
+	// Keep control records. Transaction markers occupy offsets, so the consumer must see them to
+	// detect that it has read a partition to its end.
+	s.options = append(s.options, kgo.KeepControlRecords(), kgo.WithHooks(m, &m.resourceMeter),
 		kgo.OnPartitionsAssigned(m.onAssigned), kgo.OnPartitionsRevoked(m.onRevoked), kgo.OnPartitionsLost(m.onLost))
 	return s, nil
 }

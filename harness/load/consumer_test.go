@@ -15,14 +15,15 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-// consumerGroupYAML returns the YAML for a two-member consumer group with extra keys and a
-// processing spec.
+// consumerGroupYAML returns the scenario YAML for a two-member consumer group, with the given
+// additional YAML keys and processing settings.
 func consumerGroupYAML(extraKeys, processing string) string {
 	return `consumers:
   - {group: readers, topics: [events], members: 2, client: franz-go, processing: {` + processing + "}, " + extraKeys + "}\n"
 }
 
-// produceRecords produces n records with valid harness values to the topic "events".
+// produceRecords produces n records to the topic "events". Each value contains a record ID, as the
+// values of the harness's own producers do.
 func produceRecords(t *testing.T, c *kfake.Cluster, n int) {
 	t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()))
@@ -33,7 +34,7 @@ func produceRecords(t *testing.T, c *kfake.Cluster, n int) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	for i := range n {
-		cl.Produce(ctx, &kgo.Record{Topic: "events", Value: EncodeValue(journal.RecordID{Instance: 9, Sequence: uint64(i)}, int64(i), 100, 1)}, func(_ *kgo.Record, err error) {
+		cl.Produce(ctx, &kgo.Record{Topic: "events", Value: EncodeRecordValue(journal.RecordID{InstanceIndex: 9, Sequence: uint64(i)}, int64(i), 100, 1)}, func(_ *kgo.Record, err error) {
 			if err != nil {
 				t.Error(err)
 			}
@@ -50,12 +51,12 @@ type partitionOffset struct {
 	offset    int64
 }
 
-// processedCounts counts how often each record was processed according to the journals.
-func processedCounts(files ...journal.File) map[partitionOffset]int {
+// processedCountByOffset counts how often each record was processed according to the journals.
+func processedCountByOffset(files ...journal.File) map[partitionOffset]int {
 	times := map[partitionOffset]int{}
 	for _, f := range files {
 		for _, e := range f.Entries {
-			if e.Kind == journal.Processed {
+			if e.Kind == journal.RecordProcessed {
 				times[partitionOffset{e.Partition, e.Offset}]++
 			}
 		}
@@ -68,9 +69,9 @@ func ownedPartitions(f journal.File) map[int32]bool {
 	owned := map[int32]bool{}
 	for _, e := range f.Entries {
 		switch e.Kind { //nolint:exhaustive // the others do not matter here
-		case journal.Assigned:
+		case journal.PartitionAssigned:
 			owned[e.Partition] = true
-		case journal.Revoked, journal.PartitionLost:
+		case journal.PartitionRevoked, journal.PartitionLost:
 			delete(owned, e.Partition)
 		}
 	}
@@ -90,36 +91,36 @@ func TestRebalanceHandsOverPartitionsAndCommits(t *testing.T) {
 			c := startFakeCluster(t)
 			produceRecords(t, c, 600)
 			spec := specWithClients(t, consumerGroupYAML(protocol+"heartbeat.interval.ms: 100, session.timeout.ms: 6000}", "time: 0.1 ms"))
-			first := newPlan(t, spec, c, journal.RoleConsumer)
-			one := startInProcess(t, first)
-			waitForJournal(t, first.Journal, "the first member has it all", atLeast(600, journal.Processed))
-			second := newPlan(t, spec, c, journal.RoleConsumer)
+			first := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
+			one := startInProcessClient(t, first)
+			waitForJournal(t, first.Journal, "the first member has it all", hasAtLeastEntries(600, journal.RecordProcessed))
+			second := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 			second.Member = 2
-			two := startInProcess(t, second)
+			two := startInProcessClient(t, second)
 			waitForJournal(t, second.Journal, "the second member owns its half", func(entries []journal.Entry) bool {
 				return len(ownedPartitions(journal.File{Entries: entries})) == 3
 			})
 			produceRecords(t, c, 600)
-			waitForJournal(t, second.Journal, "the second member works", atLeast(100, journal.Processed))
+			waitForJournal(t, second.Journal, "the second member works", hasAtLeastEntries(100, journal.RecordProcessed))
 			f1 := one.shutDown()
 			waitForJournal(t, second.Journal, "the second member owns it all", func(entries []journal.Entry) bool {
 				return len(ownedPartitions(journal.File{Entries: entries})) == 6
 			})
 			produceRecords(t, c, 600)
 			waitForJournal(t, second.Journal, "the rest is read", func(entries []journal.Entry) bool {
-				return len(processedCounts(f1, journal.File{Entries: entries})) == 1800
+				return len(processedCountByOffset(f1, journal.File{Entries: entries})) == 1800
 			})
 			f2 := two.shutDown()
 			duplicates := 0
-			for _, n := range processedCounts(f1, f2) {
+			for _, n := range processedCountByOffset(f1, f2) {
 				duplicates += n - 1
 			}
 			if duplicates > 0 {
 				t.Logf("%d records were processed again", duplicates)
 			}
 			for _, f := range []journal.File{f1, f2} {
-				if left := ownedPartitions(f); len(left) > 0 || f.Entries[len(f.Entries)-1].Kind != journal.Ended {
-					t.Errorf("member %d left with %v, its last entry is %v", f.Header.Member, left, f.Entries[len(f.Entries)-1])
+				if left := ownedPartitions(f); len(left) > 0 || f.Entries[len(f.Entries)-1].Kind != journal.ShutdownCompleted {
+					t.Errorf("member %d left with %v, its last entry is %v", f.Header.MemberNumber, left, f.Entries[len(f.Entries)-1])
 				}
 			}
 			at := committedOffsets(t, c)
@@ -134,17 +135,17 @@ func TestRebalanceHandsOverPartitionsAndCommits(t *testing.T) {
 	}
 }
 
-// TestConsumerProtocolAssignsAndCommits checks a consumer that uses broker-side assignment
+// TestKIP848ConsumerGetsAssignmentAndCommits checks a consumer that uses broker-side assignment
 // (KIP-848).
-func TestConsumerProtocolAssignsAndCommits(t *testing.T) {
+func TestKIP848ConsumerGetsAssignmentAndCommits(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
 	produceRecords(t, c, 60)
-	p := newPlan(t, specWithClients(t, consumerGroupYAML("protocol: consumer", "time: 0.1 ms")), c, journal.RoleConsumer)
-	r := startInProcess(t, p)
-	waitForJournal(t, p.Journal, "all is read", atLeast(60, journal.Processed))
-	if f := r.shutDown(); countEntries(f.Entries, journal.Assigned) != 6 || countEntries(f.Entries, journal.Committed) != 6 {
-		t.Errorf("%d partitions were assigned and %d committed, want 6", countEntries(f.Entries, journal.Assigned), countEntries(f.Entries, journal.Committed))
+	p := newTestProcessConfig(t, specWithClients(t, consumerGroupYAML("protocol: consumer", "time: 0.1 ms")), c, journal.RoleConsumer)
+	r := startInProcessClient(t, p)
+	waitForJournal(t, p.Journal, "all is read", hasAtLeastEntries(60, journal.RecordProcessed))
+	if f := r.shutDown(); countEntries(f.Entries, journal.PartitionAssigned) != 6 || countEntries(f.Entries, journal.OffsetCommitted) != 6 {
+		t.Errorf("%d partitions were assigned and %d committed, want 6", countEntries(f.Entries, journal.PartitionAssigned), countEntries(f.Entries, journal.OffsetCommitted))
 	}
 }
 
@@ -167,9 +168,9 @@ func committedOffsets(t *testing.T, c *kfake.Cluster) map[int32]int64 {
 func TestCommitModeDeterminesCommittedOffsets(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
-		commit string
-		check  func(polledCount, done, committed int64) bool
-		want   string
+		commit           string
+		isExpectedCommit func(polledCount, done, committed int64) bool
+		want             string
 	}{
 		{"after_each_poll", func(polledCount, done, committed int64) bool { return committed == done/20*20 }, "the polls before"},
 		{"before_processing", func(polledCount, _, committed int64) bool { return committed == polledCount }, "the poll in hand too"},
@@ -180,20 +181,20 @@ func TestCommitModeDeterminesCommittedOffsets(t *testing.T) {
 			c := startFakeCluster(t)
 			produceRecords(t, c, 600)
 			spec := specWithClients(t, consumerGroupYAML("commit: "+test.commit+", config: {max.poll.records: 20, auto.commit.interval.ms: 200}", "time: 20 ms"))
-			p := newPlan(t, spec, c, journal.RoleConsumer)
-			r := startInProcess(t, p)
+			p := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
+			r := startInProcessClient(t, p)
 			f := waitForJournal(t, p.Journal, "the middle of the third poll", func(entries []journal.Entry) bool {
-				n := countEntries(entries, journal.Processed)
-				return n >= 50 && n%20 == 10 && countEntries(entries, journal.Committed) > 0
+				n := countEntries(entries, journal.RecordProcessed)
+				return n >= 50 && n%20 == 10 && countEntries(entries, journal.OffsetCommitted) > 0
 			})
 			var polledCount, done, last int64
 			for _, e := range f.Entries {
 				switch e.Kind { //nolint:exhaustive // the others do not matter here
-				case journal.Polled:
+				case journal.RecordsPolled:
 					polledCount += int64(e.Count)
-				case journal.Processed:
+				case journal.RecordProcessed:
 					done++
-				case journal.Committed:
+				case journal.OffsetCommitted:
 					last++
 				}
 			}
@@ -201,7 +202,7 @@ func TestCommitModeDeterminesCommittedOffsets(t *testing.T) {
 			for _, offset := range committedOffsets(t, c) {
 				sum += offset
 			}
-			if !test.check(polledCount, done, sum) {
+			if !test.isExpectedCommit(polledCount, done, sum) {
 				t.Errorf("%d records handed out, %d processed, %d committed; want %s", polledCount, done, sum, test.want)
 			}
 			r.shutDown()
@@ -210,7 +211,7 @@ func TestCommitModeDeterminesCommittedOffsets(t *testing.T) {
 			for _, offset := range committedOffsets(t, c) {
 				sum += offset
 			}
-			if n := countEntries(f.Entries, journal.Processed); int64(n) != sum {
+			if n := countEntries(f.Entries, journal.RecordProcessed); int64(n) != sum {
 				t.Errorf("%d records are processed and %d committed once the member has left", n, sum)
 			}
 		})
@@ -223,11 +224,11 @@ func TestFailedCommitsAreJournaled(t *testing.T) {
 	produceRecords(t, c, 10)
 	rejectCommits(c)
 	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 0.1 ms"))
-	p := newPlan(t, spec, c, journal.RoleConsumer)
-	startInProcess(t, p)
-	f := waitForJournal(t, p.Journal, "a commit fails", atLeast(1, journal.CommitFailed))
+	p := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
+	startInProcessClient(t, p)
+	f := waitForJournal(t, p.Journal, "a commit fails", hasAtLeastEntries(1, journal.CommitFailed))
 	for _, e := range f.Entries {
-		if e.Kind == journal.Committed || e.Kind == journal.CommitFailed && e.Code != commitRejectionError().Code {
+		if e.Kind == journal.OffsetCommitted || e.Kind == journal.CommitFailed && e.ErrorCode != commitRejectionError().Code {
 			t.Errorf("%+v, want the code %d", e, commitRejectionError().Code)
 		}
 	}
@@ -238,14 +239,14 @@ func TestAtMostOnceProcessesNothingBeforeItsCommit(t *testing.T) {
 	c := startFakeCluster(t)
 	produceRecords(t, c, 10)
 	c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: commitRejectionError(), Count: 2})
-	p := newPlan(t, specWithClients(t, consumerGroupYAML("delivery: at_most_once", "time: 0.1 ms")), c, journal.RoleConsumer)
-	startInProcess(t, p)
-	f := waitForJournal(t, p.Journal, "all are processed", atLeast(10, journal.Processed))
+	p := newTestProcessConfig(t, specWithClients(t, consumerGroupYAML("delivery: at_most_once", "time: 0.1 ms")), c, journal.RoleConsumer)
+	startInProcessClient(t, p)
+	f := waitForJournal(t, p.Journal, "all are processed", hasAtLeastEntries(10, journal.RecordProcessed))
 	upTo := map[int32]int64{}
 	for _, e := range f.Entries {
-		if e.Kind == journal.Committed {
+		if e.Kind == journal.OffsetCommitted {
 			upTo[e.Partition] = e.Offset
-		} else if e.Kind == journal.Processed && e.Offset >= upTo[e.Partition] {
+		} else if e.Kind == journal.RecordProcessed && e.Offset >= upTo[e.Partition] {
 			t.Errorf("offset %d of partition %d was processed when %d was committed", e.Offset, e.Partition, upTo[e.Partition])
 		}
 	}
@@ -280,37 +281,38 @@ func TestProcessingTakesConfiguredTime(t *testing.T) {
 					t.Fatalf("record %d ended %d ns before the one before it", i, ends[i-1]-ends[i])
 				}
 			}
-			m.slowdownBits.Store(0x4008000000000000) // float64 bits of 3
+			m.slowdownFactorBits.Store(0x4008000000000000) // set the slowdown factor to 3.0, as float64 bits
 			began := nowNanos()
-			m.process(t.Context(), began, polledRecords(10))
-			if config := m.group.Processing; time.Duration(nowNanos()-began)+maxOversleepCredit < 10*3*config.Time/time.Duration(config.Threads)-config.Time {
+			m.processRecords(t.Context(), began, makePolledRecords(10))
+			if config := m.group.Processing; time.Duration(nowNanos()-began)+maxOversleepCompensation < 10*3*config.Time/time.Duration(config.Threads)-config.Time {
 				t.Errorf("slowed by 3, 10 records of %v took %v", config.Time, time.Duration(nowNanos()-began))
 			}
 		})
 	}
 }
 
-func polledRecords(n int) []polledRecord {
+func makePolledRecords(n int) []polledRecord {
 	all := make([]polledRecord, n)
 	for i := range all {
-		all[i].record = &kgo.Record{Offset: int64(i), Value: EncodeValue(journal.RecordID{Sequence: uint64(i)}, 0, 0, 1)}
+		all[i].record = &kgo.Record{Offset: int64(i), Value: EncodeRecordValue(journal.RecordID{Sequence: uint64(i)}, 0, 0, 1)}
 	}
 	return all
 }
 
-// TestProcessingTimeSamplesHaveConfiguredMean checks the mean of 20,000 samples. The tolerance is
-// five standard errors, each being the distribution's standard deviation divided by √20,000.
+// TestProcessingTimeSamplesHaveConfiguredMean checks the mean of 20,000 random processing times.
+// The tolerance is five standard errors, each being the distribution's standard deviation divided
+// by √20,000.
 func TestProcessingTimeSamplesHaveConfiguredMean(t *testing.T) {
 	t.Parallel()
 	for processing, deviation := range map[string]float64{
 		"time: 1 ms": 0, "time: 1 ms, distribution: exponential": 1, "time: 1 ms, distribution: lognormal, p99: 5 ms": 1.2,
 	} {
 		spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", processing))
-		w := newRecordProcessor(&Plan{Spec: spec, Role: journal.RoleConsumer, Member: 1, Seed: 3}, &spec.Groups[0])
+		w := newRecordProcessor(&ClientProcessConfig{Spec: spec, Role: journal.RoleConsumer, Member: 1, Seed: 3}, &spec.Groups[0])
 		const n = 20_000
 		sum := 0.0
 		for range n {
-			sum += w.sampleDuration(2).Seconds() * 1000
+			sum += w.sampleProcessingTime(2).Seconds() * 1000
 		}
 		if mean := sum / n; mean < 2-2*5*deviation/141.4-1e-9 || mean > 2+2*5*deviation/141.4+1e-9 {
 			t.Errorf("%s: twice as slow, the mean is %.4f ms, want 2", processing, mean)
@@ -318,16 +320,16 @@ func TestProcessingTimeSamplesHaveConfiguredMean(t *testing.T) {
 	}
 }
 
-// TestStaticMemberHasOwnInstanceID checks that group.instance.id includes the member number, and
+// TestStaticMemberHasUniqueGroupInstanceID checks that group.instance.id includes the member number, and
 // that a static member stays in the group after it shuts down.
-func TestStaticMemberHasOwnInstanceID(t *testing.T) {
+func TestStaticMemberHasUniqueGroupInstanceID(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
 	spec := specWithClients(t, consumerGroupYAML("config: {group.instance.id: reader}", "time: 0.1 ms"))
-	p := newPlan(t, spec, c, journal.RoleConsumer)
+	p := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 	p.Member = 2
-	r := startInProcess(t, p)
-	waitForJournal(t, p.Journal, "the member owns the topic", atLeast(6, journal.Assigned))
+	r := startInProcessClient(t, p)
+	waitForJournal(t, p.Journal, "the member owns the topic", hasAtLeastEntries(6, journal.PartitionAssigned))
 	info := c.GroupInfo("readers")
 	if len(info.Members) != 1 || info.Members[0].InstanceID == nil || *info.Members[0].InstanceID != "reader-2" {
 		t.Errorf("the group's members are %+v, want one named reader-2", info.Members)
@@ -338,11 +340,11 @@ func TestStaticMemberHasOwnInstanceID(t *testing.T) {
 	}
 }
 
-func TestRunRejectsInvalidPlans(t *testing.T) {
+func TestClientProcessRejectsInvalidConfig(t *testing.T) {
 	t.Parallel()
 	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms"))
 	java := specWithClients(t, "producers: [{name: p, topic: events, rate: 1/s, record_size: 1 KiB}]\n")
-	for _, p := range []Plan{
+	for _, p := range []ClientProcessConfig{
 		{},
 		{Spec: spec, Role: journal.RoleConsumer, Member: 1},
 		{Spec: spec, Role: journal.RoleConsumer, Seeds: []string{"x"}},
@@ -351,7 +353,7 @@ func TestRunRejectsInvalidPlans(t *testing.T) {
 		{Spec: java, Role: journal.RoleProducer, Seeds: []string{"x"}},
 		{Spec: spec, Role: journal.RoleConsumer, Member: 1, Seeds: []string{"x"}, Journal: filepath.Join(t.TempDir(), "no", "such", "folder")},
 	} {
-		if err := run(t.Context(), p, nil, io.Discard, func(string) {}); err == nil {
+		if err := runClientProcess(t.Context(), p, nil, io.Discard, func(string) {}); err == nil {
 			t.Errorf("plan %+v was carried out", fmt.Sprint(p))
 		}
 	}

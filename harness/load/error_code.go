@@ -27,7 +27,7 @@ func journalErrorCode(err error) int16 {
 	case errors.Is(err, kgo.ErrMaxBuffered):
 		return journal.CodeBufferFull
 	case errors.Is(err, kgo.ErrClientClosed):
-		return journal.CodeClosed
+		return journal.CodeClientClosed
 	case errors.Is(err, context.Canceled):
 		return journal.CodeCanceled
 	case errors.As(err, &loss):
@@ -35,9 +35,9 @@ func journalErrorCode(err error) int16 {
 	case errors.As(err, &kafkaErr):
 		return kafkaErr.Code
 	case kgo.IsRetryableBrokerErr(err), errors.As(err, &opErr), isFirstReadEOF(err):
-		return journal.CodeConnection
+		return journal.CodeConnectionFailed
 	}
-	return journal.CodeOther
+	return journal.CodeOtherError
 }
 
 // isFirstReadEOF reports whether the broker closed the connection before it sent any response.

@@ -15,28 +15,29 @@ import (
 // A forwarder produces one output record for each record that a consumer reads, using the
 // consumer's own client.
 type forwarder struct {
-	producerInstance // this consumer's instance of the group's producer
+	producerInstance // the producer that writes this consumer's output records
 
-	commitInterval time.Duration             // duration of each transaction
-	session        *kgo.GroupTransactSession // nil without transactions
-	commitDeadline int64                     // Unix ns at which the open transaction ends; 0 if none is open
-	revoked        atomic.Bool               // partitions were revoked since the last transaction
-	nextSequence   uint64                    // sequence number of the next output record
+	commitInterval      time.Duration             // duration of each transaction
+	session             *kgo.GroupTransactSession // nil without transactions
+	commitDeadlineNanos int64                     // Unix ns at which the open transaction ends; 0 if none is open
+	partitionsRevoked   atomic.Bool               // partitions were revoked since the last transaction
+	nextSequence        uint64                    // sequence number of the next output record
 }
 
-// sequencesPerIncarnation is the size of the sequence number range reserved for each incarnation of
-// a forwarding consumer.
-const sequencesPerIncarnation = 1 << 40
+// sequenceNumbersPerIncarnation is the size of the range of record sequence numbers that a
+// forwarding consumer uses between restarts. Each restart begins a new range, so record IDs stay
+// unique.
+const sequenceNumbersPerIncarnation = 1 << 40
 
 // newForwarder returns a consumer's forwarder, or nil if its group does not forward records.
-func newForwarder(r *runner, g *scenario.Group) *forwarder {
+func newForwarder(r *clientRunner, g *scenario.Group) *forwarder {
 	if g.Writer == nil {
 		return nil
 	}
-	c := &forwarder{commitInterval: g.Writer.CommitEvery, nextSequence: uint64(r.plan.Life) * sequencesPerIncarnation}
-	c.runner, c.spec, c.index, c.probe = r, g.Writer, r.plan.Member-1, &kgo.Record{}
-	c.noiseFraction = noiseFractionFor(g.Writer)
-	return c
+	f := &forwarder{commitInterval: g.Writer.CommitEvery, nextSequence: uint64(r.processConfig.Life) * sequenceNumbersPerIncarnation}
+	f.clientRunner, f.spec, f.instanceIndex, f.metadataProbeRecord = r, g.Writer, r.processConfig.Member-1, &kgo.Record{}
+	f.incompressibleFraction = incompressibleFractionFor(g.Writer)
+	return f
 }
 
 // createClient creates the consumer's Kafka client, which its forwarder also uses to produce.
@@ -55,68 +56,68 @@ func (m *consumer) createClient(options []kgo.Opt) (err error) {
 // forwardRecords produces an output record for each polled record. With exactly-once delivery it
 // begins a transaction if none is open.
 func (m *consumer) forwardRecords(ctx context.Context, records []polledRecord) error {
-	c := m.forwarder
-	if c == nil || len(records) == 0 {
+	f := m.forwarder
+	if f == nil || len(records) == 0 {
 		return nil
 	}
-	if c.session != nil && c.commitDeadline == 0 {
-		if err := c.session.Begin(); err != nil {
-			return fmt.Errorf("load: member %d of %s: %w", m.plan.Member, m.group.Name, err)
+	if f.session != nil && f.commitDeadlineNanos == 0 {
+		if err := f.session.Begin(); err != nil {
+			return fmt.Errorf("load: member %d of %s: %w", m.processConfig.Member, m.group.Name, err)
 		}
-		c.commitDeadline = nowNanos() + int64(c.commitInterval)
+		f.commitDeadlineNanos = nowNanos() + int64(f.commitInterval)
 	}
 	for _, r := range records {
-		c.forward(r)
+		f.forward(r)
 	}
-	if c.session == nil {
-		return c.client.Flush(ctx) // output must be written before its input offset is committed
+	if f.session == nil {
+		return f.client.Flush(ctx) // output must be written before its input offset is committed
 	}
 	return nil
 }
 
-func (c *forwarder) forward(source polledRecord) {
-	id := journal.RecordID{Producer: uint16(len(c.plan.Spec.Producers) + c.plan.Index), Instance: uint16(c.index), Sequence: c.nextSequence}
-	c.nextSequence++
+func (f *forwarder) forward(source polledRecord) {
+	id := journal.RecordID{ProducerIndex: uint16(len(f.processConfig.Spec.Producers) + f.processConfig.Index), InstanceIndex: uint16(f.instanceIndex), Sequence: f.nextSequence}
+	f.nextSequence++
 	at := nowNanos()
-	c.journal.Append(journal.Entry{
-		Kind: journal.Sent, At: at, ID: id, Topic: source.topicIndex, Partition: source.record.Partition, Offset: source.record.Offset, ScheduledAt: at,
+	f.journal.Append(journal.Entry{
+		Kind: journal.RecordSent, At: at, RecordID: id, TopicIndex: source.topicIndex, Partition: source.record.Partition, Offset: source.record.Offset, ScheduledAt: at,
 	})
-	forwarded := &kgo.Record{Topic: c.topicName(), Key: source.record.Key, Value: EncodeValue(id, at, len(source.record.Value), c.noiseFraction), Partition: -1}
-	c.client.Produce(context.Background(), forwarded, func(r *kgo.Record, err error) { c.recordSendResult(id, at, r, err) })
+	forwarded := &kgo.Record{Topic: f.topicName(), Key: source.record.Key, Value: EncodeRecordValue(id, at, len(source.record.Value), f.incompressibleFraction), Partition: -1}
+	f.client.Produce(context.Background(), forwarded, func(r *kgo.Record, err error) { f.journalSendResult(id, at, r, err) })
 }
 
-// pollTimeout returns how long a transactional consumer may wait for records before its transaction
-// is due.
-func (c *forwarder) pollTimeout() time.Duration {
-	if c.commitDeadline == 0 {
-		return c.commitInterval
+// pollTimeout returns how long a transactional consumer may wait for records before it must commit
+// its transaction.
+func (f *forwarder) pollTimeout() time.Duration {
+	if f.commitDeadlineNanos == 0 {
+		return f.commitInterval
 	}
-	return time.Duration(c.commitDeadline - nowNanos())
+	return time.Duration(f.commitDeadlineNanos - nowNanos())
 }
 
 // endTransaction commits the records consumed and produced since the previous transaction. If the
 // commit fails, the records are consumed again.
 func (m *consumer) endTransaction(ctx context.Context) {
-	c := m.forwarder
-	if c.commitDeadline == 0 {
-		if c.revoked.Swap(false) {
-			_, _ = c.session.End(ctx, kgo.TryAbort) // resets the session so that it detects the next revocation
+	f := m.forwarder
+	if f.commitDeadlineNanos == 0 {
+		if f.partitionsRevoked.Swap(false) {
+			_, _ = f.session.End(ctx, kgo.TryAbort) // resets the session so that it detects the next revocation
 		}
 		return
 	}
-	c.revoked.Store(false)
-	offsets := m.positions.uncommitted(false)
-	committed, err := c.session.End(ctx, kgo.TryCommit)
-	c.commitDeadline = 0
-	e := journal.Entry{Kind: journal.Committed, At: nowNanos()}
+	f.partitionsRevoked.Store(false)
+	offsets := m.positions.uncommittedOffsets(false)
+	committed, err := f.session.End(ctx, kgo.TryCommit)
+	f.commitDeadlineNanos = 0
+	e := journal.Entry{Kind: journal.OffsetCommitted, At: nowNanos()}
 	if !committed {
-		e.Kind, e.Code = journal.CommitFailed, journalErrorCode(err)
-		m.positions.rewind()
+		e.Kind, e.ErrorCode = journal.CommitFailed, journalErrorCode(err)
+		m.positions.discardUncommittedProgress()
 	}
-	_, e.Generation = m.client.GroupMetadata()
+	_, e.GroupGeneration = m.client.GroupMetadata()
 	for topic, partitions := range offsets {
 		for partition, at := range partitions {
-			e.Topic, e.Partition, e.Offset = m.topicIndexes[topic], partition, at.Offset
+			e.TopicIndex, e.Partition, e.Offset = m.topicIndexByName[topic], partition, at.Offset
 			if committed {
 				m.positions.markCommitted(topic, partition, at.Offset)
 			}

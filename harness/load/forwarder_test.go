@@ -11,15 +11,15 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-// committedForwardCounts returns, for each source record, how many forwarded records a
+// forwardedCountBySourceOffset returns, for each source record, how many forwarded records a
 // read_committed consumer sees. The consumers' journals map each forwarded record to its source.
-func committedForwardCounts(t *testing.T, c *kfake.Cluster, n int, files ...journal.File) map[partitionOffset]int {
+func forwardedCountBySourceOffset(t *testing.T, c *kfake.Cluster, n int, files ...journal.File) map[partitionOffset]int {
 	t.Helper()
 	originals := map[journal.RecordID]partitionOffset{}
 	for _, f := range files {
 		for _, e := range f.Entries {
-			if e.Kind == journal.Sent {
-				originals[e.ID] = partitionOffset{e.Partition, e.Offset}
+			if e.Kind == journal.RecordSent {
+				originals[e.RecordID] = partitionOffset{e.Partition, e.Offset}
 			}
 		}
 	}
@@ -39,7 +39,7 @@ func committedForwardCounts(t *testing.T, c *kfake.Cluster, n int, files ...jour
 			t.Fatalf("%d of %d copies can be read", read, n)
 		}
 		fetches.EachRecord(func(r *kgo.Record) {
-			id, _, err := DecodeValue(r.Value)
+			id, _, err := DecodeRecordValue(r.Value)
 			if err != nil {
 				t.Error(err)
 			}
@@ -50,10 +50,11 @@ func committedForwardCounts(t *testing.T, c *kfake.Cluster, n int, files ...jour
 	return counts
 }
 
-// TestForwardingSurvivesRebalance has one forwarding consumer join and another leave mid-run. With
-// exactly-once delivery, a read_committed consumer must see each record once; with at-least-once
-// delivery, duplicates are allowed.
-func TestForwardingSurvivesRebalance(t *testing.T) {
+// TestConsumeAndProduceLosesNoRecordsDuringRebalance runs consumers that forward each record to an
+// output topic, and has one join and another leave mid-run. With exactly-once delivery, a
+// read_committed consumer of the output must see each record once. With at-least-once delivery,
+// duplicates are allowed.
+func TestConsumeAndProduceLosesNoRecordsDuringRebalance(t *testing.T) {
 	t.Parallel()
 	for _, delivery := range []string{"exactly_once", "at_least_once"} {
 		t.Run(delivery, func(t *testing.T) {
@@ -61,21 +62,21 @@ func TestForwardingSurvivesRebalance(t *testing.T) {
 			c := startFakeCluster(t, kfake.SeedTopics(3, "copies"))
 			produceRecords(t, c, 300)
 			spec := specWithClients(t, consumerGroupYAML("forward: copies, delivery: "+delivery+", config: {heartbeat.interval.ms: 100, session.timeout.ms: 6000, auto.offset.reset: earliest}", "time: 0.5 ms"))
-			first := newPlan(t, spec, c, journal.RoleConsumer)
-			one := startInProcess(t, first)
-			waitForJournal(t, first.Journal, "the first member works", atLeast(100, journal.Processed))
-			second := newPlan(t, spec, c, journal.RoleConsumer)
+			first := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
+			one := startInProcessClient(t, first)
+			waitForJournal(t, first.Journal, "the first member works", hasAtLeastEntries(100, journal.RecordProcessed))
+			second := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 			second.Member = 2
-			two := startInProcess(t, second)
-			waitForJournal(t, second.Journal, "the second member has joined", atLeast(3, journal.Assigned))
+			two := startInProcessClient(t, second)
+			waitForJournal(t, second.Journal, "the second member has joined", hasAtLeastEntries(3, journal.PartitionAssigned))
 			produceRecords(t, c, 600)
-			waitForJournal(t, second.Journal, "the second member works", atLeast(50, journal.Processed))
+			waitForJournal(t, second.Journal, "the second member works", hasAtLeastEntries(50, journal.RecordProcessed))
 			f1 := one.shutDown()
 			waitForJournal(t, second.Journal, "the rest is read", func(entries []journal.Entry) bool {
-				return len(processedCounts(f1, journal.File{Entries: entries})) == 900
+				return len(processedCountByOffset(f1, journal.File{Entries: entries})) == 900
 			})
 			f2 := two.shutDown()
-			counts := committedForwardCounts(t, c, 900, f1, f2)
+			counts := forwardedCountBySourceOffset(t, c, 900, f1, f2)
 			for at, n := range counts {
 				if n > 1 && delivery == "exactly_once" {
 					t.Errorf("%+v has %d copies", at, n)

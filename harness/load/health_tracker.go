@@ -17,136 +17,138 @@ const (
 	// partitioner treats it as unavailable. It matches the simulation model
 	// (models/kafka/partitioner.go).
 	unavailableAfterNanos = int64(500 * time.Millisecond)
-	// metadataSettleDelay is how long to wait after a metadata response for kgo to cache it.
-	metadataSettleDelay = 5 * time.Millisecond
+	// metadataCacheUpdateDelay is how long to wait after a metadata response for kgo to cache it.
+	metadataCacheUpdateDelay = 5 * time.Millisecond
 	// unlimitedMetadataAge makes kgo return its cached metadata regardless of age.
 	unlimitedMetadataAge = 10000 * time.Hour
 )
 
-// A healthTracker observes a kgo client through its hooks. It tracks which brokers respond, which
+// A partitionHealthTracker observes a kgo client through its hooks. It tracks which brokers respond, which
 // partitions make progress, and the ISR state in the latest metadata.
-type healthTracker struct {
+type partitionHealthTracker struct {
 	topic         string
 	client        *kgo.Client
 	isAcksZero    bool  // with acks=0, produce requests get no response
 	maxStallNanos int64 // how long a partition with pending records may make no progress
 
-	mutex          sync.Mutex // guards the fields below
-	partitions     []partitionHealth
-	brokers        map[int32]*brokerHealth
-	refreshPending bool // a call to refreshISRState is scheduled or running
+	mutex             sync.Mutex // guards the fields below
+	partitions        []partitionHealth
+	brokers           map[int32]*brokerHealth
+	isrRefreshPending bool // a call to refreshISRState is scheduled or running
 }
 
 type partitionHealth struct {
-	inSync         bool
+	hasFullISR     bool
 	pendingRecords int   // records not yet acknowledged or failed
 	pendingBytes   int64 // total value size of the pending records
-	lastProgressAt int64 // Unix ns of the last completed record, or of the start of the wait
+	lastProgressAt int64 // Unix ns when a record last completed, or when records began to be pending
 }
 
 type brokerHealth struct {
-	disconnected   bool    // the connection failed and has not been re-established
-	inFlightSentAt []int64 // Unix ns at which each unanswered produce request was written
-	earlyResponses int     // responses whose hook ran before the request's write hook
+	disconnected                 bool    // the connection failed and has not been re-established
+	inFlightSendTimes            []int64 // Unix ns at which each unanswered produce request was written
+	responsesSeenBeforeWriteHook int     // responses that kgo reported before it reported writing their requests
 }
 
 // clearInFlight discards the broker's in-flight requests.
-func (b *brokerHealth) clearInFlight() { b.inFlightSentAt, b.earlyResponses = b.inFlightSentAt[:0], 0 }
+func (b *brokerHealth) clearInFlight() {
+	b.inFlightSendTimes, b.responsesSeenBeforeWriteHook = b.inFlightSendTimes[:0], 0
+}
 
-func newHealthTracker(topic string, partitions int, c *scenario.ProducerConfig) *healthTracker {
-	w := &healthTracker{
+func newHealthTracker(topic string, partitions int, c *scenario.ProducerConfig) *partitionHealthTracker {
+	h := &partitionHealthTracker{
 		topic: topic, isAcksZero: c.Acks == scenario.AcksNone, maxStallNanos: unavailableAfterNanos + int64(c.Linger),
 		partitions: make([]partitionHealth, partitions), brokers: map[int32]*brokerHealth{},
 	}
-	for p := range w.partitions {
-		w.partitions[p].inSync = true
+	for p := range h.partitions {
+		h.partitions[p].hasFullISR = true
 	}
-	return w
+	return h
 }
 
 // partitionStatus reports whether kgo has a leader for partition p, whether a record would be
 // acknowledged soon, whether all replicas are in sync, and how many bytes are pending. The caller
 // must hold the mutex.
-func (w *healthTracker) partitionStatus(at int64, p int) (usable, available, inSync bool, bytes int64) {
-	leader, _, err := w.client.PartitionLeader(w.topic, int32(p))
+func (h *partitionHealthTracker) partitionStatus(at int64, p int) (usable, available, inSync bool, bytes int64) {
+	leader, _, err := h.client.PartitionLeader(h.topic, int32(p))
 	usable = leader >= 0 && err == nil
-	if !usable || p >= len(w.partitions) {
+	if !usable || p >= len(h.partitions) {
 		return usable, usable, true, 0
 	}
-	q := &w.partitions[p]
-	available = q.pendingRecords == 0 || at-q.lastProgressAt <= w.maxStallNanos // a longer stall means that the client is retrying
-	if b := w.brokers[leader]; b != nil {
-		available = available && !b.disconnected && (len(b.inFlightSentAt) == 0 || at-b.inFlightSentAt[0] <= unavailableAfterNanos)
+	q := &h.partitions[p]
+	available = q.pendingRecords == 0 || at-q.lastProgressAt <= h.maxStallNanos // a longer time without progress means that the client is retrying
+	if b := h.brokers[leader]; b != nil {
+		available = available && !b.disconnected && (len(b.inFlightSendTimes) == 0 || at-b.inFlightSendTimes[0] <= unavailableAfterNanos)
 	}
-	return usable, available, q.inSync, q.pendingBytes
+	return usable, available, q.hasFullISR, q.pendingBytes
 }
 
-func (w *healthTracker) brokerFor(id int32) *brokerHealth {
-	b := w.brokers[id]
+func (h *partitionHealthTracker) brokerHealthFor(id int32) *brokerHealth {
+	b := h.brokers[id]
 	if b == nil {
 		b = &brokerHealth{}
-		w.brokers[id] = b
+		h.brokers[id] = b
 	}
 	return b
 }
 
 // OnNewClient is a kgo hook that stores the client.
-func (w *healthTracker) OnNewClient(client *kgo.Client) { w.client = client }
+func (h *partitionHealthTracker) OnNewClient(client *kgo.Client) { h.client = client }
 
 // OnBrokerConnect is a kgo hook that records whether a connection attempt succeeded.
-func (w *healthTracker) OnBrokerConnect(meta kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
-	b := w.brokerFor(meta.NodeID)
+func (h *partitionHealthTracker) OnBrokerConnect(meta kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	b := h.brokerHealthFor(meta.NodeID)
 	b.disconnected = err != nil
 	b.clearInFlight()
 }
 
 // OnBrokerWrite is a kgo hook that records when a produce request was sent.
-func (w *healthTracker) OnBrokerWrite(meta kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, err error) {
-	if key != int16(kmsg.Produce) || err != nil || w.isAcksZero {
+func (h *partitionHealthTracker) OnBrokerWrite(meta kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, err error) {
+	if key != int16(kmsg.Produce) || err != nil || h.isAcksZero {
 		return
 	}
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
-	b := w.brokerFor(meta.NodeID)
-	if b.earlyResponses > 0 {
-		b.earlyResponses--
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	b := h.brokerHealthFor(meta.NodeID)
+	if b.responsesSeenBeforeWriteHook > 0 {
+		b.responsesSeenBeforeWriteHook--
 		return
 	}
-	b.inFlightSentAt = append(b.inFlightSentAt, nowNanos())
+	b.inFlightSendTimes = append(b.inFlightSendTimes, nowNanos())
 }
 
 // OnBrokerE2E is a kgo hook that runs when a request completes or fails. Responses arrive in
 // request order.
-func (w *healthTracker) OnBrokerE2E(meta kgo.BrokerMetadata, key int16, e2e kgo.BrokerE2E) {
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
+func (h *partitionHealthTracker) OnBrokerE2E(meta kgo.BrokerMetadata, key int16, e2e kgo.BrokerE2E) {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
 	switch key {
 	case int16(kmsg.Produce):
-		b := w.brokerFor(meta.NodeID)
+		b := h.brokerHealthFor(meta.NodeID)
 		switch {
 		case e2e.Err() != nil: // one failure also fails the connection's other requests
 			b.disconnected = true
 			b.clearInFlight()
-		case len(b.inFlightSentAt) > 0:
-			b.inFlightSentAt = b.inFlightSentAt[1:]
+		case len(b.inFlightSendTimes) > 0:
+			b.inFlightSendTimes = b.inFlightSendTimes[1:]
 		default:
-			b.earlyResponses++
+			b.responsesSeenBeforeWriteHook++
 		}
 	case int16(kmsg.Metadata):
-		if e2e.Err() == nil && !w.refreshPending {
-			w.refreshPending = true
-			time.AfterFunc(metadataSettleDelay, w.refreshISRState)
+		if e2e.Err() == nil && !h.isrRefreshPending {
+			h.isrRefreshPending = true
+			time.AfterFunc(metadataCacheUpdateDelay, h.refreshISRState)
 		}
 	}
 }
 
 // OnProduceRecordPartitioned is a kgo hook that counts a record as pending on its partition.
-func (w *healthTracker) OnProduceRecordPartitioned(r *kgo.Record, _ int32) {
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
-	if q := w.partitionFor(r); q != nil {
+func (h *partitionHealthTracker) OnProduceRecordPartitioned(r *kgo.Record, _ int32) {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	if q := h.partitionHealthFor(r); q != nil {
 		if q.pendingRecords == 0 {
 			q.lastProgressAt = nowNanos()
 		}
@@ -157,45 +159,45 @@ func (w *healthTracker) OnProduceRecordPartitioned(r *kgo.Record, _ int32) {
 
 // OnProduceRecordUnbuffered is a kgo hook that removes a completed record from its partition's
 // pending count.
-func (w *healthTracker) OnProduceRecordUnbuffered(r *kgo.Record, _ error) {
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
-	if q := w.partitionFor(r); q != nil && q.pendingRecords > 0 {
+func (h *partitionHealthTracker) OnProduceRecordUnbuffered(r *kgo.Record, _ error) {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	if q := h.partitionHealthFor(r); q != nil && q.pendingRecords > 0 {
 		q.lastProgressAt = nowNanos()
 		q.pendingRecords--
 		q.pendingBytes -= int64(len(r.Value))
 	}
 }
 
-// partitionFor returns the state of a record's partition, or nil if the record has no valid
+// partitionHealthFor returns the state of a record's partition, or nil if the record has no valid
 // partition.
-func (w *healthTracker) partitionFor(r *kgo.Record) *partitionHealth {
-	if r.Partition < 0 || int(r.Partition) >= len(w.partitions) {
+func (h *partitionHealthTracker) partitionHealthFor(r *kgo.Record) *partitionHealth {
+	if r.Partition < 0 || int(r.Partition) >= len(h.partitions) {
 		return nil
 	}
-	return &w.partitions[r.Partition]
+	return &h.partitions[r.Partition]
 }
 
 // refreshISRState updates each partition's in-sync flag from the client's cached metadata. It sends
 // no request unless kgo considers its cache invalid.
-func (w *healthTracker) refreshISRState() {
+func (h *partitionHealthTracker) refreshISRState() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	request := kmsg.NewPtrMetadataRequest()
 	topic := kmsg.NewMetadataRequestTopic()
-	topic.Topic = new(w.topic)
+	topic.Topic = new(h.topic)
 	request.Topics = append(request.Topics, topic)
-	response, err := w.client.RequestCachedMetadata(ctx, request, unlimitedMetadataAge)
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
-	w.refreshPending = false
+	response, err := h.client.RequestCachedMetadata(ctx, request, unlimitedMetadataAge)
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	h.isrRefreshPending = false
 	if err != nil {
 		return
 	}
 	for _, t := range response.Topics {
 		for i := range t.Partitions {
-			if p := &t.Partitions[i]; int(p.Partition) < len(w.partitions) {
-				w.partitions[p.Partition].inSync = len(p.ISR) >= len(p.Replicas)
+			if p := &t.Partitions[i]; int(p.Partition) < len(h.partitions) {
+				h.partitions[p.Partition].hasFullISR = len(p.ISR) >= len(p.Replicas)
 			}
 		}
 	}

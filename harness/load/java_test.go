@@ -12,9 +12,9 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-// TestJavaPlanContainsScenarioSettings checks that the scenario's settings reach the Java client
-// unchanged, together with the settings derived from the run and from other scenario keys.
-func TestJavaPlanContainsScenarioSettings(t *testing.T) {
+// TestJavaClientConfigContainsScenarioSettings checks that the scenario's Kafka settings reach the
+// Java client unchanged, together with derived settings such as bootstrap.servers and group.id.
+func TestJavaClientConfigContainsScenarioSettings(t *testing.T) {
 	t.Parallel()
 	spec := specWithClients(t, `producers:
   - {name: playback, topic: events, instances: 2, rate: 400/s, record_size: 300 B, keys: {count: 9}, config: {acks: 1, linger.ms: 20}}
@@ -27,9 +27,9 @@ consumers:
   - {group: hasty, topics: [events], members: 1, delivery: at_most_once, processing: {time: 1 ms}}
 `)
 	at := time.Unix(1_700_000_000, 0)
-	read := func(role string, index int) (p javaPlan) {
+	read := func(role string, index int) (p javaClientConfig) {
 		path := filepath.Join(t.TempDir(), "plan")
-		plan := Plan{Spec: spec, Role: role, Index: index, Member: 1, Seeds: []string{"10.0.0.1:9096"}, Zero: at, Journal: path + ".journal"}
+		plan := ClientProcessConfig{Spec: spec, Role: role, Index: index, Member: 1, Seeds: []string{"10.0.0.1:9096"}, Zero: at, Journal: path + ".journal"}
 		if err := plan.writeFile(path); err != nil {
 			t.Fatal(err)
 		}
@@ -40,7 +40,7 @@ consumers:
 		if err != nil {
 			t.Fatal(err)
 		}
-		if f, err := journal.Read(plan.Journal); err != nil || f.Header.Role != role || f.Header.Notes["bootstrap.servers"] != "10.0.0.1:9096" {
+		if f, err := journal.Read(plan.Journal); err != nil || f.Header.Role != role || f.Header.ClientSettings["bootstrap.servers"] != "10.0.0.1:9096" {
 			t.Errorf("the journal begins with %+v, %v", f.Header, err)
 		}
 		return p
@@ -48,11 +48,11 @@ consumers:
 	producer := read(journal.RoleProducer, 0)
 	if diff := cmp.Diff(map[string]string{
 		"acks": "1", "linger.ms": "20", "bootstrap.servers": "10.0.0.1:9096", "client.id": "producer-playback-1", "enable.metrics.push": "false",
-	}, producer.Clients[1]); diff != "" {
+	}, producer.PropertiesPerClient[1]); diff != "" {
 		t.Error(diff)
 	}
-	offered := ScheduledTimes(spec, 0, 0)
-	if got, want := len(producer.Records), len(journal.Encode(make([]journal.Entry, len(offered[0])+len(offered[1])))); got != want || got == 0 {
+	offered := ScheduledSendTimes(spec, 0, 0)
+	if got, want := len(producer.EncodedRecordSchedule), len(journal.EncodeEntries(make([]journal.Entry, len(offered[0])+len(offered[1])))); got != want || got == 0 {
 		t.Errorf("%d bytes of records, want %d", got, want)
 	}
 	for index, want := range []map[string]string{
@@ -62,19 +62,19 @@ consumers:
 	} {
 		member := read(journal.RoleConsumer, index)
 		for _, name := range []string{"bootstrap.servers", "client.id", "enable.metrics.push"} {
-			delete(member.Clients[0], name)
+			delete(member.PropertiesPerClient[0], name)
 		}
-		if diff := cmp.Diff(want, member.Clients[0]); diff != "" {
+		if diff := cmp.Diff(want, member.PropertiesPerClient[0]); diff != "" {
 			t.Error(diff)
 		}
 	}
-	if p := read(journal.RoleProducer, 1); p.TransactionInterval != time.Second || p.Clients[1]["transactional.id"] != "ledger-1" || producer.TransactionInterval != 0 {
-		t.Errorf("a producer commits every %s, with %v", p.TransactionInterval, p.Clients)
+	if p := read(journal.RoleProducer, 1); p.TransactionInterval != time.Second || p.PropertiesPerClient[1]["transactional.id"] != "ledger-1" || producer.TransactionInterval != 0 {
+		t.Errorf("a producer commits every %s, with %v", p.TransactionInterval, p.PropertiesPerClient)
 	}
 	if m := read(journal.RoleConsumer, 4); !m.WaitsForCommit || m.CommitMode != "before" {
 		t.Errorf("a group that processes at most once commits %q, and waits: %v", m.CommitMode, m.WaitsForCommit)
 	}
-	if c := read(journal.RoleConsumer, 3).Forwarding; c == nil || c.Settings["transactional.id"] != "billing-1" || c.Topic != "copies" || c.TransactionInterval != 100*time.Millisecond {
+	if c := read(journal.RoleConsumer, 3).Forwarding; c == nil || c.ProducerProperties["transactional.id"] != "billing-1" || c.OutputTopic != "copies" || c.TransactionInterval != 100*time.Millisecond {
 		t.Errorf("a group that copies exactly once is told to do so by %+v", c)
 	}
 }

@@ -22,13 +22,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// childEnvVar is the environment variable that makes TestMain run the test binary as a client
+// childProcessEnvVar is the environment variable that makes TestMain run the test binary as a client
 // process.
-const childEnvVar = "LOAD_TEST_PLAN"
+const childProcessEnvVar = "LOAD_TEST_PLAN"
 
 // TestMain lets tests start this binary as a client process.
 func TestMain(m *testing.M) {
-	if os.Getenv(childEnvVar) != "" {
+	if os.Getenv(childProcessEnvVar) != "" {
 		if err := Main(context.Background(), os.Args[len(os.Args)-1], os.Stdin, os.Stdout, os.Stderr); err != nil {
 			_, _ = fmt.Fprintln(os.Stderr, err)
 			os.Exit(1) //nolint:forbidigo // the main of a test
@@ -75,34 +75,35 @@ func startFakeCluster(t *testing.T, more ...kfake.Opt) *kfake.Cluster {
 	return c
 }
 
-func newPlan(t *testing.T, spec *scenario.Spec, c *kfake.Cluster, role string) Plan {
+func newTestProcessConfig(t *testing.T, spec *scenario.Spec, c *kfake.Cluster, role string) ClientProcessConfig {
 	t.Helper()
-	return Plan{
+	return ClientProcessConfig{
 		Spec: spec, Role: role, Member: 1, Seeds: c.ListenAddrs(), Zero: time.Now().Add(300 * time.Millisecond), Seed: 7,
 		Journal: filepath.Join(t.TempDir(), "journal"),
 	}
 }
 
-// An inProcessClient is a client plan that runs in a goroutine of the test process.
+// An inProcessClient is a producer, consumer or service that runs in a goroutine of the test
+// instead of in a child process.
 type inProcessClient struct {
-	t        *testing.T
-	plan     Plan
-	commands *io.PipeWriter
-	done     chan error
+	t             *testing.T
+	processConfig ClientProcessConfig
+	commandPipe   *io.PipeWriter
+	done          chan error
 }
 
-func startInProcess(t *testing.T, p Plan) *inProcessClient {
+func startInProcessClient(t *testing.T, p ClientProcessConfig) *inProcessClient {
 	t.Helper()
 	in, out := io.Pipe()
-	r := &inProcessClient{t: t, plan: p, commands: out, done: make(chan error, 1)}
-	go func() { r.done <- run(context.Background(), p, in, io.Discard, func(string) {}) }()
+	r := &inProcessClient{t: t, processConfig: p, commandPipe: out, done: make(chan error, 1)}
+	go func() { r.done <- runClientProcess(context.Background(), p, in, io.Discard, func(string) {}) }()
 	t.Cleanup(func() { _ = out.Close() })
 	return r
 }
 
 func (r *inProcessClient) sendCommand(line string) {
 	r.t.Helper()
-	if _, err := io.WriteString(r.commands, line+"\n"); err != nil {
+	if _, err := io.WriteString(r.commandPipe, line+"\n"); err != nil {
 		r.t.Fatal(err)
 	}
 }
@@ -119,7 +120,7 @@ func (r *inProcessClient) shutDown() journal.File {
 	case <-time.After(30 * time.Second):
 		r.t.Fatal("the process did not leave")
 	}
-	return readJournal(r.t, r.plan.Journal)
+	return readJournal(r.t, r.processConfig.Journal)
 }
 
 func readJournal(t *testing.T, path string) journal.File {
@@ -150,7 +151,7 @@ func waitForJournal(t *testing.T, path, what string, cond func([]journal.Entry) 
 	return journal.File{}
 }
 
-func countEntries(entries []journal.Entry, kind journal.Kind) int {
+func countEntries(entries []journal.Entry, kind journal.EntryKind) int {
 	n := 0
 	for i := range entries {
 		if entries[i].Kind == kind {
@@ -160,7 +161,7 @@ func countEntries(entries []journal.Entry, kind journal.Kind) int {
 	return n
 }
 
-func atLeast(n int, kind journal.Kind) func([]journal.Entry) bool {
+func hasAtLeastEntries(n int, kind journal.EntryKind) func([]journal.Entry) bool {
 	return func(entries []journal.Entry) bool { return countEntries(entries, kind) >= n }
 }
 
@@ -193,7 +194,7 @@ func readCommittedRecords(t *testing.T, c *kfake.Cluster) map[journal.RecordID][
 			if r.Attrs.IsControl() {
 				return
 			}
-			id, _, err := DecodeValue(r.Value)
+			id, _, err := DecodeRecordValue(r.Value)
 			if err != nil {
 				t.Error(err)
 			}
@@ -210,19 +211,20 @@ func rejectCommits(c *kfake.Cluster) {
 	c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: commitRejectionError(), Count: -1})
 }
 
-// processOnePoll has a consumer process the given number of records as one poll. The returned times
-// are the start, followed by each record's completion.
+// processOnePoll has a consumer process the given number of records as one poll. It returns the
+// consumer and a list of Unix nanosecond times: the start of processing, followed by the completion
+// of each record.
 func processOnePoll(t *testing.T, spec *scenario.Spec, records int) (*consumer, []int64) {
 	t.Helper()
-	p := Plan{Spec: spec, Role: journal.RoleConsumer, Member: 1, Journal: filepath.Join(t.TempDir(), "journal")}
-	r := &runner{plan: p}
-	r.slowdownBits.Store(0x3ff0000000000000) // float64 bits of 1
+	p := ClientProcessConfig{Spec: spec, Role: journal.RoleConsumer, Member: 1, Journal: filepath.Join(t.TempDir(), "journal")}
+	r := &clientRunner{processConfig: p}
+	r.slowdownFactorBits.Store(0x3ff0000000000000) // set the slowdown factor to 1.0, as float64 bits
 	if err := r.createJournal(nil); err != nil {
 		t.Fatal(err)
 	}
-	m := &consumer{runner: r, group: &spec.Groups[0], processor: newRecordProcessor(&p, &spec.Groups[0])}
+	m := &consumer{clientRunner: r, group: &spec.Groups[0], processor: newRecordProcessor(&p, &spec.Groups[0])}
 	ends := []int64{nowNanos()}
-	m.process(t.Context(), ends[0], polledRecords(records))
+	m.processRecords(t.Context(), ends[0], makePolledRecords(records))
 	for _, e := range readJournal(t, p.Journal).Entries {
 		ends = append(ends, e.At)
 	}

@@ -11,19 +11,19 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-// A usageMeter is a kgo hook that counts the requests sent by a process's clients.
-type usageMeter struct{ requests atomic.Int64 }
+// A resourceUsageMeter is a kgo hook that counts the requests sent by a process's clients.
+type resourceUsageMeter struct{ requestCount atomic.Int64 }
 
 // OnBrokerWrite is a kgo hook that counts each successfully written request.
-func (m *usageMeter) OnBrokerWrite(_ kgo.BrokerMetadata, _ int16, _ int, _, _ time.Duration, err error) {
+func (m *resourceUsageMeter) OnBrokerWrite(_ kgo.BrokerMetadata, _ int16, _ int, _, _ time.Duration, err error) {
 	if err == nil {
-		m.requests.Add(1)
+		m.requestCount.Add(1)
 	}
 }
 
-// usageEntry returns a journal entry with the process's request count and CPU time.
-func (m *usageMeter) usageEntry() journal.Entry {
-	e := journal.Entry{Kind: journal.ResourceUsage, Count: int32(min(m.requests.Load(), math.MaxInt32))}
+// resourceUsageEntry returns a journal entry with the process's request count and CPU time.
+func (m *resourceUsageMeter) resourceUsageEntry() journal.Entry {
+	e := journal.Entry{Kind: journal.ResourceUsage, Count: int32(min(m.requestCount.Load(), math.MaxInt32))}
 	var used syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &used) == nil {
 		e.Offset = used.Utime.Nano() + used.Stime.Nano()

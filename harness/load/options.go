@@ -16,30 +16,31 @@ import (
 
 // clientOptions collects a client's kgo options and their descriptions for the journal header.
 type clientOptions struct {
-	options []kgo.Opt
-	notes   map[string]string
+	options           []kgo.Opt
+	descriptionByName map[string]string
 }
 
 // set adds a kgo option and records its value under its kgo name.
 func (s *clientOptions) set(name string, value any, o kgo.Opt) {
 	s.options = append(s.options, o)
-	if s.notes == nil {
-		s.notes = map[string]string{}
+	if s.descriptionByName == nil {
+		s.descriptionByName = map[string]string{}
 	}
-	s.notes[name] = fmt.Sprint(value)
+	s.descriptionByName[name] = fmt.Sprint(value)
 }
 
-// addNote adds a note to the journal header.
-func (s *clientOptions) addNote(name, text string) {
-	if s.notes == nil {
-		s.notes = map[string]string{}
+// addJournalNote adds a named description of a client setting to the journal header, without adding
+// a kgo option.
+func (s *clientOptions) addJournalNote(name, text string) {
+	if s.descriptionByName == nil {
+		s.descriptionByName = map[string]string{}
 	}
-	s.notes[name] = text
+	s.descriptionByName[name] = text
 }
 
-// setCommon sets the options shared by producers and consumers. Everything else keeps kgo's
+// setCommonOptions sets the options shared by producers and consumers. Everything else keeps kgo's
 // default: a 10 s dial timeout, a 30 s idle connection timeout and 20 retries per request.
-func (s *clientOptions) setCommon(p *Plan, clientID string) {
+func (s *clientOptions) setCommonOptions(p *ClientProcessConfig, clientID string) {
 	s.set("SeedBrokers", strings.Join(p.Seeds, ","), kgo.SeedBrokers(p.Seeds...))
 	s.set("ClientID", clientID, kgo.ClientID(clientID))
 	// Telemetry would add requests that the models do not simulate.
@@ -48,7 +49,7 @@ func (s *clientOptions) setCommon(p *Plan, clientID string) {
 	// proxy in front of a broker that is down. Treat that as a connection failure and retry,
 	// instead of failing the records (kafka.md J.10).
 	s.set("AlwaysRetryEOF", true, kgo.AlwaysRetryEOF())
-	s.addNote("client", "franz-go "+kgoVersion())
+	s.addJournalNote("client", "franz-go "+kgoVersion())
 }
 
 // ClientID returns the client.id for a client. Clients that share a quota get the same ID, because
@@ -100,5 +101,5 @@ func (s *clientOptions) addScenarioSettingsNote(given []scenario.Setting) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		pairs = append(pairs, name+"="+all[name])
 	}
-	s.addNote("config", strings.Join(pairs, " "))
+	s.addJournalNote("config", strings.Join(pairs, " "))
 }

@@ -8,63 +8,63 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// stickyBytes is how many bytes kgo's default partitioner sends to one partition before it picks
+// stickyPartitionBytes is how many bytes kgo's default partitioner sends to one partition before it picks
 // another (config.go defaultCfg).
-const stickyBytes = 64 * unit.KiB
+const stickyPartitionBytes = 64 * unit.KiB
 
 // setPartitioner configures the producer's partitioner.
 func (in *producerInstance) setPartitioner(s *clientOptions, name string) {
-	defaultPartitioner := kgo.UniformBytesPartitioner(int(stickyBytes), true, true, nil)
+	defaultPartitioner := kgo.UniformBytesPartitioner(int(stickyPartitionBytes), true, true, nil)
 	if in.spec.Partitioner == scenario.DefaultPartitioner {
-		s.set("RecordPartitioner", "UniformBytesPartitioner(64 KiB, adaptive, keys)", kgo.RecordPartitioner(&probeRejectingPartitioner{defaultPartitioner, in.probe}))
+		s.set("RecordPartitioner", "UniformBytesPartitioner(64 KiB, adaptive, keys)", kgo.RecordPartitioner(&probeRejectingPartitioner{defaultPartitioner, in.metadataProbeRecord}))
 		return
 	}
-	w := newHealthTracker(in.topicName(), in.plan.Spec.Topics[in.spec.Topic].Partitions, &in.spec.Config)
-	avoid := &healthAwarePartitioner{health: w, avoidUnderReplicated: in.spec.Partitioner == scenario.AvoidUnderReplicated, batchSize: int64(in.spec.Config.BatchSize), stream: rng.New(in.plan.Seed, name, "client")}
+	w := newHealthTracker(in.topicName(), in.processConfig.Spec.Topics[in.spec.Topic].Partitions, &in.spec.Config)
+	avoid := &healthAwarePartitioner{health: w, avoidUnderReplicated: in.spec.Partitioner == scenario.AvoidUnderReplicated, batchSize: int64(in.spec.Config.BatchSize), random: rng.New(in.processConfig.Seed, name, "client")}
 	label := "avoid_unavailable"
 	if avoid.avoidUnderReplicated {
 		label = "avoid_under_replicated"
 	}
-	s.set("RecordPartitioner", label, kgo.RecordPartitioner(&probeRejectingPartitioner{avoid, in.probe}))
+	s.set("RecordPartitioner", label, kgo.RecordPartitioner(&probeRejectingPartitioner{avoid, in.metadataProbeRecord}))
 	s.options = append(s.options, kgo.WithHooks(w))
 }
 
-// A probeRejectingPartitioner wraps a partitioner and rejects the probe record that
-// producerInstance.warmUp uses to load topic metadata.
+// A probeRejectingPartitioner wraps a partitioner and rejects one special probe record. Producing
+// that record makes kgo load the topic's metadata, and rejecting it keeps it out of the topic.
 type probeRejectingPartitioner struct {
 	kgo.Partitioner
-	probe *kgo.Record
+	metadataProbeRecord *kgo.Record
 }
 
 // ForTopic implements kgo.Partitioner.
 func (p *probeRejectingPartitioner) ForTopic(topic string) kgo.TopicPartitioner {
-	return &probeRejectingTopicPartitioner{p.Partitioner.ForTopic(topic).(kgo.TopicBackupPartitioner), p.probe}
+	return &probeRejectingTopicPartitioner{p.Partitioner.ForTopic(topic).(kgo.TopicBackupPartitioner), p.metadataProbeRecord}
 }
 
 type probeRejectingTopicPartitioner struct {
 	kgo.TopicBackupPartitioner
-	probe *kgo.Record
+	metadataProbeRecord *kgo.Record
 }
 
-// PartitionByBackup returns an invalid partition for the probe record and delegates all other
-// records.
+// PartitionByBackup returns an invalid partition for the record that is produced only to load
+// metadata, so that it is never sent. It delegates all other records to the wrapped partitioner.
 func (p *probeRejectingTopicPartitioner) PartitionByBackup(r *kgo.Record, n int, backup kgo.TopicBackupIter) int {
-	if r == p.probe {
+	if r == p.metadataProbeRecord {
 		return -1
 	}
 	return p.TopicBackupPartitioner.PartitionByBackup(r, n, backup)
 }
 
-// A healthAwarePartitioner behaves like kgo's default partitioner for keyless records, restricted
-// to the healthiest partitions, as in the simulation model (models/kafka/partitioner.go).
-// avoid_unavailable prefers partitions that the client expects to respond quickly.
-// avoid_under_replicated also prefers partitions whose replicas are all in sync and that have no
-// batch waiting.
+// A healthAwarePartitioner behaves like kgo's default partitioner for keyless records, but uses
+// only the healthiest partitions, as in the simulation model (models/kafka/partitioner.go). In
+// avoid_unavailable mode it prefers partitions that the client expects to respond quickly. In
+// avoid_under_replicated mode it also prefers partitions whose replicas are all in sync and that
+// have no batch waiting.
 type healthAwarePartitioner struct {
-	health               *healthTracker
+	health               *partitionHealthTracker
 	avoidUnderReplicated bool
 	batchSize            int64
-	stream               rng.Stream
+	random               rng.Stream
 }
 
 // ForTopic implements kgo.Partitioner. A producer instance writes to only one topic.
@@ -74,14 +74,15 @@ func (a *healthAwarePartitioner) ForTopic(string) kgo.TopicPartitioner {
 
 type healthAwareTopicPartitioner struct {
 	*healthAwarePartitioner
-	stickyPartition int // current partition, or -1 if none is chosen
-	stickyBytesSent unit.Bytes
-	bufferedRecords []int64 // indexed by partition
-	ranks           []int   // indexed by partition; 0 is best
+	stickyPartition            int // current partition, or -1 if none is chosen
+	stickyBytesSent            unit.Bytes
+	bufferedRecordsByPartition []int64 // number of records in the client's buffer, per partition
+	healthRankByPartition      []int   // health rank of each partition; 0 is healthiest
 }
 
-// RequiresConsistency returns true so that kgo offers all partitions, not only the writable ones,
-// and an index equals the partition number. The ranks account for unwritable partitions.
+// RequiresConsistency returns true so that kgo offers all partitions, not only the writable ones.
+// The index that the partitioner returns then equals the partition number. Unwritable partitions
+// are avoided through their poor health rank instead.
 func (*healthAwareTopicPartitioner) RequiresConsistency(*kgo.Record) bool { return true }
 
 // Partition panics, because kgo calls PartitionByBackup instead.
@@ -89,35 +90,36 @@ func (*healthAwareTopicPartitioner) Partition(*kgo.Record, int) int {
 	panic("load: partition without a backup")
 }
 
-// PartitionByBackup stays on one partition for 64 KiB unless a better-ranked one appears. It then
-// picks among the best-ranked partitions with a weight of 1/(buffered records + 1).
+// PartitionByBackup sends 64 KiB to one partition before it switches, unless another partition
+// becomes healthier. To switch, it picks randomly among the healthiest partitions, with a weight of
+// 1/(buffered records + 1).
 func (t *healthAwareTopicPartitioner) PartitionByBackup(r *kgo.Record, n int, backup kgo.TopicBackupIter) int {
-	size := unit.Bytes(len(r.Value) + recordOverhead(len(r.Value), 0))
+	size := unit.Bytes(len(r.Value) + recordOverheadBytes(len(r.Value), 0))
 	t.stickyBytesSent += size
-	if t.stickyBytesSent >= stickyBytes {
+	if t.stickyBytesSent >= stickyPartitionBytes {
 		t.stickyPartition, t.stickyBytesSent = -1, size
 	}
-	best := t.updateRanks(n)
-	if t.stickyPartition >= 0 && t.stickyPartition < n && t.ranks[t.stickyPartition] <= best {
+	best := t.updateHealthRanks(n)
+	if t.stickyPartition >= 0 && t.stickyPartition < n && t.healthRankByPartition[t.stickyPartition] <= best {
 		return t.stickyPartition
 	}
-	if cap(t.bufferedRecords) < n {
-		t.bufferedRecords = make([]int64, n)
+	if cap(t.bufferedRecordsByPartition) < n {
+		t.bufferedRecordsByPartition = make([]int64, n)
 	}
-	t.bufferedRecords = t.bufferedRecords[:n]
+	t.bufferedRecordsByPartition = t.bufferedRecordsByPartition[:n]
 	for backup.Rem() > 0 {
 		p, records := backup.Next()
-		t.bufferedRecords[p] = records
+		t.bufferedRecordsByPartition[p] = records
 	}
 	total := 0.0
-	for p, records := range t.bufferedRecords {
-		if t.ranks[p] == best {
+	for p, records := range t.bufferedRecordsByPartition {
+		if t.healthRankByPartition[p] == best {
 			total += 1 / float64(records+1)
 		}
 	}
-	drawn := t.stream.Float64() * total
-	for p, records := range t.bufferedRecords {
-		if t.ranks[p] != best {
+	drawn := t.random.Float64() * total
+	for p, records := range t.bufferedRecordsByPartition {
+		if t.healthRankByPartition[p] != best {
 			continue
 		}
 		t.stickyPartition = p
@@ -128,34 +130,35 @@ func (t *healthAwareTopicPartitioner) PartitionByBackup(r *kgo.Record, n int, ba
 	return t.stickyPartition
 }
 
-// updateRanks recomputes the ranks of n partitions and returns the best one.
-func (t *healthAwareTopicPartitioner) updateRanks(n int) int {
-	if len(t.ranks) < n {
-		t.ranks = make([]int, n)
+// updateHealthRanks recomputes the health rank of each of the n partitions and returns the lowest
+// rank, which is the healthiest.
+func (t *healthAwareTopicPartitioner) updateHealthRanks(n int) int {
+	if len(t.healthRankByPartition) < n {
+		t.healthRankByPartition = make([]int, n)
 	}
-	t.ranks = t.ranks[:n]
+	t.healthRankByPartition = t.healthRankByPartition[:n]
 	t.health.mutex.Lock()
 	defer t.health.mutex.Unlock()
 	at := nowNanos()
-	best := worstRank
-	for p := range t.ranks {
-		t.ranks[p] = t.rankOf(at, p)
-		best = min(best, t.ranks[p])
+	best := worstHealthRank
+	for p := range t.healthRankByPartition {
+		t.healthRankByPartition[p] = t.healthRankOf(at, p)
+		best = min(best, t.healthRankByPartition[p])
 	}
 	return best
 }
 
-// worstRank is the rank of a partition without a leader.
-const worstRank = 4
+// worstHealthRank is the rank of a partition without a leader.
+const worstHealthRank = 4
 
-// rankOf ranks a partition's health in the same way as the simulation model. Lower is better.
-func (t *healthAwareTopicPartitioner) rankOf(at int64, p int) int {
+// healthRankOf ranks a partition's health in the same way as the simulation model. Lower is better.
+func (t *healthAwareTopicPartitioner) healthRankOf(at int64, p int) int {
 	usable, available, inSync, bytes := t.health.partitionStatus(at, p)
 	switch {
 	case !usable:
-		return worstRank
+		return worstHealthRank
 	case !available:
-		return worstRank - 1
+		return worstHealthRank - 1
 	case !t.avoidUnderReplicated:
 		return 0
 	case !inSync:

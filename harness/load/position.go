@@ -14,25 +14,25 @@ type topicPartition struct {
 	partition int32
 }
 
-// A position is a consumer's progress in one assigned partition. Each offset is that of the next
+// A partitionPosition is a consumer's progress in one assigned partition. Each offset is that of the next
 // record, or -1 if there is none yet.
-type position struct {
-	key        topicPartition
-	polled     kgo.EpochOffset // end of the records returned to the application
-	processed  kgo.EpochOffset // advances when a whole poll has been processed
-	committed  int64
-	hasFetched bool // the client has received records since the assignment
+type partitionPosition struct {
+	key             topicPartition
+	polledOffset    kgo.EpochOffset // offset after the last record returned to the application
+	processedOffset kgo.EpochOffset // offset after the last poll that was fully processed
+	committedOffset int64
+	hasFetched      bool // the client has received records since the assignment
 }
 
 // A positionTracker holds the positions of a consumer's assigned partitions. Records of a revoked
 // partition that the application is still processing do not affect any tracked position.
 type positionTracker struct {
-	mutex *sync.Mutex
-	owned map[topicPartition]*position
+	mutex               *sync.Mutex
+	positionByPartition map[topicPartition]*partitionPosition
 }
 
 func newPositionTracker() positionTracker {
-	return positionTracker{mutex: &sync.Mutex{}, owned: map[topicPartition]*position{}}
+	return positionTracker{mutex: &sync.Mutex{}, positionByPartition: map[topicPartition]*partitionPosition{}}
 }
 
 // assign starts tracking partitions with fresh positions.
@@ -41,7 +41,7 @@ func (p *positionTracker) assign(partitions map[string][]int32) {
 	defer p.mutex.Unlock()
 	none := kgo.EpochOffset{Epoch: -1, Offset: -1}
 	eachPartition(partitions, func(topic string, partition int32) {
-		p.owned[topicPartition{topic, partition}] = &position{key: topicPartition{topic, partition}, polled: none, processed: none, committed: -1}
+		p.positionByPartition[topicPartition{topic, partition}] = &partitionPosition{key: topicPartition{topic, partition}, polledOffset: none, processedOffset: none, committedOffset: -1}
 	})
 }
 
@@ -50,7 +50,7 @@ func (p *positionTracker) assign(partitions map[string][]int32) {
 func (p *positionTracker) markFirstFetch(topic string, partition int32) bool {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	pos := p.owned[topicPartition{topic, partition}]
+	pos := p.positionByPartition[topicPartition{topic, partition}]
 	if pos == nil || pos.hasFetched {
 		return false
 	}
@@ -62,48 +62,48 @@ func (p *positionTracker) markFirstFetch(topic string, partition int32) bool {
 func (p *positionTracker) unassign(partitions map[string][]int32) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	eachPartition(partitions, func(topic string, partition int32) { delete(p.owned, topicPartition{topic, partition}) })
+	eachPartition(partitions, func(topic string, partition int32) { delete(p.positionByPartition, topicPartition{topic, partition}) })
 }
 
 // markPolled advances the polled offsets past the fetched records and returns the positions that
 // advanced.
-func (p *positionTracker) markPolled(fetches kgo.Fetches) []*position {
+func (p *positionTracker) markPolled(fetches kgo.Fetches) []*partitionPosition {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	var advanced []*position
+	var advanced []*partitionPosition
 	fetches.EachPartition(func(f kgo.FetchTopicPartition) {
-		pos := p.owned[topicPartition{f.Topic, f.Partition}]
+		pos := p.positionByPartition[topicPartition{f.Topic, f.Partition}]
 		if pos == nil || len(f.Records) == 0 {
 			return
 		}
 		last := f.Records[len(f.Records)-1]
-		pos.polled = kgo.EpochOffset{Epoch: last.LeaderEpoch, Offset: last.Offset + 1}
+		pos.polledOffset = kgo.EpochOffset{Epoch: last.LeaderEpoch, Offset: last.Offset + 1}
 		advanced = append(advanced, pos)
 	})
 	return advanced
 }
 
 // markProcessed records that all polled records of the given positions have been processed.
-func (p *positionTracker) markProcessed(advanced []*position) {
+func (p *positionTracker) markProcessed(advanced []*partitionPosition) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	for _, pos := range advanced {
-		pos.processed = pos.polled
+		pos.processedOffset = pos.polledOffset
 	}
 }
 
-// uncommitted returns the offsets that the next commit should contain: the processed offsets, or
+// uncommittedOffsets returns the offsets that the next commit should contain: the processed offsets, or
 // the polled offsets if includeUnprocessed is set.
-func (p *positionTracker) uncommitted(includeUnprocessed bool) map[string]map[int32]kgo.EpochOffset {
+func (p *positionTracker) uncommittedOffsets(includeUnprocessed bool) map[string]map[int32]kgo.EpochOffset {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	all := map[string]map[int32]kgo.EpochOffset{}
-	for tp, o := range p.owned {
-		to := o.processed
+	for tp, o := range p.positionByPartition {
+		to := o.processedOffset
 		if includeUnprocessed {
-			to = o.polled
+			to = o.polledOffset
 		}
-		if to.Offset < 0 || to.Offset == o.committed {
+		if to.Offset < 0 || to.Offset == o.committedOffset {
 			continue
 		}
 		if all[tp.topic] == nil {
@@ -118,30 +118,31 @@ func (p *positionTracker) uncommitted(includeUnprocessed bool) map[string]map[in
 func (p *positionTracker) markCommitted(topic string, partition int32, offset int64) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if pos := p.owned[topicPartition{topic, partition}]; pos != nil {
-		pos.committed = offset
+	if pos := p.positionByPartition[topicPartition{topic, partition}]; pos != nil {
+		pos.committedOffset = offset
 	}
 }
 
-// pendingCommits reports for each given position whether it has polled records that are not
-// committed yet. owned is true if any such partition is still assigned to the consumer.
-func (p *positionTracker) pendingCommits(advanced []*position) (pending map[topicPartition]bool, owned bool) {
+// pendingCommits reports, for each given partition position, whether polled records are still
+// uncommitted. The second result is true if a partition with uncommitted records is still assigned
+// to the consumer.
+func (p *positionTracker) pendingCommits(advanced []*partitionPosition) (pending map[topicPartition]bool, owned bool) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	pending = map[topicPartition]bool{}
 	for _, pos := range advanced {
-		pending[pos.key] = pos.committed < pos.polled.Offset
-		owned = owned || pending[pos.key] && p.owned[pos.key] == pos
+		pending[pos.key] = pos.committedOffset < pos.polledOffset.Offset
+		owned = owned || pending[pos.key] && p.positionByPartition[pos.key] == pos
 	}
 	return pending, owned
 }
 
-// rewind discards all progress since the last commit, because those records will be polled again.
-func (p *positionTracker) rewind() {
+// discardUncommittedProgress discards all progress since the last commit, because those records will be polled again.
+func (p *positionTracker) discardUncommittedProgress() {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	for _, pos := range p.owned {
-		pos.polled.Offset, pos.processed.Offset = -1, -1
+	for _, pos := range p.positionByPartition {
+		pos.polledOffset.Offset, pos.processedOffset.Offset = -1, -1
 	}
 }
 

@@ -21,38 +21,38 @@ import (
 // stderrTailBytes is how much of the end of a client process's stderr is kept.
 const stderrTailBytes = 4 << 10
 
-// A Child is a handle to a started child process.
-type Child interface {
+// A ChildProcess is a handle to a started child process.
+type ChildProcess interface {
 	Signal(s syscall.Signal) error
 	// Wait waits for the process to exit. The process has exited once its output is closed.
 	Wait() error
 }
 
-// A Launcher starts a process with the path of a plan file as its last argument, and kills it when
-// ctx is done. It returns the process's standard input and output, and copies its standard error to
-// stderr.
-type Launcher func(ctx context.Context, file string, stderr io.Writer) (child Child, in io.WriteCloser, out io.Reader, err error)
+// A ProcessLauncher starts a client process with the path of its configuration file as the last
+// argument, and kills the process when ctx is done. It returns the process's standard input and
+// output, and copies its standard error to stderr.
+type ProcessLauncher func(ctx context.Context, file string, stderr io.Writer) (child ChildProcess, in io.WriteCloser, out io.Reader, err error)
 
 // A Process is the parent's handle to a client process. It is safe for concurrent use.
 type Process struct {
-	name   string
-	child  Child
-	stderr *tailBuffer
-	ready  chan struct{} // closed when the process reports that it is ready
-	exited chan struct{} // closed when the process has exited
-	err    error         // exit error; set before exited is closed
+	name    string
+	child   ChildProcess
+	stderr  *tailBuffer
+	ready   chan struct{} // closed when the process reports that it is ready
+	exited  chan struct{} // closed when the process has exited
+	exitErr error         // exit error; set before exited is closed
 
-	joined atomic.Bool
+	hasJoinedGroup atomic.Bool
 
-	mutex    sync.Mutex // guards commands and killed
-	commands io.WriteCloser
-	killed   bool
+	mutex       sync.Mutex // guards commands and killed
+	commandPipe io.WriteCloser
+	killed      bool
 }
 
 // CommandLauncher returns a Launcher that runs a local command, such as {"kafkasim",
 // "client-process"}. The child exits when the parent does.
-func CommandLauncher(argv []string) Launcher {
-	return func(ctx context.Context, file string, stderr io.Writer) (Child, io.WriteCloser, io.Reader, error) {
+func CommandLauncher(argv []string) ProcessLauncher {
+	return func(ctx context.Context, file string, stderr io.Writer) (ChildProcess, io.WriteCloser, io.Reader, error) {
 		if len(argv) == 0 {
 			return nil, nil, nil, errors.New("no command to start client processes with")
 		}
@@ -68,18 +68,18 @@ func CommandLauncher(argv []string) Launcher {
 		if err != nil {
 			return nil, nil, nil, err
 		}
-		return localChild{c}, in, out, c.Start()
+		return localChildProcess{c}, in, out, c.Start()
 	}
 }
 
-// A localChild is a Child that runs on the local host.
-type localChild struct{ *exec.Cmd }
+// A localChildProcess is a Child that runs on the local host.
+type localChildProcess struct{ *exec.Cmd }
 
 // Signal implements Child.
-func (c localChild) Signal(s syscall.Signal) error { return c.Process.Signal(s) }
+func (c localChildProcess) Signal(s syscall.Signal) error { return c.Process.Signal(s) }
 
-// Start launches a client process for a plan.
-func Start(ctx context.Context, launch Launcher, p Plan) (*Process, error) {
+// Start writes the configuration of a client process to a file and launches the process.
+func Start(ctx context.Context, launch ProcessLauncher, p ClientProcessConfig) (*Process, error) {
 	if err := p.validate(); err != nil {
 		return nil, err
 	}
@@ -93,24 +93,24 @@ func Start(ctx context.Context, launch Launcher, p Plan) (*Process, error) {
 	}
 	var out io.Reader
 	var err error
-	proc.child, proc.commands, out, err = launch(ctx, file, proc.stderr)
+	proc.child, proc.commandPipe, out, err = launch(ctx, file, proc.stderr)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("load: start %s: %w", proc.name, err), os.Remove(file))
 	}
-	go proc.monitor(out, file)
+	go proc.readStatusUntilExit(out, file)
 	return proc, nil
 }
 
-// monitor reads the child's status lines until it exits, then records its exit error and removes
-// the plan file.
-func (p *Process) monitor(out io.Reader, file string) {
+// readStatusUntilExit reads the child's status lines until it exits, then stores its exit error and
+// removes its configuration file.
+func (p *Process) readStatusUntilExit(out io.Reader, file string) {
 	lines, ready := bufio.NewScanner(out), sync.OnceFunc(func() { close(p.ready) })
 	for lines.Scan() {
 		switch lines.Text() {
 		case statusReady:
 			ready()
-		case statusJoined:
-			p.joined.Store(true)
+		case statusJoinedGroup:
+			p.hasJoinedGroup.Store(true)
 		}
 	}
 	_, _ = io.Copy(io.Discard, out) // drain the output until the child exits
@@ -120,10 +120,10 @@ func (p *Process) monitor(out io.Reader, file string) {
 	if p.killed {
 		err = nil
 	}
-	_ = p.commands.Close() // usually already closed by Wait
+	_ = p.commandPipe.Close() // usually already closed by Wait
 	p.mutex.Unlock()
 	if err != nil {
-		p.err = fmt.Errorf("load: %s ended: %w%s", p.name, err, p.stderr.errorSuffix())
+		p.exitErr = fmt.Errorf("load: %s ended: %w%s", p.name, err, p.stderr.errorSuffix())
 	}
 	close(p.exited)
 }
@@ -139,8 +139,8 @@ func (p *Process) WaitReady(ctx context.Context) error {
 	case <-p.ready:
 		return nil
 	case <-p.exited:
-		if p.err != nil {
-			return p.err
+		if p.exitErr != nil {
+			return p.exitErr
 		}
 		return fmt.Errorf("load: %s ended before it was ready%s", p.name, p.stderr.errorSuffix())
 	case <-ctx.Done():
@@ -153,12 +153,12 @@ func (p *Process) WaitReady(ctx context.Context) error {
 func (p *Process) Wait(ctx context.Context) error {
 	select {
 	case <-p.exited:
-		return p.err
+		return p.exitErr
 	default:
 	}
 	select {
 	case <-p.exited:
-		return p.err
+		return p.exitErr
 	case <-ctx.Done():
 		return fmt.Errorf("load: %s has not ended: %w", p.name, ctx.Err())
 	}
@@ -174,8 +174,8 @@ func (p *Process) IsReady() bool {
 	}
 }
 
-// HasJoined reports whether a consumer has received an assignment, even an empty one.
-func (p *Process) HasJoined() bool { return p.joined.Load() }
+// HasJoinedGroup reports whether a consumer has received an assignment, even an empty one.
+func (p *Process) HasJoinedGroup() bool { return p.hasJoinedGroup.Load() }
 
 // HasExited reports whether the process has exited.
 func (p *Process) HasExited() bool {
@@ -192,16 +192,16 @@ func (p *Process) Kill() (time.Time, error) {
 	p.mutex.Lock()
 	p.killed = true
 	p.mutex.Unlock()
-	return p.signal(syscall.SIGKILL)
+	return p.sendSignal(syscall.SIGKILL)
 }
 
 // Pause suspends the process with SIGSTOP. Its connections stay open.
-func (p *Process) Pause() (time.Time, error) { return p.signal(syscall.SIGSTOP) }
+func (p *Process) Pause() (time.Time, error) { return p.sendSignal(syscall.SIGSTOP) }
 
 // Resume continues a paused process with SIGCONT.
-func (p *Process) Resume() (time.Time, error) { return p.signal(syscall.SIGCONT) }
+func (p *Process) Resume() (time.Time, error) { return p.sendSignal(syscall.SIGCONT) }
 
-func (p *Process) signal(s syscall.Signal) (time.Time, error) {
+func (p *Process) sendSignal(s syscall.Signal) (time.Time, error) {
 	err := p.child.Signal(s)
 	at := time.Now()
 	if err != nil {
@@ -210,10 +210,10 @@ func (p *Process) signal(s syscall.Signal) (time.Time, error) {
 	return at, nil
 }
 
-// Leave asks the process to shut down gracefully and returns without waiting. A producer stops
-// generating records and flushes. A consumer finishes its current poll, commits and leaves its
-// group.
-func (p *Process) Leave() error { return p.sendCommand(controlCommand{Leave: true}) }
+// RequestShutdown asks the process to shut down gracefully and returns without waiting. A producer
+// stops generating records and flushes. A consumer finishes its current poll, commits and leaves
+// its group.
+func (p *Process) RequestShutdown() error { return p.sendCommand(controlCommand{ShutDown: true}) }
 
 // SetSlowdown multiplies the scenario's processing time by factor for every record started from now
 // on.
@@ -221,7 +221,7 @@ func (p *Process) SetSlowdown(factor float64) error {
 	if factor <= 0 {
 		return fmt.Errorf("load: processing cannot take %g times as long", factor)
 	}
-	return p.sendCommand(controlCommand{Slowdown: factor})
+	return p.sendCommand(controlCommand{SlowdownFactor: factor})
 }
 
 // SetServiceFault sets the slowdown and error rate of a service instance.
@@ -236,7 +236,7 @@ func (p *Process) sendCommand(o controlCommand) error {
 	}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if _, err := p.commands.Write(append(line, '\n')); err != nil {
+	if _, err := p.commandPipe.Write(append(line, '\n')); err != nil {
 		return fmt.Errorf("load: %s: %w%s", p.name, err, p.stderr.errorSuffix())
 	}
 	return nil

@@ -13,9 +13,9 @@ import (
 )
 
 // startChildProcess runs the test binary as a separate client process; see TestMain.
-func startChildProcess(t *testing.T, p Plan) *Process {
+func startChildProcess(t *testing.T, p ClientProcessConfig) *Process {
 	t.Helper()
-	t.Setenv(childEnvVar, "yes")
+	t.Setenv(childProcessEnvVar, "yes")
 	proc, err := Start(t.Context(), CommandLauncher([]string{os.Args[0]}), p)
 	if err != nil {
 		t.Fatal(err)
@@ -24,7 +24,7 @@ func startChildProcess(t *testing.T, p Plan) *Process {
 	return proc
 }
 
-func pidOf(p *Process) int { return p.child.(localChild).Process.Pid }
+func pidOf(p *Process) int { return p.child.(localChildProcess).Process.Pid }
 
 func timeoutContext(t *testing.T) context.Context {
 	t.Helper()
@@ -34,21 +34,22 @@ func timeoutContext(t *testing.T) context.Context {
 }
 
 // TestKilledProcessLeavesCompleteJournal kills a consumer and a producer while they are working.
-// Their journals must have no gaps, and every record in the Kafka log must have a Sent entry.
+// Their journals must have no gaps, and every record in the Kafka log must have a RecordSent
+// journal entry.
 func TestKilledProcessLeavesCompleteJournal(t *testing.T) {
 	c := startFakeCluster(t)
 	spec := specWithClients(t, `producers:
   - {name: playback, topic: events, instances: 2, rate: 2000/s, record_size: 100 B, client: franz-go, config: {acks: 1}}
 `+consumerGroupYAML("config: {auto.commit.interval.ms: 200}", "time: 0.1 ms"))
-	produce := newPlan(t, spec, c, journal.RoleProducer)
-	consume := newPlan(t, spec, c, journal.RoleConsumer)
+	produce := newTestProcessConfig(t, spec, c, journal.RoleProducer)
+	consume := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 	producer, consumer := startChildProcess(t, produce), startChildProcess(t, consume)
 	for _, p := range []*Process{producer, consumer} {
 		if err := p.WaitReady(timeoutContext(t)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	waitForJournal(t, consume.Journal, "the member works", atLeast(500, journal.Processed))
+	waitForJournal(t, consume.Journal, "the member works", hasAtLeastEntries(500, journal.RecordProcessed))
 	for _, p := range []*Process{producer, consumer} {
 		if _, err := p.Kill(); err != nil {
 			t.Fatal(err)
@@ -63,9 +64,9 @@ func TestKilledProcessLeavesCompleteJournal(t *testing.T) {
 	sent := map[journal.RecordID]bool{}
 	for _, e := range readJournal(t, produce.Journal).Entries {
 		switch e.Kind { //nolint:exhaustive // the others do not matter here
-		case journal.Sent:
-			sent[e.ID] = true
-		case journal.Ended, journal.Leaving:
+		case journal.RecordSent:
+			sent[e.RecordID] = true
+		case journal.ShutdownCompleted, journal.ShutdownRequested:
 			t.Errorf("%+v of a process that was killed", e)
 		}
 	}
@@ -76,14 +77,14 @@ func TestKilledProcessLeavesCompleteJournal(t *testing.T) {
 	}
 	next := map[int32]int64{}
 	for _, e := range readJournal(t, consume.Journal).Entries {
-		if e.Kind == journal.Processed {
+		if e.Kind == journal.RecordProcessed {
 			if e.Offset != next[e.Partition] {
 				t.Errorf("%+v, want the offset %d", e, next[e.Partition])
 			}
 			next[e.Partition] = e.Offset + 1
 		}
 	}
-	for _, p := range []Plan{produce, consume} {
+	for _, p := range []ClientProcessConfig{produce, consume} {
 		if _, err := os.Stat(p.Journal + ".plan"); !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("the plan is left over: %v", err)
 		}
@@ -96,40 +97,40 @@ func TestPausedProcessStopsAndResumes(t *testing.T) {
 	c := startFakeCluster(t)
 	produceRecords(t, c, 600)
 	spec := specWithClients(t, consumerGroupYAML("config: {max.poll.records: 10}", "time: 10 ms"))
-	p := newPlan(t, spec, c, journal.RoleConsumer)
+	p := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 	proc := startChildProcess(t, p)
-	waitForJournal(t, p.Journal, "the member works", atLeast(20, journal.Processed))
+	waitForJournal(t, p.Journal, "the member works", hasAtLeastEntries(20, journal.RecordProcessed))
 	if _, err := proc.Pause(); err != nil {
 		t.Fatal(err)
 	}
 	time.Sleep(50 * time.Millisecond) // wait for the signal to be delivered
-	before := countEntries(readJournal(t, p.Journal).Entries, journal.Processed)
+	before := countEntries(readJournal(t, p.Journal).Entries, journal.RecordProcessed)
 	time.Sleep(300 * time.Millisecond)
-	if after := countEntries(readJournal(t, p.Journal).Entries, journal.Processed); after != before {
+	if after := countEntries(readJournal(t, p.Journal).Entries, journal.RecordProcessed); after != before {
 		t.Errorf("%d records were processed by a frozen process", after-before)
 	}
 	if _, err := proc.Resume(); err != nil {
 		t.Fatal(err)
 	}
-	waitForJournal(t, p.Journal, "the member goes on", atLeast(before+50, journal.Processed))
+	waitForJournal(t, p.Journal, "the member goes on", hasAtLeastEntries(before+50, journal.RecordProcessed))
 	if err := proc.SetSlowdown(0.01); err != nil {
 		t.Fatal(err)
 	}
-	waitForJournal(t, p.Journal, "all is done", atLeast(600, journal.Processed))
+	waitForJournal(t, p.Journal, "all is done", hasAtLeastEntries(600, journal.RecordProcessed))
 	if err := proc.SetSlowdown(0); err == nil {
 		t.Error("processing takes no time at all")
 	}
-	if err := proc.Leave(); err != nil {
+	if err := proc.RequestShutdown(); err != nil {
 		t.Fatal(err)
 	}
 	if err := proc.Wait(timeoutContext(t)); err != nil {
 		t.Fatal(err)
 	}
-	if err := proc.Leave(); err == nil {
+	if err := proc.RequestShutdown(); err == nil {
 		t.Error("a process that has left was told to leave")
 	}
 	f := readJournal(t, p.Journal)
-	if f.Entries[len(f.Entries)-1].Kind != journal.Ended || f.Header.PID != pidOf(proc) {
+	if f.Entries[len(f.Entries)-1].Kind != journal.ShutdownCompleted || f.Header.PID != pidOf(proc) {
 		t.Errorf("process %d: the journal of %d ends with %+v", pidOf(proc), f.Header.PID, f.Entries[len(f.Entries)-1])
 	}
 }
@@ -139,12 +140,12 @@ func TestPausedProcessStopsAndResumes(t *testing.T) {
 func TestChildExitsWhenStdinCloses(t *testing.T) {
 	c := startFakeCluster(t)
 	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms"))
-	p := newPlan(t, spec, c, journal.RoleConsumer)
+	p := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 	proc := startChildProcess(t, p)
 	if err := proc.WaitReady(timeoutContext(t)); err != nil {
 		t.Fatal(err)
 	}
-	if err := proc.commands.Close(); err != nil {
+	if err := proc.commandPipe.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if err := proc.Wait(timeoutContext(t)); err == nil || !strings.Contains(err.Error(), errParentGone.Error()) {
@@ -158,8 +159,8 @@ func TestChildExitsWhenStdinCloses(t *testing.T) {
 func TestProcessEndsWhenContextIsCanceled(t *testing.T) {
 	c := startFakeCluster(t)
 	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms"))
-	p := newPlan(t, spec, c, journal.RoleConsumer)
-	t.Setenv(childEnvVar, "yes")
+	p := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
+	t.Setenv(childProcessEnvVar, "yes")
 	ctx, cancel := context.WithCancel(t.Context())
 	proc, err := Start(ctx, CommandLauncher([]string{os.Args[0]}), p)
 	if err != nil {
@@ -177,8 +178,8 @@ func TestProcessEndsWhenContextIsCanceled(t *testing.T) {
 func TestProcessStartFailuresAreReported(t *testing.T) {
 	c := startFakeCluster(t)
 	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms"))
-	p := newPlan(t, spec, c, journal.RoleConsumer)
-	t.Setenv(childEnvVar, "yes")
+	p := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
+	t.Setenv(childProcessEnvVar, "yes")
 	if _, err := Start(t.Context(), CommandLauncher(nil), p); err == nil {
 		t.Error("a process without a command was started")
 	}
@@ -200,7 +201,7 @@ func TestProcessStartFailuresAreReported(t *testing.T) {
 			t.Errorf("a process over another one's journal: %v, want its own words", err)
 		}
 	}
-	silent, err := Start(t.Context(), CommandLauncher([]string{"sh", "-c", "exec sleep 30"}), newPlan(t, spec, c, journal.RoleConsumer))
+	silent, err := Start(t.Context(), CommandLauncher([]string{"sh", "-c", "exec sleep 30"}), newTestProcessConfig(t, spec, c, journal.RoleConsumer))
 	if err == nil {
 		short, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 		defer cancel()
@@ -220,7 +221,7 @@ func TestProcessStartFailuresAreReported(t *testing.T) {
 func TestMalformedCommandEndsProcessWithError(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
-	r := startInProcess(t, newPlan(t, specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms")), c, journal.RoleConsumer))
+	r := startInProcessClient(t, newTestProcessConfig(t, specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms")), c, journal.RoleConsumer))
 	r.sendCommand("stop it")
 	if err := <-r.done; err == nil || !strings.Contains(err.Error(), "stop it") {
 		t.Errorf("the process ended with %v", err)

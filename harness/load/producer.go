@@ -27,52 +27,52 @@ const (
 // A producerInstance is one instance of a producer: a Kafka client and the records that the
 // scenario schedules for it.
 type producerInstance struct {
-	*runner
-	spec          *scenario.Producer
-	index         int
-	client        *kgo.Client
-	source        *recordSource
-	noiseFraction float64 // incompressible fraction of each value
-	probe         *kgo.Record
-	skippedCount  uint64 // records that were due before this incarnation started
-	sentCount     uint64 // records passed to the client
-	blocked       blockedTime
-	inFlight      sync.WaitGroup // records sent but not yet acknowledged or failed
-	txnDeadline   int64          // Unix ns at which to commit the open transaction; 0 if none is open
-	sleeper       preciseSleeper // paces the load generator
+	*clientRunner
+	spec                       *scenario.Producer
+	instanceIndex              int
+	client                     *kgo.Client
+	source                     *recordSource
+	incompressibleFraction     float64 // fraction of each record value that is random bytes
+	metadataProbeRecord        *kgo.Record
+	recordsMissedBeforeRestart uint64 // records that were scheduled before this process was restarted
+	sentCount                  uint64 // records passed to the client
+	produceBlockedTime         blockedTimeTracker
+	inFlight                   sync.WaitGroup // records sent but not yet acknowledged or failed
+	commitDeadlineNanos        int64          // Unix ns at which to commit the open transaction; 0 if none is open
+	sleeper                    preciseSleeper // paces the load generator
 }
 
 // runProducer runs a producer process, which hosts all instances of one producer.
-func (r *runner) runProducer(ctx context.Context) error {
+func (r *clientRunner) runProducer(ctx context.Context) error {
 	startedAt := nowNanos()
-	spec := &r.plan.Spec.Producers[r.plan.Index]
+	spec := &r.processConfig.Spec.Producers[r.processConfig.Index]
 	instances := make([]*producerInstance, spec.Instances)
-	recordSources := newRecordSources(r.plan.Spec, r.plan.Index, r.plan.Seed)
+	recordSources := newRecordSources(r.processConfig.Spec, r.processConfig.Index, r.processConfig.Seed)
 	for i := range instances {
 		instances[i] = &producerInstance{
-			runner: r, spec: spec, index: i, source: recordSources[i], probe: &kgo.Record{},
-			noiseFraction: noiseFractionFor(spec),
+			clientRunner: r, spec: spec, instanceIndex: i, source: recordSources[i], metadataProbeRecord: &kgo.Record{},
+			incompressibleFraction: incompressibleFractionFor(spec),
 		}
 		if err := instances[i].createClient(); err != nil {
 			return fmt.Errorf("load: producer %s: %w", spec.Name, err)
 		}
 	}
-	defer closeAllWithTimeout(instances)
+	defer closeProducersWithTimeout(instances)
 	go r.warmUpAndSignalReady(ctx, instances)
 
 	var generating sync.WaitGroup
 	quit := r.quitChannel(ctx)
 	for _, in := range instances {
-		generating.Go(func() { in.generate(startedAt, quit) })
+		generating.Go(func() { in.generateRecords(startedAt, quit) })
 	}
 	select {
 	case <-r.shutdownRequested:
 	case <-ctx.Done():
 		return nil
 	}
-	r.recordNow(r.meter.usageEntry())
-	r.recordNow(journal.Entry{Kind: journal.Leaving})
-	flushAll(ctx, instances)
+	r.journalWithCurrentTime(r.resourceMeter.resourceUsageEntry())
+	r.journalWithCurrentTime(journal.Entry{Kind: journal.ShutdownRequested})
+	flushAllProducers(ctx, instances)
 	if spec.Config.Transactional {
 		generating.Wait() // let the generators commit their last transactions
 	}
@@ -82,7 +82,7 @@ func (r *runner) runProducer(ctx context.Context) error {
 	generating.Wait()
 	for _, in := range instances {
 		in.inFlight.Wait() // closing the client fails its buffered records
-		in.recordEnded()
+		in.journalShutdownCompleted()
 	}
 	return nil
 }
@@ -92,18 +92,18 @@ func (r *runner) runProducer(ctx context.Context) error {
 func (in *producerInstance) createClient() error {
 	s, err := in.buildOptions()
 	if err == nil && in.journal == nil {
-		err = in.runner.createJournal(s.notes)
+		err = in.clientRunner.createJournal(s.descriptionByName)
 	}
 	if err == nil {
-		in.client, err = kgo.NewClient(append(s.options, kgo.WithHooks(&in.meter))...)
+		in.client, err = kgo.NewClient(append(s.options, kgo.WithHooks(&in.resourceMeter))...)
 	}
 	return err
 }
 
-// warmUpAndSignalReady connects every instance to the cluster and then reports the process as
-// ready. In the first incarnation this happens before the load starts. After a restart, records do
-// not wait for it; the client buffers them meanwhile.
-func (r *runner) warmUpAndSignalReady(ctx context.Context, instances []*producerInstance) {
+// warmUpAndSignalReady connects every producer instance to the cluster and then reports the process
+// as ready. On the first start, this happens before the load begins. After a restart, records are
+// generated at once and the client buffers them until it is connected.
+func (r *clientRunner) warmUpAndSignalReady(ctx context.Context, instances []*producerInstance) {
 	for _, in := range instances {
 		for in.warmUp(ctx) != nil {
 			select {
@@ -113,7 +113,7 @@ func (r *runner) warmUpAndSignalReady(ctx context.Context, instances []*producer
 			}
 		}
 	}
-	r.recordNow(journal.Entry{Kind: journal.Ready})
+	r.journalWithCurrentTime(journal.Entry{Kind: journal.ClientReady})
 	r.reportStatus(statusReady)
 }
 
@@ -130,36 +130,37 @@ func (in *producerInstance) warmUp(ctx context.Context) error {
 			return err
 		}
 	}
-	if in.spec.Config.Transactional { // the probe cannot be produced outside a transaction
+	if in.spec.Config.Transactional { // skip the metadata probe record, which would need a transaction
 		return in.client.EnsureProduceConnectionIsOpen(ctx)
 	}
-	// Producing the probe loads the topic metadata; the partitioner then rejects the record.
+	// Produce a probe record to make the client load the topic metadata. The partitioner rejects
+	// the probe, so it never reaches a broker.
 	done := make(chan error, 1)
-	in.client.Produce(ctx, in.probe, func(_ *kgo.Record, err error) { done <- err })
+	in.client.Produce(ctx, in.metadataProbeRecord, func(_ *kgo.Record, err error) { done <- err })
 	if err := <-done; ctx.Err() != nil {
 		return err
 	}
 	return in.client.EnsureProduceConnectionIsOpen(ctx)
 }
 
-// generate passes each record to the client at its scheduled time.
-func (in *producerInstance) generate(startedAt int64, quit <-chan struct{}) {
+// generateRecords passes each record to the client at its scheduled time.
+func (in *producerInstance) generateRecords(startedAt int64, quit <-chan struct{}) {
 	defer in.sleeper.close()
 	defer in.commitTransaction()
 	for o, more := in.source.next(); more; o, more = in.source.next() {
-		due := in.plan.unixNanosAt(o.at)
-		if in.spec.Arrivals == scenario.AfterAck {
+		due := in.processConfig.unixNanosAt(o.dueAt)
+		if in.spec.Arrivals == scenario.SendAfterAck {
 			in.inFlight.Wait()
-			if due = max(due, nowNanos()); due >= in.plan.unixNanosAt(in.plan.Spec.Duration) {
+			if due = max(due, nowNanos()); due >= in.processConfig.unixNanosAt(in.processConfig.Spec.Duration) {
 				return
 			}
 		}
-		if in.plan.Life > 0 && due < startedAt {
-			in.skippedCount++
+		if in.processConfig.Life > 0 && due < startedAt {
+			in.recordsMissedBeforeRestart++
 			continue
 		}
-		id := journal.RecordID{Producer: uint16(in.plan.Index), Instance: uint16(in.index), Sequence: o.sequence}
-		value := EncodeValue(id, due, valueSize(o.size, len(o.key)), in.noiseFraction)
+		id := journal.RecordID{ProducerIndex: uint16(in.processConfig.Index), InstanceIndex: uint16(in.instanceIndex), Sequence: o.sequence}
+		value := EncodeRecordValue(id, due, valueLengthForRecordSize(o.sizeBytes, len(o.key)), in.incompressibleFraction)
 		if !in.waitUntilDue(due, quit) || in.isShuttingDown() || in.journal.Err() != nil {
 			in.skipOverdueRecords(o)
 			return
@@ -172,8 +173,8 @@ func (in *producerInstance) generate(startedAt int64, quit <-chan struct{}) {
 // waitUntilDue sleeps until a record is due, committing any transaction whose deadline comes first.
 // It returns false if quit is closed.
 func (in *producerInstance) waitUntilDue(due int64, quit <-chan struct{}) bool {
-	for in.txnDeadline > 0 && in.txnDeadline <= max(due, nowNanos()) {
-		if !in.sleeper.sleepUntil(in.txnDeadline, quit) {
+	for in.commitDeadlineNanos > 0 && in.commitDeadlineNanos <= max(due, nowNanos()) {
+		if !in.sleeper.sleepUntil(in.commitDeadlineNanos, quit) {
 			return false
 		}
 		in.commitTransaction()
@@ -185,7 +186,7 @@ func (in *producerInstance) waitUntilDue(due int64, quit <-chan struct{}) bool {
 // commitTransaction commits the open transaction, if any. Records that become due meanwhile are
 // delayed.
 func (in *producerInstance) commitTransaction() {
-	if in.txnDeadline == 0 {
+	if in.commitDeadlineNanos == 0 {
 		return
 	}
 	called := nowNanos()
@@ -198,41 +199,41 @@ func (in *producerInstance) commitTransaction() {
 	if err != nil {
 		_, _ = fmt.Fprintf(in.stderr, "a transaction did not end: %v\n", err)
 	}
-	in.txnDeadline = 0
-	in.blocked.add(called, nowNanos())
+	in.commitDeadlineNanos = 0
+	in.produceBlockedTime.add(called, nowNanos())
 }
 
 // beginTransaction begins a transaction if the producer is transactional and none is open.
 func (in *producerInstance) beginTransaction() {
-	if !in.spec.Config.Transactional || in.txnDeadline > 0 {
+	if !in.spec.Config.Transactional || in.commitDeadlineNanos > 0 {
 		return
 	}
 	if err := in.client.BeginTransaction(); err != nil {
 		_, _ = fmt.Fprintf(in.stderr, "a transaction did not begin: %v\n", err)
 	}
-	in.txnDeadline = nowNanos() + int64(in.spec.CommitEvery)
+	in.commitDeadlineNanos = nowNanos() + int64(in.spec.CommitEvery)
 }
 
 // send passes a record to the client and returns once the client has accepted it. The result is
 // delivered on outcome, which must be nil or have buffer space.
 func (in *producerInstance) send(id journal.RecordID, due int64, record *kgo.Record, outcome chan<- error) {
-	e := journal.Entry{Kind: journal.Sent, ID: id, Topic: uint16(in.spec.Topic), ScheduledAt: due}
+	e := journal.Entry{Kind: journal.RecordSent, RecordID: id, TopicIndex: uint16(in.spec.Topic), ScheduledAt: due}
 	in.beginTransaction()
 	full := in.isBufferFull(record)
 	called := nowNanos()
-	e.At, e.GeneratorDelay = called, called-due-in.blocked.since(due)
+	e.At, e.LoadGeneratorDelayNanos = called, called-due-in.produceBlockedTime.blockedNanosSince(due)
 	in.journal.Append(e)
 	in.inFlight.Add(1)
 	in.client.Produce(context.Background(), record, func(record *kgo.Record, err error) {
 		defer in.inFlight.Done()
-		in.recordSendResult(id, due, record, err)
+		in.journalSendResult(id, due, record, err)
 		if outcome != nil {
 			outcome <- err
 		}
 	})
 	if full {
-		e.Kind, e.At, e.GeneratorDelay = journal.Buffered, nowNanos(), 0
-		in.blocked.add(called, e.At)
+		e.Kind, e.At, e.LoadGeneratorDelayNanos = journal.RecordBuffered, nowNanos(), 0
+		in.produceBlockedTime.add(called, e.At)
 		in.journal.Append(e)
 	}
 }
@@ -248,44 +249,47 @@ func (in *producerInstance) isBufferFull(record *kgo.Record) bool {
 		in.client.BufferedProduceBytes()+int64(len(record.Key)+len(record.Value)) > c.BufferMemory
 }
 
-// recordSendResult writes an Acked or Failed journal entry for a record.
-func (in *producerInstance) recordSendResult(id journal.RecordID, due int64, record *kgo.Record, err error) {
+// journalSendResult writes a RecordAcked or RecordFailed journal entry for a record.
+func (in *producerInstance) journalSendResult(id journal.RecordID, due int64, record *kgo.Record, err error) {
 	e := journal.Entry{
-		Kind: journal.Acked, At: nowNanos(), ID: id, Topic: uint16(in.spec.Topic), Partition: record.Partition,
+		Kind: journal.RecordAcked, At: nowNanos(), RecordID: id, TopicIndex: uint16(in.spec.Topic), Partition: record.Partition,
 		Offset: record.Offset, ScheduledAt: due,
 	}
 	switch {
 	case err != nil:
-		e.Kind, e.Code, e.Offset = journal.Failed, journalErrorCode(err), 0
+		e.Kind, e.ErrorCode, e.Offset = journal.RecordFailed, journalErrorCode(err), 0
 	case in.spec.Config.Acks == scenario.AcksNone:
 		e.Offset = -1
 	}
 	in.journal.Append(e)
 }
 
-func (in *producerInstance) topicName() string { return in.plan.Spec.Topics[in.spec.Topic].Name }
+func (in *producerInstance) topicName() string {
+	return in.processConfig.Spec.Topics[in.spec.Topic].Name
+}
 
-// skipOverdueRecords advances the source, starting at o, past the records that are already due but
-// will not be sent, so that the Ended journal entry counts them.
+// skipOverdueRecords runs at shutdown. It advances the record source past the records that are
+// already due but will never be sent, so that the ShutdownCompleted journal entry counts them as
+// unsent.
 func (in *producerInstance) skipOverdueRecords(o scheduledRecord) {
 	for more := true; more; o, more = in.source.next() {
-		if in.plan.unixNanosAt(o.at) > nowNanos() {
-			return // this record is not due before the shutdown
+		if in.processConfig.unixNanosAt(o.dueAt) > nowNanos() {
+			return // the remaining records are scheduled after the shutdown
 		}
 	}
 }
 
-// recordEnded writes the instance's final journal entry.
-func (in *producerInstance) recordEnded() {
-	first := in.skippedCount + in.sentCount
-	in.recordNow(journal.Entry{
-		Kind: journal.Ended, Topic: uint16(in.spec.Topic), Count: int32(in.source.nextSequence - first),
-		ID: journal.RecordID{Producer: uint16(in.plan.Index), Instance: uint16(in.index), Sequence: first},
+// journalShutdownCompleted writes the instance's final journal entry.
+func (in *producerInstance) journalShutdownCompleted() {
+	first := in.recordsMissedBeforeRestart + in.sentCount
+	in.journalWithCurrentTime(journal.Entry{
+		Kind: journal.ShutdownCompleted, TopicIndex: uint16(in.spec.Topic), Count: int32(in.source.nextSequence - first),
+		RecordID: journal.RecordID{ProducerIndex: uint16(in.processConfig.Index), InstanceIndex: uint16(in.instanceIndex), Sequence: first},
 	})
 }
 
-// flushAll flushes all clients, waiting at most flushTimeout.
-func flushAll(ctx context.Context, instances []*producerInstance) {
+// flushAllProducers flushes all clients, waiting at most flushTimeout.
+func flushAllProducers(ctx context.Context, instances []*producerInstance) {
 	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()
 	var flushing sync.WaitGroup
@@ -295,8 +299,8 @@ func flushAll(ctx context.Context, instances []*producerInstance) {
 	flushing.Wait()
 }
 
-// closeAllWithTimeout closes all clients, waiting at most closeTimeout.
-func closeAllWithTimeout(instances []*producerInstance) {
+// closeProducersWithTimeout closes all clients, waiting at most closeTimeout.
+func closeProducersWithTimeout(instances []*producerInstance) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

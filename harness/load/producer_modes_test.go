@@ -11,45 +11,45 @@ import (
 func TestTransactionalProducerCommitsAllRecords(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
-	p := newPlan(t, specWithClients(t, `producers: [{name: p, topic: events, rate: 300/s, record_size: 200 B, client: franz-go, transactions: {every: 100 ms}}]
+	p := newTestProcessConfig(t, specWithClients(t, `producers: [{name: p, topic: events, rate: 300/s, record_size: 200 B, client: franz-go, transactions: {every: 100 ms}}]
 `), c, journal.RoleProducer)
-	r := startInProcess(t, p)
+	r := startInProcessClient(t, p)
 	waitForJournal(t, p.Journal, "the load is over", func(entries []journal.Entry) bool {
-		return countEntries(entries, journal.Acked) > 0 && nowNanos() > p.unixNanosAt(p.Spec.Duration)
+		return countEntries(entries, journal.RecordAcked) > 0 && nowNanos() > p.unixNanosAt(p.Spec.Duration)
 	})
 	f := r.shutDown()
-	sent, read := countEntries(f.Entries, journal.Sent), 0
+	sent, read := countEntries(f.Entries, journal.RecordSent), 0
 	for _, records := range readCommittedRecords(t, c) {
 		read += len(records)
 	}
-	if countEntries(f.Entries, journal.Acked) != sent || read != sent || sent == 0 {
-		t.Errorf("%d records were sent, %d acknowledged, and %d can be read", sent, countEntries(f.Entries, journal.Acked), read)
+	if countEntries(f.Entries, journal.RecordAcked) != sent || read != sent || sent == 0 {
+		t.Errorf("%d records were sent, %d acknowledged, and %d can be read", sent, countEntries(f.Entries, journal.RecordAcked), read)
 	}
 }
 
-// TestAfterAckProducerHasOneRecordInFlight checks that a producer with after_ack arrivals sends
-// each record only after the previous one is acknowledged.
-func TestAfterAckProducerHasOneRecordInFlight(t *testing.T) {
+// TestSynchronousProducerHasOneRecordInFlight checks that a producer configured with "arrivals:
+// after_ack" sends each record only after the previous one is acknowledged.
+func TestSynchronousProducerHasOneRecordInFlight(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
-	p := newPlan(t, specWithClients(t, `producers: [{name: p, topic: events, arrivals: after_ack, record_size: 200 B, client: franz-go}]
+	p := newTestProcessConfig(t, specWithClients(t, `producers: [{name: p, topic: events, arrivals: after_ack, record_size: 200 B, client: franz-go}]
 `), c, journal.RoleProducer)
-	r := startInProcess(t, p)
+	r := startInProcessClient(t, p)
 	waitForJournal(t, p.Journal, "the load is over", func([]journal.Entry) bool { return nowNanos() > p.unixNanosAt(p.Spec.Duration) })
 	f := r.shutDown()
 	inFlight := 0
 	for _, e := range f.Entries {
 		switch e.Kind { //nolint:exhaustive // the others are no record's beginning or end
-		case journal.Sent:
+		case journal.RecordSent:
 			inFlight++
-		case journal.Acked, journal.Failed:
+		case journal.RecordAcked, journal.RecordFailed:
 			inFlight--
 		}
 		if inFlight > 1 {
 			t.Fatal("it has sent a record before the last one was acknowledged")
 		}
 	}
-	if n := countEntries(f.Entries, journal.Acked); n < 2 {
+	if n := countEntries(f.Entries, journal.RecordAcked); n < 2 {
 		t.Errorf("%d records were acknowledged, want one after the other", n)
 	}
 }

@@ -17,8 +17,8 @@ import (
 func (in *producerInstance) buildOptions() (*clientOptions, error) {
 	c := &in.spec.Config
 	s := &clientOptions{}
-	name := in.plan.entityName(in.index)
-	s.setCommon(&in.plan, ClientID(&in.spec.Config.Quota, name))
+	name := in.processConfig.simulatedClientName(in.instanceIndex)
+	s.setCommonOptions(&in.processConfig, ClientID(&in.spec.Config.Quota, name))
 	s.addScenarioSettingsNote(in.spec.Settings)
 	switch c.Acks {
 	case scenario.AcksNone:
@@ -29,7 +29,7 @@ func (in *producerInstance) buildOptions() (*clientOptions, error) {
 		s.set("RequiredAcks", "all", kgo.RequiredAcks(kgo.AllISRAcks()))
 	}
 	if c.Idempotence {
-		s.addNote("DisableIdempotentWrite", "false")
+		s.addJournalNote("DisableIdempotentWrite", "false")
 	} else {
 		s.set("DisableIdempotentWrite", true, kgo.DisableIdempotentWrite())
 		s.set("MaxProduceRequestsInflightPerBroker", c.MaxInFlight, kgo.MaxProduceRequestsInflightPerBroker(c.MaxInFlight))
@@ -52,13 +52,13 @@ func (in *producerInstance) buildOptions() (*clientOptions, error) {
 	s.set("DialTimeout", c.ConnectTimeout, kgo.DialTimeout(c.ConnectTimeout))
 	s.set("MetadataMinAge", c.MetadataMinAge, kgo.MetadataMinAge(c.MetadataMinAge))
 	s.set("MetadataMaxAge", c.MetadataMaxAge, kgo.MetadataMaxAge(c.MetadataMaxAge))
-	s.setRetryBackoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(in.plan.Seed, name, "back-off"))
-	if err := s.setCompression(compressionCodec(in.spec), noiseFractionFor(in.spec)); err != nil {
+	s.setRetryBackoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(in.processConfig.Seed, name, "back-off"))
+	if err := s.setCompression(compressionCodec(in.spec), incompressibleFractionFor(in.spec)); err != nil {
 		return nil, err
 	}
 	in.setPartitioner(s, name)
 	if c.Transactional {
-		id := settingValue(in.spec.Settings, "transactional.id") + "-" + strconv.Itoa(in.index)
+		id := settingValue(in.spec.Settings, "transactional.id") + "-" + strconv.Itoa(in.instanceIndex)
 		s.set("TransactionalID", id, kgo.TransactionalID(id))
 		s.set("TransactionTimeout", c.TransactionTimeout, kgo.TransactionTimeout(c.TransactionTimeout))
 	}
@@ -73,7 +73,7 @@ func compressionCodec(p *scenario.Producer) string {
 	return "snappy"
 }
 
-func (s *clientOptions) setCompression(name string, noise float64) error {
+func (s *clientOptions) setCompression(name string, incompressibleFraction float64) error {
 	var codec kgo.CompressionCodec
 	switch name {
 	case "none":
@@ -90,14 +90,15 @@ func (s *clientOptions) setCompression(name string, noise float64) error {
 		return fmt.Errorf("no compression %q", name)
 	}
 	s.set("ProducerBatchCompression", name, kgo.ProducerBatchCompression(codec))
-	s.addNote("value", fmt.Sprintf("%.1f %% of each value is noise, with which batches compress as the models assume", 100*noise))
+	s.addJournalNote("value", fmt.Sprintf("%.1f %% of each value is noise, with which batches compress as the models assume", 100*incompressibleFraction))
 	return nil
 }
 
-// noiseFractionFor returns the fraction of each value that must be random bytes for a producer's
-// batches to compress at the ratio that the models assume. Random bytes do not compress, and each
-// codec leaves a small residue from the rest of the value and from the headers.
-func noiseFractionFor(p *scenario.Producer) float64 {
+// incompressibleFractionFor returns the fraction of each record value that must be random bytes for
+// a producer's batches to compress at the ratio that the simulation assumes. The fraction is
+// slightly below that ratio, because the record headers and the zero padding still take a little
+// space after compression.
+func incompressibleFractionFor(p *scenario.Producer) float64 {
 	ratio := p.Config.CompressionRatio
 	if ratio == 1 {
 		return 1

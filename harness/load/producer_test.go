@@ -13,13 +13,13 @@ import (
 	"github.com/kafkasim/kafkasim/models/workload"
 )
 
-// scheduledTimesByID returns the scheduled Unix time, in nanoseconds, of every record of a plan's
-// producer.
-func scheduledTimesByID(p *Plan) map[journal.RecordID]int64 {
+// scheduledTimesByID returns the scheduled send time, in Unix nanoseconds, of every record of the
+// configured producer.
+func scheduledTimesByID(p *ClientProcessConfig) map[journal.RecordID]int64 {
 	all := map[journal.RecordID]int64{}
-	for i, instance := range ScheduledTimes(p.Spec, p.Index, p.Seed) {
+	for i, instance := range ScheduledSendTimes(p.Spec, p.Index, p.Seed) {
 		for k, at := range instance {
-			all[journal.RecordID{Producer: uint16(p.Index), Instance: uint16(i), Sequence: uint64(k)}] = p.unixNanosAt(at)
+			all[journal.RecordID{ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), Sequence: uint64(k)}] = p.unixNanosAt(at)
 		}
 	}
 	return all
@@ -34,12 +34,12 @@ func TestEveryRecordIsSentAckedAndInTheLog(t *testing.T) {
 			t.Parallel()
 			c := startFakeCluster(t)
 			spec := specWithClients(t, "producers:\n  - {name: playback, topic: events, instances: 2, rate: 1000/s, record_size: 1 KiB, client: franz-go, config: {acks: "+acks+"}}\n")
-			p := newPlan(t, spec, c, journal.RoleProducer)
+			p := newTestProcessConfig(t, spec, c, journal.RoleProducer)
 			want := scheduledTimesByID(&p)
-			r := startInProcess(t, p)
-			waitForJournal(t, p.Journal, "every record is acknowledged", atLeast(len(want), journal.Acked))
+			r := startInProcessClient(t, p)
+			waitForJournal(t, p.Journal, "every record is acknowledged", hasAtLeastEntries(len(want), journal.RecordAcked))
 			f := r.shutDown()
-			if got := f.Header.Notes["RequiredAcks"]; got != acks {
+			if got := f.Header.ClientSettings["RequiredAcks"]; got != acks {
 				t.Errorf("acks=%s, and the journal says %q", acks, got)
 			}
 			log := readCommittedRecords(t, c)
@@ -47,25 +47,25 @@ func TestEveryRecordIsSentAckedAndInTheLog(t *testing.T) {
 			acked := map[journal.RecordID]bool{}
 			for _, e := range f.Entries {
 				switch e.Kind { //nolint:exhaustive // the others do not matter here
-				case journal.Sent:
-					if e.ScheduledAt != want[e.ID] || e.At < e.ScheduledAt || sent[e.ID] || e.At-e.ScheduledAt != e.GeneratorDelay {
-						t.Errorf("sent %+v; it is meant for %d, once, and nothing blocked", e, want[e.ID])
+				case journal.RecordSent:
+					if e.ScheduledAt != want[e.RecordID] || e.At < e.ScheduledAt || sent[e.RecordID] || e.At-e.ScheduledAt != e.LoadGeneratorDelayNanos {
+						t.Errorf("sent %+v; it is meant for %d, once, and nothing blocked", e, want[e.RecordID])
 					}
-					sent[e.ID] = true
-				case journal.Acked:
-					at := log[e.ID]
-					if acked[e.ID] || !sent[e.ID] || len(at) != 1 || at[0].Partition != e.Partition || acks != "0" && at[0].Offset != e.Offset || acks == "0" && e.Offset != -1 {
+					sent[e.RecordID] = true
+				case journal.RecordAcked:
+					at := log[e.RecordID]
+					if acked[e.RecordID] || !sent[e.RecordID] || len(at) != 1 || at[0].Partition != e.Partition || acks != "0" && at[0].Offset != e.Offset || acks == "0" && e.Offset != -1 {
 						t.Errorf("acked %+v, in the log at %+v", e, at)
 					}
-					acked[e.ID] = true
-				case journal.Failed, journal.Buffered:
+					acked[e.RecordID] = true
+				case journal.RecordFailed, journal.RecordBuffered:
 					t.Errorf("%+v in a healthy run", e)
 				}
 			}
 			if len(sent) != len(want) || len(acked) != len(want) || len(log) != len(want) {
 				t.Errorf("%d offered, %d sent, %d acknowledged, %d in the log", len(want), len(sent), len(acked), len(log))
 			}
-			if n := countEntries(f.Entries, journal.Ended); n != 2 {
+			if n := countEntries(f.Entries, journal.ShutdownCompleted); n != 2 {
 				t.Errorf("%d instances ended, want 2", n)
 			}
 		})
@@ -82,7 +82,7 @@ func TestEncodedRecordSizeMatchesScenario(t *testing.T) {
 			if key != "" {
 				record.Key = []byte(key)
 			}
-			record.Value = EncodeValue(journal.RecordID{Sequence: 3}, 5, valueSize(size, len(key)), 1)
+			record.Value = EncodeRecordValue(journal.RecordID{Sequence: 3}, 5, valueLengthForRecordSize(size, len(key)), 1)
 			record.Length = int32(size)
 			if got := len(record.AppendTo(nil)); got > size || got < size-2 {
 				t.Errorf("a record of %d bytes with the key %q takes %d", size, key, got)
@@ -91,16 +91,16 @@ func TestEncodedRecordSizeMatchesScenario(t *testing.T) {
 	}
 }
 
-func TestKeyPartitioningMatchesModel(t *testing.T) {
+func TestKeysMapToSamePartitionsAsInSimulator(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
 	spec := specWithClients(t, `producers:
   - {name: playback, topic: events, rate: 1000/s, record_size: 100 B, keys: {count: 50, skew: 1}, client: franz-go, config: {acks: 1}}
 `)
-	p := newPlan(t, spec, c, journal.RoleProducer)
+	p := newTestProcessConfig(t, spec, c, journal.RoleProducer)
 	want := scheduledTimesByID(&p)
-	r := startInProcess(t, p)
-	waitForJournal(t, p.Journal, "every record is acknowledged", atLeast(len(want), journal.Acked))
+	r := startInProcessClient(t, p)
+	waitForJournal(t, p.Journal, "every record is acknowledged", hasAtLeastEntries(len(want), journal.RecordAcked))
 	r.shutDown()
 	source := newRecordSources(spec, 0, p.Seed)[0]
 	log := readCommittedRecords(t, c)
@@ -113,16 +113,16 @@ func TestKeyPartitioningMatchesModel(t *testing.T) {
 	}
 }
 
-// TestFullBufferBlocksWithoutCountingAsGeneratorDelay withholds produce responses until the
+// TestTimeBlockedOnFullBufferIsNotCountedAsLoadGeneratorDelay withholds produce responses until the
 // client's buffer is full. The journal must attribute the resulting delay to the blocked client,
 // not to the load generator.
-func TestFullBufferBlocksWithoutCountingAsGeneratorDelay(t *testing.T) {
+func TestTimeBlockedOnFullBufferIsNotCountedAsLoadGeneratorDelay(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
 	spec := specWithClients(t, `producers:
   - {name: playback, topic: events, rate: 500/s, record_size: 100 B, client: franz-go, config: {acks: 1}, client_options: {max_buffered_records: 20}}
 `)
-	p := newPlan(t, spec, c, journal.RoleProducer)
+	p := newTestProcessConfig(t, spec, c, journal.RoleProducer)
 	want := scheduledTimesByID(&p)
 	held := make(chan struct{})
 	c.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
@@ -130,33 +130,33 @@ func TestFullBufferBlocksWithoutCountingAsGeneratorDelay(t *testing.T) {
 		c.SleepControl(func() { <-held })
 		return nil, nil, false
 	})
-	r := startInProcess(t, p)
-	waitForJournal(t, p.Journal, "the buffer is full", atLeast(21, journal.Sent))
+	r := startInProcessClient(t, p)
+	waitForJournal(t, p.Journal, "the buffer is full", hasAtLeastEntries(21, journal.RecordSent))
 	time.Sleep(500 * time.Millisecond)
-	if n := countEntries(readJournal(t, p.Journal).Entries, journal.Sent); n != 21 {
+	if n := countEntries(readJournal(t, p.Journal).Entries, journal.RecordSent); n != 21 {
 		t.Errorf("%d records were handed over while a buffer of 20 was full", n)
 	}
 	close(held)
-	waitForJournal(t, p.Journal, "every record is acknowledged", atLeast(len(want), journal.Acked))
+	waitForJournal(t, p.Journal, "every record is acknowledged", hasAtLeastEntries(len(want), journal.RecordAcked))
 	f := r.shutDown()
 	admitted := map[journal.RecordID]int64{}
 	for _, e := range f.Entries {
-		if e.Kind == journal.Buffered {
-			admitted[e.ID] = e.At
+		if e.Kind == journal.RecordBuffered {
+			admitted[e.RecordID] = e.At
 		}
 	}
-	waited, blocked := 0, &blockedTime{}
+	waited, blocked := 0, &blockedTimeTracker{}
 	for _, e := range f.Entries {
 		switch e.Kind { //nolint:exhaustive // the others do not matter here
-		case journal.Sent:
-			if want := e.At - e.ScheduledAt - blocked.since(e.ScheduledAt); e.GeneratorDelay != want {
+		case journal.RecordSent:
+			if want := e.At - e.ScheduledAt - blocked.blockedNanosSince(e.ScheduledAt); e.LoadGeneratorDelayNanos != want {
 				t.Errorf("%+v: the generator is to blame for %d", e, want)
 			}
-			if e.At-e.ScheduledAt-e.GeneratorDelay > int64(100*time.Millisecond) {
+			if e.At-e.ScheduledAt-e.LoadGeneratorDelayNanos > int64(100*time.Millisecond) {
 				waited++
 			}
-			if admitted[e.ID] > 0 {
-				blocked.add(e.At, admitted[e.ID])
+			if admitted[e.RecordID] > 0 {
+				blocked.add(e.At, admitted[e.RecordID])
 			}
 		}
 	}
@@ -183,13 +183,13 @@ func TestFailedRecordsAreJournaledWithErrorCode(t *testing.T) {
 			spec := specWithClients(t, `producers:
   - {name: playback, topic: events, rate: 50/s, record_size: 100 B, client: franz-go, config: {acks: all}, client_options: {record_delivery_timeout: 1 s, metadata_min_age: 50 ms}}
 `)
-			p := newPlan(t, spec, c, journal.RoleProducer)
+			p := newTestProcessConfig(t, spec, c, journal.RoleProducer)
 			want := scheduledTimesByID(&p)
 			c.Fault(test.fault)
-			r := startInProcess(t, p)
-			waitForJournal(t, p.Journal, "every record has failed", atLeast(len(want), journal.Failed))
+			r := startInProcessClient(t, p)
+			waitForJournal(t, p.Journal, "every record has failed", hasAtLeastEntries(len(want), journal.RecordFailed))
 			for _, e := range r.shutDown().Entries {
-				if e.Kind == journal.Acked || e.Kind == journal.Failed && (e.Code != test.want || e.ScheduledAt != want[e.ID]) {
+				if e.Kind == journal.RecordAcked || e.Kind == journal.RecordFailed && (e.ErrorCode != test.want || e.ScheduledAt != want[e.RecordID]) {
 					t.Fatalf("%+v, want the code %d", e, test.want)
 				}
 			}
@@ -198,15 +198,15 @@ func TestFailedRecordsAreJournaledWithErrorCode(t *testing.T) {
 }
 
 // TestShutdownFailsBufferedAndCountsUnsentRecords shuts a producer down while the brokers do not
-// respond. Buffered records must fail with CodeClosed, and the Ended entry must count the records
-// that were never sent.
+// respond. Buffered records must fail with CodeClientClosed, and the final journal entry must count
+// the records that were never sent.
 func TestShutdownFailsBufferedAndCountsUnsentRecords(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
 	spec := specWithClients(t, `producers:
   - {name: playback, topic: events, rate: 200/s, record_size: 100 B, client: franz-go, config: {acks: 1}, client_options: {max_buffered_records: 20}}
 `)
-	p := newPlan(t, spec, c, journal.RoleProducer)
+	p := newTestProcessConfig(t, spec, c, journal.RoleProducer)
 	want := scheduledTimesByID(&p)
 	held := make(chan struct{})
 	defer close(held)
@@ -215,57 +215,58 @@ func TestShutdownFailsBufferedAndCountsUnsentRecords(t *testing.T) {
 		c.SleepControl(func() { <-held })
 		return nil, nil, false
 	})
-	r := startInProcess(t, p)
-	waitForJournal(t, p.Journal, "the buffer is full", atLeast(21, journal.Sent))
+	r := startInProcessClient(t, p)
+	waitForJournal(t, p.Journal, "the buffer is full", hasAtLeastEntries(21, journal.RecordSent))
 	new(preciseSleeper).sleepUntil(p.unixNanosAt(spec.Duration), nil)
 	f := r.shutDown()
 	for _, e := range f.Entries {
-		if e.Kind == journal.Failed && e.Code != journal.CodeClosed {
+		if e.Kind == journal.RecordFailed && e.ErrorCode != journal.CodeClientClosed {
 			t.Errorf("%+v, want closed", e)
 		}
 	}
 	last := f.Entries[len(f.Entries)-1]
-	if sent, failed := countEntries(f.Entries, journal.Sent), countEntries(f.Entries, journal.Failed); sent != 21 || failed != sent {
+	if sent, failed := countEntries(f.Entries, journal.RecordSent), countEntries(f.Entries, journal.RecordFailed); sent != 21 || failed != sent {
 		t.Errorf("%d records were handed over and %d of them failed, want 21", sent, failed)
 	}
-	if last.Kind != journal.Ended || last.ID.Sequence != 21 || int(last.Count) != len(want)-21 {
+	if last.Kind != journal.ShutdownCompleted || last.RecordID.Sequence != 21 || int(last.Count) != len(want)-21 {
 		t.Errorf("the last entry is %+v; %d records were offered and 21 handed over", last, len(want))
 	}
 }
 
-// TestRestartedProducerSkipsMissedRecords starts a second incarnation halfway through the scenario.
+// TestRestartedProducerSkipsMissedRecords restarts a producer halfway through the scenario. It must
+// skip the records that were due while it was down and send the later ones.
 func TestRestartedProducerSkipsMissedRecords(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
 	spec := specWithClients(t, `producers:
   - {name: playback, topic: events, instances: 2, rate: 400/s, record_size: 100 B, client: franz-go, config: {acks: 1}}
 `)
-	p := newPlan(t, spec, c, journal.RoleProducer)
+	p := newTestProcessConfig(t, spec, c, journal.RoleProducer)
 	p.Zero, p.Life = time.Now().Add(-time.Second), 1
 	began := nowNanos()
 	want := map[journal.RecordID]bool{}
 	for id, at := range scheduledTimesByID(&p) {
-		if at > began+int64(500*time.Millisecond) { // certainly due after the restart
+		if at > began+int64(500*time.Millisecond) { // this record is due well after the restart, so it must be sent
 			want[id] = true
 		}
 	}
-	r := startInProcess(t, p)
+	r := startInProcessClient(t, p)
 	new(preciseSleeper).sleepUntil(p.unixNanosAt(spec.Duration)+int64(100*time.Millisecond), nil)
 	f := r.shutDown()
 	for _, e := range f.Entries {
-		if e.Kind != journal.Sent {
+		if e.Kind != journal.RecordSent {
 			continue
 		}
 		if e.ScheduledAt < began {
 			t.Errorf("%+v came into being before this life", e)
 		}
-		delete(want, e.ID)
+		delete(want, e.RecordID)
 	}
 	if len(want) > 0 {
 		t.Errorf("%d records were not sent", len(want))
 	}
 	for _, e := range f.Entries {
-		if e.Kind == journal.Ended && e.Count != 0 {
+		if e.Kind == journal.ShutdownCompleted && e.Count != 0 {
 			t.Errorf("%+v: records are left after the load", e)
 		}
 	}

@@ -18,60 +18,61 @@ import (
 
 // A controlCommand is one JSON line that the parent writes to a client process's standard input.
 type controlCommand struct {
-	Leave    bool    `json:"leave,omitempty"`
-	Slowdown float64 `json:"slow,omitempty"` // processing time multiplier; 0 leaves it unchanged
+	ShutDown       bool    `json:"leave,omitempty"`
+	SlowdownFactor float64 `json:"slow,omitempty"` // processing time multiplier; 0 leaves it unchanged
 
-	ServiceFault *service.Degradation `json:"trouble,omitempty"` // for a service instance; nil leaves it unchanged
+	ServiceFault *service.Degradation `json:"trouble,omitempty"` // injected slowdown and error rate for a service instance; nil means no change
 }
 
-// Status lines that a client process prints: statusReady once it is connected, and statusJoined
+// Status lines that a client process prints: statusReady once it is connected, and statusJoinedGroup
 // whenever a consumer receives an assignment.
 const (
-	statusReady  = "ready"
-	statusJoined = "joined"
+	statusReady       = "ready"
+	statusJoinedGroup = "joined"
 )
 
 // errParentGone ends a client process whose parent has exited.
 var errParentGone = errors.New("load: whoever gave the commands is gone")
 
-// A runner holds the state of a client process, on the child's side.
-type runner struct {
-	plan         Plan
-	journal      *journal.Writer
-	reportStatus func(status string)
-	stderr       io.Writer // receives non-fatal errors
+// A clientRunner holds the state of a running client process. It exists in the child process; the
+// parent controls the child through a Process.
+type clientRunner struct {
+	processConfig ClientProcessConfig
+	journal       *journal.Writer
+	reportStatus  func(status string)
+	stderr        io.Writer // receives non-fatal errors
 
-	shutdownRequested chan struct{} // closed when a graceful shutdown is requested
-	shutdownOnce      sync.Once
-	slowdownBits      atomic.Uint64 // float64 bits of the processing time multiplier
-	serviceFault      atomic.Pointer[service.Degradation]
-	meter             usageMeter
+	shutdownRequested  chan struct{} // closed when a graceful shutdown is requested
+	shutdownOnce       sync.Once
+	slowdownFactorBits atomic.Uint64 // float64 bits of the processing time multiplier
+	serviceFault       atomic.Pointer[service.Degradation]
+	resourceMeter      resourceUsageMeter
 }
 
-// Main is the entry point of a client process. It runs the plan stored in file, prints status lines
-// to out and writes non-fatal errors to stderr.
+// Main is the entry point of a client process. It runs the client that the given configuration file
+// describes, prints status lines to out and writes non-fatal errors to stderr.
 func Main(ctx context.Context, file string, commands io.Reader, out, stderr io.Writer) error {
-	p, err := readPlan(file)
+	p, err := readProcessConfig(file)
 	if err != nil {
 		return err
 	}
 	debug.SetGCPercent(clientGCPercent)
-	return run(ctx, p, commands, stderr, func(status string) { _, _ = fmt.Fprintln(out, status) }) // a dead parent is detected by EOF on commands
+	return runClientProcess(ctx, p, commands, stderr, func(status string) { _, _ = fmt.Fprintln(out, status) }) // ignore write errors: EOF on the command input detects a dead parent
 }
 
-// clientGCPercent trades a few megabytes for fewer garbage collections. A client process has a
-// small heap and shares two cores with the cluster.
+// clientGCPercent is the GOGC value of a client process. It trades a few megabytes for fewer
+// garbage collections, because the process has a small heap and shares two cores with the cluster.
 const clientGCPercent = 400
 
-// run executes a client plan until it receives a leave command, and returns after a graceful
-// shutdown. If ctx is done or commands reaches EOF first, it returns without a graceful shutdown.
-// If commands is nil, only ctx stops it.
-func run(ctx context.Context, p Plan, commands io.Reader, stderr io.Writer, reportStatus func(status string)) error {
+// runClientProcess runs a client until it reads a shutdown command, and returns after a graceful
+// shutdown. If ctx is done or the command input reaches EOF first, it returns without a graceful
+// shutdown. If commands is nil, only ctx stops it.
+func runClientProcess(ctx context.Context, p ClientProcessConfig, commands io.Reader, stderr io.Writer, reportStatus func(status string)) error {
 	if err := p.validate(); err != nil {
 		return err
 	}
-	r := &runner{plan: p, reportStatus: reportStatus, stderr: stderr, shutdownRequested: make(chan struct{})}
-	r.slowdownBits.Store(math.Float64bits(1))
+	r := &clientRunner{processConfig: p, reportStatus: reportStatus, stderr: stderr, shutdownRequested: make(chan struct{})}
+	r.slowdownFactorBits.Store(math.Float64bits(1))
 	r.serviceFault.Store(&p.Trouble)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -84,7 +85,7 @@ func run(ctx context.Context, p Plan, commands io.Reader, stderr io.Writer, repo
 		err = r.runProducer(ctx)
 	case journal.RoleService:
 		err = r.runService(ctx)
-	case journal.RoleRequests:
+	case journal.RoleRequestGenerator:
 		err = r.runRequestGenerator(ctx)
 	default:
 		err = r.runConsumer(ctx)
@@ -98,33 +99,35 @@ func run(ctx context.Context, p Plan, commands io.Reader, stderr io.Writer, repo
 	return err
 }
 
-// handleCommands executes commands until the input ends. It keeps reading after a leave command, so
-// that the parent's death still ends the process.
-func (r *runner) handleCommands(commands io.Reader) error {
+// handleCommands executes the parent's commands until the input ends. It keeps reading after a
+// shutdown command, so that the process still ends at once if the parent dies.
+func (r *clientRunner) handleCommands(commands io.Reader) error {
 	lines := bufio.NewScanner(commands)
 	for lines.Scan() {
 		var c controlCommand
 		if err := json.Unmarshal(lines.Bytes(), &c); err != nil {
 			return fmt.Errorf("load: command %q: %w", lines.Text(), err)
 		}
-		if c.Slowdown > 0 {
-			r.slowdownBits.Store(math.Float64bits(c.Slowdown))
+		if c.SlowdownFactor > 0 {
+			r.slowdownFactorBits.Store(math.Float64bits(c.SlowdownFactor))
 		}
 		if c.ServiceFault != nil {
 			r.serviceFault.Store(c.ServiceFault)
 		}
-		if c.Leave {
+		if c.ShutDown {
 			r.shutdownOnce.Do(func() { close(r.shutdownRequested) })
 		}
 	}
 	return errParentGone
 }
 
-// slowdown returns the current processing time multiplier.
-func (r *runner) slowdown() float64 { return math.Float64frombits(r.slowdownBits.Load()) }
+// slowdownFactor returns the current processing time multiplier.
+func (r *clientRunner) slowdownFactor() float64 {
+	return math.Float64frombits(r.slowdownFactorBits.Load())
+}
 
 // isShuttingDown reports whether a graceful shutdown has been requested.
-func (r *runner) isShuttingDown() bool {
+func (r *clientRunner) isShuttingDown() bool {
 	select {
 	case <-r.shutdownRequested:
 		return true
@@ -133,20 +136,21 @@ func (r *runner) isShuttingDown() bool {
 	}
 }
 
-// createJournal creates the process's journal with the given header notes.
-func (r *runner) createJournal(notes map[string]string) (err error) {
-	r.journal, err = journal.Create(r.plan.Journal, r.plan.journalHeader(notes))
+// createJournal creates the process's journal and stores the given descriptions of client settings
+// in its header.
+func (r *clientRunner) createJournal(notes map[string]string) (err error) {
+	r.journal, err = journal.Create(r.processConfig.Journal, r.processConfig.journalHeader(notes))
 	return err
 }
 
-// recordNow appends an entry to the journal, stamped with the current time.
-func (r *runner) recordNow(e journal.Entry) {
+// journalWithCurrentTime appends an entry to the journal, stamped with the current time.
+func (r *clientRunner) journalWithCurrentTime(e journal.Entry) {
 	e.At = nowNanos()
 	r.journal.Append(e)
 }
 
 // quitChannel returns a channel that is closed when a shutdown is requested or ctx is done.
-func (r *runner) quitChannel(ctx context.Context) <-chan struct{} {
+func (r *clientRunner) quitChannel(ctx context.Context) <-chan struct{} {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/harness/service"
 )
 
-// socketDir returns a temporary directory whose path is short enough for Unix sockets.
-func socketDir(t *testing.T) string {
+// tempSocketDir returns a temporary directory whose path is short enough for Unix sockets.
+func tempSocketDir(t *testing.T) string {
 	t.Helper()
 	folder, err := os.MkdirTemp("", "s") //nolint:usetesting // a test's own has the test's name in it
 	if err != nil {
@@ -20,7 +20,7 @@ func socketDir(t *testing.T) string {
 	return folder
 }
 
-func TestRequestsReachAStoreThroughKafka(t *testing.T) {
+func TestRequestsFlowFromAPIServiceThroughKafkaToStoreService(t *testing.T) {
 	t.Parallel()
 	spec := specWithClients(t, `services:
   store: {threads: 2, time: 1 ms}
@@ -29,22 +29,22 @@ requests: [{name: devices, to: api, rate: 10/s, arrivals: even}]
 producers: [{name: api, client: franz-go}]
 consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {auto.offset.reset: earliest}, processing: {time: 1 ms, threads: 2, calls: [store]}}]
 `)
-	c, folder := startFakeCluster(t), socketDir(t)
+	c, folder := startFakeCluster(t), tempSocketDir(t)
 	begin := func(role string, index int, published uint64) *inProcessClient {
-		p := newPlan(t, spec, c, role)
+		p := newTestProcessConfig(t, spec, c, role)
 		p.Index, p.Sockets, p.Published = index, folder, published
-		r := startInProcess(t, p)
-		waitForJournal(t, p.Journal, role+" is ready", atLeast(1, journal.Ready))
+		r := startInProcessClient(t, p)
+		waitForJournal(t, p.Journal, role+" is ready", hasAtLeastEntries(1, journal.ClientReady))
 		return r
 	}
 	store, api := begin(journal.RoleService, 0, 0), begin(journal.RoleService, 1, 100)
-	member, devices := begin(journal.RoleConsumer, 0, 0), begin(journal.RoleRequests, 0, 0)
-	waitForJournal(t, devices.plan.Journal, "all have an end", atLeast(20, journal.Replied))
-	waitForJournal(t, member.plan.Journal, "all are processed", atLeast(20, journal.Processed))
+	member, devices := begin(journal.RoleConsumer, 0, 0), begin(journal.RoleRequestGenerator, 0, 0)
+	waitForJournal(t, devices.processConfig.Journal, "all have an end", hasAtLeastEntries(20, journal.RequestCompleted))
+	waitForJournal(t, member.processConfig.Journal, "all are processed", hasAtLeastEntries(20, journal.RecordProcessed))
 
-	answered := map[int64]int64{} // response time, keyed by the request's scheduled time
+	answered := map[int64]int64{} // time of each successful response, keyed by the request's scheduled time
 	for _, e := range devices.shutDown().Entries {
-		if e.Kind == journal.Replied && e.Code == 0 {
+		if e.Kind == journal.RequestCompleted && e.ErrorCode == 0 {
 			answered[e.ScheduledAt] = e.At
 		}
 	}
@@ -52,12 +52,12 @@ consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {
 	causes, next := map[journal.RecordID]int64{}, uint64(100)
 	for _, e := range api.shutDown().Entries {
 		switch {
-		case e.Kind == journal.PublishedForRequest && e.ID.Sequence != next:
-			t.Fatalf("record %d where %d is next", e.ID.Sequence, next)
-		case e.Kind == journal.PublishedForRequest:
-			causes[e.ID], next = e.ScheduledAt, next+1
-		case e.Kind == journal.Acked && answered[causes[e.ID]] < e.At:
-			t.Errorf("the request of record %d had its answer before Kafka had the record, or none", e.ID.Sequence)
+		case e.Kind == journal.RecordPublishedForRequest && e.RecordID.Sequence != next:
+			t.Fatalf("record %d where %d is next", e.RecordID.Sequence, next)
+		case e.Kind == journal.RecordPublishedForRequest:
+			causes[e.RecordID], next = e.ScheduledAt, next+1
+		case e.Kind == journal.RecordAcked && answered[causes[e.RecordID]] < e.At:
+			t.Errorf("the request of record %d had its answer before Kafka had the record, or none", e.RecordID.Sequence)
 		}
 	}
 	if calls := countEntries(store.shutDown().Entries, journal.ThreadReleased); len(answered) != 20 || len(causes) != 20 || calls != 20 {
@@ -65,12 +65,12 @@ consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {
 	}
 }
 
-func TestRequestsFailOrAreDropped(t *testing.T) {
+func TestRequestsToFailingServiceExhaustRetriesOrAreDropped(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		name, extraKeys string
-		calls           int
-		failed, dropped int
+		name, extraKeys         string
+		wantCalls               int
+		wantFailed, wantDropped int
 	}{
 		{"each is tried three times", "retries: 2, backoff: 1 ms", 12, 4, 0},
 		{"none may wait for a retry", "retries: 2, backoff: 1 ms, buffer: 0", 4, 0, 4},
@@ -78,22 +78,22 @@ func TestRequestsFailOrAreDropped(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			spec := specWithClients(t, "services: {api: {threads: 1, time: 1 ms}}\nrequests: [{name: devices, to: api, rate: 2/s, arrivals: even, "+c.extraKeys+"}]\n")
-			p := Plan{Spec: spec, Role: journal.RoleService, Member: 1, Seeds: []string{"unused"}, Sockets: socketDir(t), Trouble: service.Degradation{Errors: 1}}
+			p := ClientProcessConfig{Spec: spec, Role: journal.RoleService, Member: 1, Seeds: []string{"unused"}, Sockets: tempSocketDir(t), Trouble: service.Degradation{Errors: 1}}
 			p.Journal = p.Sockets + "/api"
-			api := startInProcess(t, p)
-			waitForJournal(t, p.Journal, "the service is ready", atLeast(1, journal.Ready))
-			p.Role, p.Journal, p.Zero = journal.RoleRequests, p.Sockets+"/devices", time.Now().Add(-spec.Duration)
-			devices := startInProcess(t, p)
-			waitForJournal(t, p.Journal, "all have an end", atLeast(4, journal.Replied))
+			api := startInProcessClient(t, p)
+			waitForJournal(t, p.Journal, "the service is ready", hasAtLeastEntries(1, journal.ClientReady))
+			p.Role, p.Journal, p.Zero = journal.RoleRequestGenerator, p.Sockets+"/devices", time.Now().Add(-spec.Duration)
+			devices := startInProcessClient(t, p)
+			waitForJournal(t, p.Journal, "all have an end", hasAtLeastEntries(4, journal.RequestCompleted))
 			ends := map[int16]int{}
 			for _, e := range devices.shutDown().Entries {
-				if e.Kind == journal.Replied {
-					ends[e.Code]++
+				if e.Kind == journal.RequestCompleted {
+					ends[e.ErrorCode]++
 				}
 			}
-			calls := countEntries(api.shutDown().Entries, journal.ThreadAcquired)
-			if calls != c.calls || ends[journal.CodeRetriesExhausted] != c.failed || ends[journal.CodeBufferFull] != c.dropped {
-				t.Errorf("%d calls, and ends by code %v", calls, ends)
+			wantCalls := countEntries(api.shutDown().Entries, journal.ThreadAcquired)
+			if wantCalls != c.wantCalls || ends[journal.CodeRetriesExhausted] != c.wantFailed || ends[journal.CodeBufferFull] != c.wantDropped {
+				t.Errorf("%d calls, and ends by code %v", wantCalls, ends)
 			}
 		})
 	}

@@ -11,33 +11,33 @@ import (
 // valueMagic is the prefix "ksim" that starts the value of every record that the harness produces.
 const valueMagic = 0x6b73696d
 
-// valueHeaderSize is the size of the magic, the record ID and the scheduled time, and therefore the
-// minimum size of a value.
+// valueHeaderSize is the size in bytes of the header of a record value: the magic prefix, the
+// record ID and the scheduled send time. No value can be smaller.
 const valueHeaderSize = 24
 
-// EncodeValue returns a record value of the given size, but at least 24 bytes. It holds the
-// record's ID and its scheduled time in Unix nanoseconds. The fraction noise of the value is
-// incompressible random bytes, and the rest is zeros.
-func EncodeValue(id journal.RecordID, scheduledAt int64, size int, noise float64) []byte {
+// EncodeRecordValue returns a record value of the given size, but at least 24 bytes. The value
+// starts with the record's ID and its scheduled send time in Unix nanoseconds. It continues with
+// enough random bytes to make the given fraction of it incompressible, and ends with zeros.
+func EncodeRecordValue(id journal.RecordID, scheduledAt int64, size int, incompressibleFraction float64) []byte {
 	value := make([]byte, max(valueHeaderSize, size))
 	order := binary.BigEndian
 	order.PutUint32(value, valueMagic)
-	order.PutUint16(value[4:], id.Producer)
-	order.PutUint16(value[6:], id.Instance)
+	order.PutUint16(value[4:], id.ProducerIndex)
+	order.PutUint16(value[6:], id.InstanceIndex)
 	order.PutUint64(value[8:], id.Sequence)
 	order.PutUint64(value[16:], uint64(scheduledAt))
-	fillRandom(value[valueHeaderSize:noiseEnd(len(value), noise)], uint64(id.Producer)<<48^uint64(id.Instance)<<32^id.Sequence)
+	fillRandom(value[valueHeaderSize:randomBytesEnd(len(value), incompressibleFraction)], uint64(id.ProducerIndex)<<48^uint64(id.InstanceIndex)<<32^id.Sequence)
 	return value
 }
 
-// noiseEnd returns the offset at which the random bytes end, so that the fraction noise of the
-// value is incompressible. About half of the header compresses, because consecutive IDs and times
-// are similar.
-func noiseEnd(size int, noise float64) int {
-	if noise >= 1 {
+// randomBytesEnd returns the position in a record value at which the random bytes must end for the
+// given fraction of the value to be incompressible. Half of the value's header counts as
+// incompressible; the other half compresses because consecutive IDs and times are similar.
+func randomBytesEnd(size int, incompressibleFraction float64) int {
+	if incompressibleFraction >= 1 {
 		return size
 	}
-	return min(size, valueHeaderSize+max(0, int(noise*float64(size))-valueHeaderSize/2))
+	return min(size, valueHeaderSize+max(0, int(incompressibleFraction*float64(size))-valueHeaderSize/2))
 }
 
 // fillRandom fills b with pseudorandom bytes from a seed that is unique to the record. It uses
@@ -54,22 +54,22 @@ func fillRandom(b []byte, seed uint64) {
 	}
 }
 
-// DecodeValue returns the record ID and scheduled time from a value created by EncodeValue.
-func DecodeValue(value []byte) (id journal.RecordID, scheduledAt int64, err error) {
+// DecodeRecordValue returns the record ID and scheduled time from a value created by EncodeRecordValue.
+func DecodeRecordValue(value []byte) (id journal.RecordID, scheduledAt int64, err error) {
 	order := binary.BigEndian
 	if len(value) < valueHeaderSize || order.Uint32(value) != valueMagic {
 		return id, 0, errors.New("load: not the value of a record of this program")
 	}
-	id = journal.RecordID{Producer: order.Uint16(value[4:]), Instance: order.Uint16(value[6:]), Sequence: order.Uint64(value[8:])}
+	id = journal.RecordID{ProducerIndex: order.Uint16(value[4:]), InstanceIndex: order.Uint16(value[6:]), Sequence: order.Uint64(value[8:])}
 	return id, int64(order.Uint64(value[16:])), nil
 }
 
-// recordOverhead returns the bytes that a record occupies in a batch in addition to its key and
+// recordOverheadBytes returns the bytes that a record occupies in a batch in addition to its key and
 // value: the lengths, attributes, timestamp delta, offset delta and header count, as varints. It
 // assumes Kafka's record format 2 and a batch of a few dozen records.
-func recordOverhead(size, key int) int {
+func recordOverheadBytes(size, keyLen int) int {
 	const attributes, timeDelta, offsetDelta, headers = 1, 1, 1, 1
-	return varintSize(size) + attributes + timeDelta + offsetDelta + varintSize(key) + varintSize(size) + headers
+	return varintSize(size) + attributes + timeDelta + offsetDelta + varintSize(keyLen) + varintSize(size) + headers
 }
 
 // varintSize returns the size in bytes of n encoded as a zigzag varint.
@@ -77,8 +77,8 @@ func varintSize(n int) int {
 	return (bits.Len64(uint64(n)<<1|1) + 6) / 7
 }
 
-// valueSize returns the value length that gives a record the serialized size specified in the
+// valueLengthForRecordSize returns the value length that gives a record the serialized size specified in the
 // scenario.
-func valueSize(size, key int) int {
-	return max(valueHeaderSize, size-recordOverhead(size, key)-key)
+func valueLengthForRecordSize(size, keyLen int) int {
+	return max(valueHeaderSize, size-recordOverheadBytes(size, keyLen)-keyLen)
 }

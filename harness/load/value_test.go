@@ -14,31 +14,32 @@ import (
 
 func TestValueRoundTripsIDAndScheduledTime(t *testing.T) {
 	t.Parallel()
-	want := journal.RecordID{Producer: 65535, Instance: 7, Sequence: math.MaxUint64}
+	want := journal.RecordID{ProducerIndex: 65535, InstanceIndex: 7, Sequence: math.MaxUint64}
 	for _, size := range []int{0, 23, 24, 25, 31, 32, 1000} {
-		value := EncodeValue(want, -5, size, 1)
-		id, intended, err := DecodeValue(value)
+		value := EncodeRecordValue(want, -5, size, 1)
+		id, intended, err := DecodeRecordValue(value)
 		if err != nil || id != want || intended != -5 || len(value) != max(24, size) {
 			t.Errorf("a value of %d bytes for %d: %+v of %d, error %v", len(value), size, id, intended, err)
 		}
-		if _, _, err := DecodeValue(value[:23]); err == nil {
+		if _, _, err := DecodeRecordValue(value[:23]); err == nil {
 			t.Error("a value that was cut off was read")
 		}
 		value[0]++
-		if _, _, err := DecodeValue(value); err == nil {
+		if _, _, err := DecodeRecordValue(value); err == nil {
 			t.Error("somebody else's value was read")
 		}
 	}
-	if a, b := EncodeValue(journal.RecordID{Sequence: 1}, 0, 100, 1), EncodeValue(journal.RecordID{Sequence: 2}, 0, 100, 1); bytes.Equal(a[24:], b[24:]) {
+	if a, b := EncodeRecordValue(journal.RecordID{Sequence: 1}, 0, 100, 1), EncodeRecordValue(journal.RecordID{Sequence: 2}, 0, 100, 1); bytes.Equal(a[24:], b[24:]) {
 		t.Error("two records have the same noise")
 	}
 }
 
-// TestBatchesCompressAsTheModelsAssume compresses record batches with kgo's codecs. The models use
-// one ratio for all record sizes. The tolerance is 10 %, which is the best that a single noise
-// fraction achieves for batches of several records of 512 B to 8 KiB; a single small record
-// compresses worse.
-func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
+// TestBatchCompressionRatioMatchesSimulator compresses batches of generated records with kgo's
+// codecs and compares the ratio with the one that the simulator uses for all record sizes. The
+// tolerance is 10 %, because one fixed fraction of random bytes per value cannot do better for
+// records of 512 B to 8 KiB. Each batch has several records; a single small record compresses
+// worse.
+func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		codec, key string
@@ -67,8 +68,8 @@ func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 				for i := range records {
 					r := kmsg.NewRecord()
 					r.OffsetDelta, r.TimestampDelta64, r.Length = int32(i), int64(i), int32(size)
-					id := journal.RecordID{Producer: 1, Instance: 2, Sequence: uint64(1000 + i)}
-					r.Value = EncodeValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueSize(size, 0), noiseFractionFor(&spec.Producers[0]))
+					id := journal.RecordID{ProducerIndex: 1, InstanceIndex: 2, Sequence: uint64(1000 + i)}
+					r.Value = EncodeRecordValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueLengthForRecordSize(size, 0), incompressibleFractionFor(&spec.Producers[0]))
 					batch = r.AppendTo(batch)
 				}
 				ratio := 1.0

@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// Explain describes a TLS or SASL failure as the end of a sentence whose subject is the broker. It
-// returns "" for any other error.
-func Explain(err error) string {
+// ExplainAuthError describes a TLS or SASL failure as a phrase that can follow "the broker", such
+// as "does not speak TLS". It returns "" for any other error.
+func ExplainAuthError(err error) string {
 	var (
 		authorityErr x509.UnknownAuthorityError
 		hostErr      x509.HostnameError

@@ -40,15 +40,15 @@ func parseLoginModule(text string) (loginModule, error) {
 			return m, errors.New("is no list of NAME=VALUE behind " + last + "; a value with blanks, =, ; or / needs quotes")
 		}
 		m.options[name.text] = value.text
-		if known := isKnownOption(name.text); known {
+		if known := isKnownJAASOption(name.text); known {
 			last = "its " + name.text
 		}
 	}
 }
 
-// isKnownOption reports whether name is a well-known option name, which is safe to print because it
-// is not a fragment of a value.
-func isKnownOption(name string) bool {
+// isKnownJAASOption reports whether name is a well-known JAAS option. Only such names are safe to
+// print in errors, because any other word might be part of a badly quoted password.
+func isKnownJAASOption(name string) bool {
 	return name == "username" || name == "password" || name == "clientId" || name == "clientSecret" || name == "scope"
 }
 

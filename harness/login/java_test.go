@@ -17,9 +17,9 @@ import (
 // `keytool -importcert` added the CA certificate before `keytool -importkeystore` added the key.
 func TestClientKeysFromOpenSSLAndKeytool(t *testing.T) {
 	t.Parallel()
-	clientCA := must[certStore](t)(readPEM(string(must[[]byte](t)(os.ReadFile("testdata/ca.pem"))), nil)).trusted[0]
-	brokerCA := logintest.NewAuthority(t)
-	port := startHelloServer(t, &logintest.Authority{KeyPair: logintest.KeyPair{Certificate: clientCA}}, brokerCA.Issue("broker", "127.0.0.1"))
+	clientCA := must[certStore](t)(readPEM(string(must[[]byte](t)(os.ReadFile("testdata/ca.pem"))), nil)).trustedCerts[0]
+	brokerCA := logintest.NewCertificateAuthority(t)
+	port := startMutualTLSHelloServer(t, &logintest.CertificateAuthority{KeyPair: logintest.KeyPair{Certificate: clientCA}}, brokerCA.Issue("broker", "127.0.0.1"))
 	trust := "security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location=" + logintest.WriteTempFile(t, "ca.pem", []byte(brokerCA.CertificatePEM()))
 	for _, c := range []struct{ file, kind, password, problem string }{
 		{"client-sha1-3des.pem", "PEM", "ssl.key.password=" + testSecret, ""},
@@ -41,9 +41,9 @@ func TestClientKeysFromOpenSSLAndKeytool(t *testing.T) {
 // TestOneFileAsKeystoreAndTruststore checks that loading a truststore does not decrypt its keys.
 func TestOneFileAsKeystoreAndTruststore(t *testing.T) {
 	t.Parallel()
-	ca := logintest.NewAuthority(t)
+	ca := logintest.NewCertificateAuthority(t)
 	client := ca.Issue("client")
-	port := startHelloServer(t, ca, ca.Issue("broker", "127.0.0.1"))
+	port := startMutualTLSHelloServer(t, ca, ca.Issue("broker", "127.0.0.1"))
 	both := logintest.WriteTempFile(t, "both.jks", buildJKS(t, func(k keystore.KeyStore) error {
 		if err := k.SetTrustedCertificateEntry("ca", keystore.TrustedCertificateEntry{Certificate: keystore.Certificate{Type: "X.509", Content: ca.Certificate.Raw}}); err != nil {
 			return err
@@ -61,7 +61,7 @@ func TestOneFileAsKeystoreAndTruststore(t *testing.T) {
 	}
 }
 
-func TestObsoleteProtocolsAreSkipped(t *testing.T) {
+func TestObsoleteTLSVersionsAreSkipped(t *testing.T) {
 	t.Parallel()
 	for protocols, want := range map[string][]uint16{
 		"TLSv1.2,TLSv1.1,TLSv1": {tls.VersionTLS12, tls.VersionTLS12},

@@ -29,9 +29,10 @@ type Login struct {
 	mechanism sasl.Mechanism // nil without SASL
 }
 
-// Read parses the contents of a client.properties file. name appears in error messages, and open
-// reads the files that the properties refer to. The error lists every problem with its line number.
-func Read(name string, source []byte, open func(path string) ([]byte, error)) (Login, error) {
+// ParseClientProperties parses the contents of a client.properties file. The name argument labels
+// the file in error messages, and the open function reads the files that the properties refer to.
+// The error lists every problem with its line number.
+func ParseClientProperties(name string, source []byte, open func(path string) ([]byte, error)) (Login, error) {
 	f, err := parseProperties(name, source, open)
 	if err != nil {
 		return Login{}, err
@@ -47,8 +48,8 @@ func Read(name string, source []byte, open func(path string) ([]byte, error)) (L
 	return l, f.err()
 }
 
-// Options returns the kgo options that a client needs to connect and authenticate.
-func (l *Login) Options() []kgo.Opt {
+// ClientOptions returns the kgo options that a client needs to connect and authenticate.
+func (l *Login) ClientOptions() []kgo.Opt {
 	options := []kgo.Opt{kgo.Dialer(l.Dial)}
 	if l.mechanism != nil {
 		options = append(options, kgo.SASL(l.mechanism))
@@ -56,8 +57,8 @@ func (l *Login) Options() []kgo.Opt {
 	return options
 }
 
-// Protocol returns the security.protocol.
-func (l *Login) Protocol() string { return cmp.Or(l.protocol, "PLAINTEXT") }
+// SecurityProtocol returns the security.protocol.
+func (l *Login) SecurityProtocol() string { return cmp.Or(l.protocol, "PLAINTEXT") }
 
 // errPlaintextListener indicates that the broker closed the connection during the TLS handshake, as
 // a listener without TLS does.

@@ -28,16 +28,16 @@ const testSecret = "hunter2"
 // testSecret.
 func readProperties(t *testing.T, lines ...string) (Login, error) {
 	t.Helper()
-	l, err := Read("client.properties", []byte(strings.Join(lines, "\n")), os.ReadFile)
+	l, err := ParseClientProperties("client.properties", []byte(strings.Join(lines, "\n")), os.ReadFile)
 	if err != nil && strings.Contains(err.Error(), testSecret) {
 		t.Errorf("the message tells a secret: %v", err)
 	}
 	return l, err
 }
 
-// startHelloServer starts a TLS server that writes "hello" to clients with a certificate signed by
+// startMutualTLSHelloServer starts a TLS server that writes "hello" to clients with a certificate signed by
 // authority.
-func startHelloServer(t *testing.T, authority *logintest.Authority, serverCert logintest.KeyPair) (port string) {
+func startMutualTLSHelloServer(t *testing.T, authority *logintest.CertificateAuthority, serverCert logintest.KeyPair) (port string) {
 	t.Helper()
 	clientCAs := x509.NewCertPool()
 	clientCAs.AddCert(authority.Certificate)
@@ -111,9 +111,9 @@ func must[T any](t *testing.T) func(T, error) T {
 // server's with PEM, PKCS12 and JKS stores.
 func TestMutualTLSWithEachStoreFormat(t *testing.T) {
 	t.Parallel()
-	authority := logintest.NewAuthority(t)
+	authority := logintest.NewCertificateAuthority(t)
 	client := authority.Issue("client")
-	port := startHelloServer(t, authority, authority.Issue("broker", "127.0.0.1"))
+	port := startMutualTLSHelloServer(t, authority, authority.Issue("broker", "127.0.0.1"))
 	der := must[[]byte](t)
 	oneLine := func(text string) string { return strings.ReplaceAll(strings.TrimSpace(text), "\n", " ") }
 	encryptedKey := der(pkcs8.MarshalPrivateKey(client.Key, []byte(testSecret), nil))
@@ -162,8 +162,8 @@ func TestMutualTLSWithEachStoreFormat(t *testing.T) {
 	}
 }
 
-// TestReadsKeytoolTruststores reads truststores created by Java's keytool, including one without
-// the password where Java requires none.
+// TestReadsKeytoolTruststores reads JKS and PKCS12 truststores created by Java's keytool. It also
+// reads the JKS file without its password, as Java allows.
 func TestReadsKeytoolTruststores(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ file, password string }{{"keytool.jks", "changeit"}, {"keytool.jks", ""}, {"keytool.p12", "changeit"}} {
@@ -178,11 +178,11 @@ func TestReadsKeytoolTruststores(t *testing.T) {
 // authority and match the host name.
 func TestBrokerCertificateVerification(t *testing.T) {
 	t.Parallel()
-	authority := logintest.NewAuthority(t)
+	authority := logintest.NewCertificateAuthority(t)
 	client := authority.Issue("client")
-	named := startHelloServer(t, authority, authority.Issue("localhost")) // common name only, as keytool creates by default
-	other := startHelloServer(t, authority, authority.Issue("broker", "elsewhere.example"))
-	trusting := func(a *logintest.Authority) []string {
+	named := startMutualTLSHelloServer(t, authority, authority.Issue("localhost")) // common name only, as keytool creates by default
+	other := startMutualTLSHelloServer(t, authority, authority.Issue("broker", "elsewhere.example"))
+	trusting := func(a *logintest.CertificateAuthority) []string {
 		return []string{
 			"security.protocol=SSL", "ssl.truststore.type=PEM", "ssl.truststore.location=" + logintest.WriteTempFile(t, "ca.pem", []byte(a.CertificatePEM())),
 			"ssl.keystore.type=PEM", "ssl.keystore.location=" + logintest.WriteTempFile(t, "client.pem", []byte(client.KeyPEM(t)+client.CertificatePEM())),
@@ -192,12 +192,12 @@ func TestBrokerCertificateVerification(t *testing.T) {
 	for _, c := range []struct {
 		name, address string
 		lines         []string
-		want          string // expected start of Explain's result; "" for success
+		want          string // expected start of the error explanation; "" for success
 	}{
 		{"by its subject", "localhost:" + named, trusting(authority), ""},
 		{"another host's", "localhost:" + other, trusting(authority), "has a certificate for another host"},
 		{"another host's, and any will do", "localhost:" + other, append(trusting(authority), anyHost), ""},
-		{"another authority's", "localhost:" + named, append(trusting(logintest.NewAuthority(t)), anyHost), "has a certificate that nobody signed whom you trust"},
+		{"another authority's", "localhost:" + named, append(trusting(logintest.NewCertificateAuthority(t)), anyHost), "has a certificate that nobody signed whom you trust"},
 		{"without one of its own", "localhost:" + named, trusting(authority)[:3], "ends the TLS connection (certificate required)"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -207,7 +207,7 @@ func TestBrokerCertificateVerification(t *testing.T) {
 				t.Fatal(err)
 			}
 			err = dialAndExpectHello(t, l, c.address)
-			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.HasPrefix(Explain(err), c.want)) {
+			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.HasPrefix(ExplainAuthError(err), c.want)) {
 				t.Errorf("%v, want %q", err, c.want)
 			}
 		})
@@ -233,7 +233,7 @@ func TestTLSToPlaintextListenerIsExplained(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err = l.Dial(t.Context(), "tcp", listener.Addr().String()); Explain(err) != "does not speak TLS, which security.protocol asks for" {
+	if _, err = l.Dial(t.Context(), "tcp", listener.Addr().String()); ExplainAuthError(err) != "does not speak TLS, which security.protocol asks for" {
 		t.Errorf("%v", err)
 	}
 }

@@ -41,8 +41,8 @@ func (f *propertiesFile) newTokenSource(options map[string]string) tokenSource {
 	return cachedTokenSource(f.endpointTokenSource(tokenURL, options))
 }
 
-// settingOrOption returns the value of a setting or, if that is empty, the value of a JAAS option.
-func (f *propertiesFile) settingOrOption(setting string, options map[string]string, option string) string {
+// settingOrJAASOption returns the value of a setting or, if that is empty, the value of a JAAS option.
+func (f *propertiesFile) settingOrJAASOption(setting string, options map[string]string, option string) string {
 	if value := f.values[setting]; value != "" {
 		return value
 	}
@@ -52,8 +52,8 @@ func (f *propertiesFile) settingOrOption(setting string, options map[string]stri
 // endpointTokenSource returns a source that requests tokens with the client credentials grant (RFC
 // 6749, 4.4).
 func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[string]string) tokenSource {
-	id := f.settingOrOption("sasl.oauthbearer.client.credentials.client.id", options, "clientId")
-	secret := f.settingOrOption("sasl.oauthbearer.client.credentials.client.secret", options, "clientSecret")
+	id := f.settingOrJAASOption("sasl.oauthbearer.client.credentials.client.id", options, "clientId")
+	secret := f.settingOrJAASOption("sasl.oauthbearer.client.credentials.client.secret", options, "clientSecret")
 	if id == "" || secret == "" {
 		f.addProblem(jaasConfigKey, `has no clientId="…" with clientSecret="…"`)
 	}
@@ -61,7 +61,7 @@ func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[stri
 		id, secret = url.QueryEscape(id), url.QueryEscape(secret)
 	}
 	form := url.Values{"grant_type": {"client_credentials"}}
-	if scope := f.settingOrOption("sasl.oauthbearer.scope", options, "scope"); scope != "" {
+	if scope := f.settingOrJAASOption("sasl.oauthbearer.scope", options, "scope"); scope != "" {
 		form.Set("scope", scope)
 	}
 	client := &http.Client{Timeout: dialTimeout, CheckRedirect: func(*http.Request, []*http.Request) error {

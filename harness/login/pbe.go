@@ -22,12 +22,13 @@ import (
 // Object identifiers of password-based encryption schemes.
 const (
 	oidPBES2             = "1.2.840.113549.1.5.13"   // PBES2, defined in RFC 8018
-	oidMD5WithDES        = "1.2.840.113549.1.5.3"    // RFC 8018; openssl pkcs8 -v1 PBE-MD5-DES
-	oidSHA1WithTripleDES = "1.2.840.113549.1.12.1.3" // RFC 7292; openssl pkcs8 -v1 PBE-SHA1-3DES
+	oidMD5WithDES        = "1.2.840.113549.1.5.3"    // PBE with MD5 and DES (RFC 8018); openssl pkcs8 -v1 PBE-MD5-DES
+	oidSHA1WithTripleDES = "1.2.840.113549.1.12.1.3" // PBE with SHA-1 and triple DES (RFC 7292); openssl pkcs8 -v1 PBE-SHA1-3DES
 )
 
-// maxIterations keeps a corrupt key from taking minutes to decrypt. OpenSSL uses 2,048 iterations.
-const maxIterations = 5_000_000
+// maxKeyDerivationIterations limits the iteration count that an encrypted key may specify, so that
+// a corrupt key does not take minutes to decrypt. OpenSSL uses 2,048 iterations.
+const maxKeyDerivationIterations = 5_000_000
 
 var errKeyPassword = errors.New("has a key that cannot be opened: ssl.key.password is wrong, or the key is not PKCS#8")
 
@@ -65,13 +66,13 @@ func decryptLegacyKey(scheme pkix.AlgorithmIdentifier, data []byte, password str
 	if _, err := asn1.Unmarshal(scheme.Parameters.FullBytes, &p); err != nil {
 		return nil, err
 	}
-	if p.Iterations < 1 || p.Iterations > maxIterations || len(data)%des.BlockSize != 0 {
+	if p.Iterations < 1 || p.Iterations > maxKeyDerivationIterations || len(data)%des.BlockSize != 0 {
 		return nil, errKeyPassword
 	}
 	var block cipher.Block
 	var iv []byte
 	var err error
-	if scheme.Algorithm.String() == oidMD5WithDES { // PBKDF1, RFC 8018 section 5.1
+	if scheme.Algorithm.String() == oidMD5WithDES { // derive the key and IV with PBKDF1 (RFC 8018, section 5.1)
 		digest := md5.Sum(append([]byte(password), p.Salt...))
 		for range p.Iterations - 1 {
 			digest = md5.Sum(digest[:])
@@ -80,8 +81,8 @@ func decryptLegacyKey(scheme pkix.AlgorithmIdentifier, data []byte, password str
 		block, err = des.NewCipher(digest[:des.BlockSize])
 	} else {
 		const forKey, forIV = 1, 2
-		iv = derivePKCS12(password, p.Salt, p.Iterations, forIV, des.BlockSize)
-		block, err = des.NewTripleDESCipher(derivePKCS12(password, p.Salt, p.Iterations, forKey, 3*des.BlockSize))
+		iv = derivePKCS12Key(password, p.Salt, p.Iterations, forIV, des.BlockSize)
+		block, err = des.NewTripleDESCipher(derivePKCS12Key(password, p.Salt, p.Iterations, forKey, 3*des.BlockSize))
 	}
 	if err != nil {
 		return nil, err
@@ -95,13 +96,13 @@ func decryptLegacyKey(scheme pkix.AlgorithmIdentifier, data []byte, password str
 	return x509.ParsePKCS8PrivateKey(unpadded.FullBytes)
 }
 
-// derivePKCS12 derives size bytes from a password with SHA-1, as in RFC 7292, appendix B.2.
-func derivePKCS12(password string, salt []byte, iterations int, purpose byte, size int) (derived []byte) {
+// derivePKCS12Key derives size bytes from a password with SHA-1, as in RFC 7292, appendix B.2.
+func derivePKCS12Key(password string, salt []byte, iterations int, purpose byte, size int) (derived []byte) {
 	const blockSize = sha1.BlockSize
 	fillBlocks := func(pattern []byte) []byte {
 		return bytes.Repeat(pattern, blockSize)[:(len(pattern)+blockSize-1)/blockSize*blockSize]
 	}
-	var bmp []byte // big-endian UTF-16 with a terminating zero
+	var bmp []byte // the password in big-endian UTF-16 with a terminating zero
 	for _, unit := range append(utf16.Encode([]rune(password)), 0) {
 		bmp = binary.BigEndian.AppendUint16(bmp, unit)
 	}
@@ -112,7 +113,8 @@ func derivePKCS12(password string, salt []byte, iterations int, purpose byte, si
 			digest = sha1.Sum(digest[:])
 		}
 		derived = append(derived, digest[:]...)
-		// Add the repeated digest plus 1 to each block, as big-endian integers.
+		// Prepare the next round (RFC 7292, B.2): repeat the digest to fill one block, then add
+		// that number plus 1 to each block of the input, treating blocks as big-endian integers.
 		for block := range slices.Chunk(input, blockSize) {
 			carry := 1
 			for i := blockSize - 1; i >= 0; i-- {

@@ -12,19 +12,19 @@ import (
 
 // A propertiesFile is a parsed client.properties file and the problems found in it.
 type propertiesFile struct {
-	name        string
-	values      map[string]string
-	lineNumbers map[string]int
-	open        func(path string) ([]byte, error)
-	problems    []problem
+	name                string
+	values              map[string]string
+	lineNumberBySetting map[string]int
+	readReferencedFile  func(path string) ([]byte, error)
+	problems            []settingProblem
 }
 
 // parseProperties reads the settings and records a problem for each security setting that is
 // unknown or unsupported, because ignoring it could change authentication or trust.
 func parseProperties(name string, source []byte, open func(string) ([]byte, error)) (*propertiesFile, error) {
-	f := &propertiesFile{name: name, values: map[string]string{}, lineNumbers: map[string]int{}, open: open}
+	f := &propertiesFile{name: name, values: map[string]string{}, lineNumberBySetting: map[string]int{}, readReferencedFile: open}
 	err := parse.EachProperty(source, func(setting, value string, line int) {
-		f.values[setting], f.lineNumbers[setting] = value, line
+		f.values[setting], f.lineNumberBySetting[setting] = value, line
 		known, suggestion := kafkaconfig.LookupClientSetting(setting)
 		switch {
 		case known && !isSecuritySetting(setting) || isSupportedSetting(setting) || isIgnoredSetting(setting):
@@ -49,7 +49,7 @@ func parseProperties(name string, source []byte, open func(string) ([]byte, erro
 
 // err returns all problems, in file order, as one error, or nil if there are none.
 func (f *propertiesFile) err() error {
-	slices.SortStableFunc(f.problems, func(a, b problem) int { return a.line - b.line })
+	slices.SortStableFunc(f.problems, func(a, b settingProblem) int { return a.line - b.line })
 	all := make([]error, len(f.problems))
 	for i, p := range f.problems {
 		all[i] = errors.New(p.text)
@@ -89,8 +89,8 @@ func isIgnoredSetting(setting string) bool {
 	})
 }
 
-// A problem is an error message about one setting.
-type problem struct {
+// A settingProblem is an error message about one setting.
+type settingProblem struct {
 	line int
 	text string
 }
@@ -99,10 +99,10 @@ type problem struct {
 // a secret; callers include it only if that is safe.
 func (f *propertiesFile) addProblem(setting, format string, args ...any) {
 	at := f.name
-	if line := f.lineNumbers[setting]; line > 0 {
+	if line := f.lineNumberBySetting[setting]; line > 0 {
 		at = fmt.Sprintf("%s:%d", f.name, line)
 	}
-	f.problems = append(f.problems, problem{f.lineNumbers[setting], fmt.Sprintf("%s: %s %s", at, setting, fmt.Sprintf(format, args...))})
+	f.problems = append(f.problems, settingProblem{f.lineNumberBySetting[setting], fmt.Sprintf("%s: %s %s", at, setting, fmt.Sprintf(format, args...))})
 }
 
 // enumValue returns the allowed value that matches a setting, ignoring case. The first allowed
@@ -122,7 +122,7 @@ func (f *propertiesFile) enumValue(setting string, allowed ...string) string {
 
 // readFile reads the file that a setting refers to, and records a problem if that fails.
 func (f *propertiesFile) readFile(setting, path string) []byte {
-	source, err := f.open(path)
+	source, err := f.readReferencedFile(path)
 	if err != nil {
 		f.addProblem(setting, "cannot be read: %v", err)
 	}

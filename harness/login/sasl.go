@@ -14,17 +14,17 @@ import (
 
 const jaasConfigKey = "sasl.jaas.config"
 
-// A mechanismSpec describes a supported SASL mechanism and how to build it from a login module's
+// A saslMechanismSpec describes a supported SASL mechanism and how to build it from a login module's
 // options.
-type mechanismSpec struct {
-	name        string
-	build       func(f *propertiesFile, options map[string]string) sasl.Mechanism
-	javaClasses []string // Java classes that may be configured with the mechanism
+type saslMechanismSpec struct {
+	name               string
+	build              func(f *propertiesFile, options map[string]string) sasl.Mechanism
+	allowedJavaClasses []string // Java classes that may be configured with the mechanism
 }
 
-func supportedMechanisms() []mechanismSpec {
+func supportedMechanisms() []saslMechanismSpec {
 	passwordModules := []string{"PlainLoginModule", "ScramLoginModule"} // either module supplies a password for PLAIN and SCRAM
-	return []mechanismSpec{
+	return []saslMechanismSpec{
 		{"PLAIN", (*propertiesFile).plainMechanism, passwordModules},
 		{"SCRAM-SHA-256", func(f *propertiesFile, options map[string]string) sasl.Mechanism {
 			return f.scramAuth(options).AsSha256Mechanism()
@@ -45,11 +45,11 @@ func supportedMechanisms() []mechanismSpec {
 func (f *propertiesFile) saslMechanism() sasl.Mechanism {
 	const setting = "sasl.mechanism"
 	all := supportedMechanisms()
-	at := slices.IndexFunc(all, func(w mechanismSpec) bool { return w.name == f.values[setting] })
+	at := slices.IndexFunc(all, func(spec saslMechanismSpec) bool { return spec.name == f.values[setting] })
 	if at < 0 {
 		names := make([]string, len(all))
-		for i, w := range all {
-			names[i] = w.name
+		for i, spec := range all {
+			names[i] = spec.name
 		}
 		reason := "is not supported"
 		if f.values[setting] == "" {
@@ -76,9 +76,9 @@ func (f *propertiesFile) saslMechanism() sasl.Mechanism {
 
 // checkJavaClass records a problem if a Java class is not supported with a mechanism. The package
 // name is ignored, because applications that bundle Kafka's client often relocate (shade) it.
-func (f *propertiesFile) checkJavaClass(setting, name string, w mechanismSpec) {
-	if name != "" && !slices.Contains(w.javaClasses, name[strings.LastIndexByte(name, '.')+1:]) {
-		f.addProblem(setting, "names a Java class that is not supported with %s; supported are %s", w.name, strings.Join(w.javaClasses, ", "))
+func (f *propertiesFile) checkJavaClass(setting, name string, spec saslMechanismSpec) {
+	if name != "" && !slices.Contains(spec.allowedJavaClasses, name[strings.LastIndexByte(name, '.')+1:]) {
+		f.addProblem(setting, "names a Java class that is not supported with %s; supported are %s", spec.name, strings.Join(spec.allowedJavaClasses, ", "))
 	}
 }
 

@@ -18,13 +18,14 @@ import (
 
 // A certStore holds the contents of a keystore or truststore.
 type certStore struct {
-	trusted  []*x509.Certificate
-	keyPairs []tls.Certificate
+	trustedCerts []*x509.Certificate
+	keyPairs     []tls.Certificate
 }
 
-// readStore detects a store's format from its contents, because Java accepts a PKCS12 file declared
-// as JKS and vice versa. keyPassword is nil for a truststore, whose keys are not decrypted.
-func readStore(source []byte, password string, keyPassword *string) (certStore, error) {
+// readJKSOrPKCS12 reads a keystore or truststore. It detects the format from the contents, because
+// Java accepts a PKCS12 file declared as JKS and vice versa. keyPassword is nil for a truststore,
+// whose keys are not decrypted.
+func readJKSOrPKCS12(source []byte, password string, keyPassword *string) (certStore, error) {
 	switch {
 	case bytes.HasPrefix(source, []byte{0xfe, 0xed, 0xfe, 0xed}):
 		return readJKS(source, password, keyPassword)
@@ -54,11 +55,12 @@ func readJKS(source []byte, password string, keyPassword *string) (s certStore, 
 	return s, nil
 }
 
-// addJKSEntry adds a JKS entry, which is a certificate or a key. If keyPassword is nil, it adds
-// only a key's certificate, which Java also trusts.
+// addJKSEntry adds one JKS entry, which is a certificate or a private key, to the store. When a
+// truststore is read (keyPassword is nil), a key entry contributes only its certificate, which Java
+// also treats as trusted.
 func (s *certStore) addJKSEntry(all keystore.KeyStore, alias string, keyPassword *string) error {
 	if entry, err := all.GetTrustedCertificateEntry(alias); err == nil {
-		s.trusted, err = appendCertificate(s.trusted, entry.Certificate.Content)
+		s.trustedCerts, err = appendCertificate(s.trustedCerts, entry.Certificate.Content)
 		return err
 	}
 	encoded, err := all.GetPrivateKeyEntryCertificateChain(alias)
@@ -72,7 +74,7 @@ func (s *certStore) addJKSEntry(all keystore.KeyStore, alias string, keyPassword
 		}
 	}
 	if keyPassword == nil {
-		s.trusted = append(s.trusted, chain[0])
+		s.trustedCerts = append(s.trustedCerts, chain[0])
 		return nil
 	}
 	entry, err := all.GetPrivateKeyEntry(alias, []byte(*keyPassword))
@@ -103,11 +105,11 @@ func newKeyPair(key crypto.PrivateKey, chain []*x509.Certificate) tls.Certificat
 	return c
 }
 
-// readPKCS12 reads either certificates that Java has marked as trusted, or a key with its
-// certificates. In the second case the library does not expose the trust marks, so all certificates
-// count as trusted.
+// readPKCS12 reads a PKCS12 file that holds either certificates that Java has marked as trusted, or
+// a private key with its certificates. If the file has a key, the pkcs12 library does not report
+// which certificates are marked, so all of them count as trusted.
 func readPKCS12(source []byte, password string) (s certStore, err error) {
-	if s.trusted, err = pkcs12.DecodeTrustStore(source, password); err == nil {
+	if s.trustedCerts, err = pkcs12.DecodeTrustStore(source, password); err == nil {
 		return s, nil
 	}
 	if errors.Is(err, pkcs12.ErrIncorrectPassword) {
@@ -117,17 +119,17 @@ func readPKCS12(source []byte, password string) (s certStore, err error) {
 	if err != nil {
 		return s, errors.New("has neither one key with its certificates nor certificates that are marked as trusted, as `keytool -importcert` makes them")
 	}
-	s.trusted = append([]*x509.Certificate{first}, others...)
-	if chain := chainOf(key, s.trusted); chain != nil {
+	s.trustedCerts = append([]*x509.Certificate{first}, others...)
+	if chain := certificateChainForKey(key, s.trustedCerts); chain != nil {
 		s.keyPairs = []tls.Certificate{newKeyPair(key, chain)}
 	}
 	return s, nil
 }
 
-// chainOf returns the certificate of a key followed by its issuers, or nil if no certificate has
+// certificateChainForKey returns the certificate of a key followed by its issuers, or nil if no certificate has
 // the key's public key. A PKCS12 file may list certificates in any order and may include unrelated
 // ones.
-func chainOf(key crypto.PrivateKey, all []*x509.Certificate) (chain []*x509.Certificate) {
+func certificateChainForKey(key crypto.PrivateKey, all []*x509.Certificate) (chain []*x509.Certificate) {
 	signer, canSign := key.(crypto.Signer)
 	next := slices.IndexFunc(all, func(c *x509.Certificate) bool {
 		public, canCompare := c.PublicKey.(interface{ Equal(x crypto.PublicKey) bool })
@@ -154,7 +156,7 @@ func readPEM(text string, keyPassword *string) (s certStore, err error) {
 		case err != nil:
 			return s, errors.New("has a PEM block that cannot be read; a key must be PKCS#8, as `openssl pkcs8 -topk8` writes it")
 		case strings.HasSuffix(block[1], "CERTIFICATE"):
-			if s.trusted, err = appendCertificate(s.trusted, der); err != nil {
+			if s.trustedCerts, err = appendCertificate(s.trustedCerts, der); err != nil {
 				return s, err
 			}
 		case key != nil || keyPassword == nil || !strings.HasSuffix(block[1], "PRIVATE KEY"):
@@ -168,8 +170,8 @@ func readPEM(text string, keyPassword *string) (s certStore, err error) {
 			}
 		}
 	}
-	if key != nil && len(s.trusted) > 0 {
-		s.keyPairs = []tls.Certificate{newKeyPair(key, s.trusted)}
+	if key != nil && len(s.trustedCerts) > 0 {
+		s.keyPairs = []tls.Certificate{newKeyPair(key, s.trustedCerts)}
 	}
 	return s, nil
 }

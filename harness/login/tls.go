@@ -17,17 +17,17 @@ type certVerifier struct {
 
 // tlsConfig builds the TLS configuration and the certificate verifier from the ssl.* settings.
 func (f *propertiesFile) tlsConfig() (*tls.Config, certVerifier) {
-	t := certVerifier{skipHostnameCheck: f.enumValue("ssl.endpoint.identification.algorithm", "https", "") == ""}
+	verifier := certVerifier{skipHostnameCheck: f.enumValue("ssl.endpoint.identification.algorithm", "https", "") == ""}
 	if trusted, given := f.loadStore("ssl.truststore", f.values["ssl.truststore.certificates"], nil); given {
-		t.roots = x509.NewCertPool()
-		for _, c := range trusted.trusted {
-			t.roots.AddCert(c)
+		verifier.roots = x509.NewCertPool()
+		for _, c := range trusted.trustedCerts {
+			verifier.roots.AddCert(c)
 		}
-		if len(trusted.trusted) == 0 && len(f.problems) == 0 {
+		if len(trusted.trustedCerts) == 0 && len(f.problems) == 0 {
 			f.addProblem("ssl.truststore.location", "has no certificate")
 		}
 	}
-	config := &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12} // certVerifier.verify checks certificates as Java does
+	config := &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12} // Go's check is replaced by certVerifier, which follows Java's rules
 	inline := strings.TrimSpace(f.values["ssl.keystore.certificate.chain"] + "\n" + f.values["ssl.keystore.key"])
 	if keystore, given := f.loadStore("ssl.keystore", inline, new(f.values["ssl.key.password"])); given {
 		if config.Certificates = keystore.keyPairs; len(keystore.keyPairs) == 0 && len(f.problems) == 0 {
@@ -36,7 +36,7 @@ func (f *propertiesFile) tlsConfig() (*tls.Config, certVerifier) {
 	}
 	f.setTLSVersions(config)
 	f.setCipherSuites(config)
-	return config, t
+	return config, verifier
 }
 
 // loadStore loads the store configured under prefix (ssl.truststore or ssl.keystore), from a file
@@ -60,7 +60,7 @@ func (f *propertiesFile) loadStore(prefix, inline string, keyPassword *string) (
 			keyPassword = &password
 		}
 		if source := f.readFile(location, path); source != nil {
-			s, err = readStore(source, password, keyPassword)
+			s, err = readJKSOrPKCS12(source, password, keyPassword)
 		}
 	}
 	if err != nil {
@@ -113,7 +113,7 @@ func (f *propertiesFile) setCipherSuites(config *tls.Config) {
 }
 
 // verify checks a broker's certificate chain and host name.
-func (t *certVerifier) verify(chain []*x509.Certificate, host string) error {
+func (v *certVerifier) verify(chain []*x509.Certificate, host string) error {
 	if len(chain) == 0 {
 		return errors.New("the broker has no certificate")
 	}
@@ -121,7 +121,7 @@ func (t *certVerifier) verify(chain []*x509.Certificate, host string) error {
 	for _, c := range chain[1:] {
 		intermediates.AddCert(c)
 	}
-	if _, err := chain[0].Verify(x509.VerifyOptions{Roots: t.roots, Intermediates: intermediates}); err != nil || t.skipHostnameCheck {
+	if _, err := chain[0].Verify(x509.VerifyOptions{Roots: v.roots, Intermediates: intermediates}); err != nil || v.skipHostnameCheck {
 		return err
 	}
 	leaf := *chain[0]

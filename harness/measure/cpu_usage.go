@@ -15,9 +15,9 @@ import (
 // idleSampleDuration is how long the CPU usage of an idle cluster is sampled.
 const idleSampleDuration = 3 * time.Second
 
-// recordGCStats reads the brokers' GC logs and records, for each garbage collection during the
-// load, the CPU time since the previous one and the length of the pause. It also records the
-// overhead CPU usage. It does nothing if the scenario has faults.
+// recordGCStats reads the brokers' GC logs. For each garbage collection during the load, it stores
+// the length of the pause and the CPU time since the previous collection. It also stores the CPU
+// usage of everything but brokers and clients. It does nothing if the scenario injects faults.
 func (r *repetition) recordGCStats(ctx context.Context) error {
 	if len(r.spec.Faults) > 0 {
 		return nil
@@ -33,10 +33,10 @@ func (r *repetition) recordGCStats(ctx context.Context) error {
 		}
 		last, lastKnown := time.Duration(0), false
 		for _, c := range metadatalog.GCPauses(log) {
-			used, known := cpuTimeAt(r.observed.Usage, n.ID(), c.End)
-			if known && lastKnown && c.End.After(r.observed.Zero.Add(r.spec.Warmup)) && c.End.Before(r.observed.LoadEnd) {
-				r.readings.GCIntervals = append(r.readings.GCIntervals, max(0, used-last-c.Duration))
-				r.readings.GCPauses = append(r.readings.GCPauses, c.Duration)
+			used, known := cpuTimeAt(r.observations.UsageSamples, n.ID(), c.End)
+			if known && lastKnown && c.End.After(r.observations.ScenarioStart.Add(r.spec.Warmup)) && c.End.Before(r.observations.LoadEnd) {
+				r.hostMeasurements.GCIntervals = append(r.hostMeasurements.GCIntervals, max(0, used-last-c.Duration))
+				r.hostMeasurements.GCPauses = append(r.hostMeasurements.GCPauses, c.Duration)
 			}
 			last, lastKnown = used, known
 		}
@@ -48,12 +48,12 @@ func (r *repetition) recordGCStats(ctx context.Context) error {
 // It must run after the load: before the load, the JIT compiler is still working on the brokers'
 // idle code paths, which doubles the usage.
 func (r *repetition) recordIdleCPU(ctx context.Context) error {
-	sampleBrokers := func() (all []cluster.Usage, err error) {
+	sampleBrokers := func() (all []cluster.ResourceUsage, err error) {
 		for _, n := range r.testbed.cluster.Nodes() {
 			if !n.IsBroker() {
 				continue
 			}
-			usage, err := n.Usage(ctx)
+			usage, err := n.ResourceUsage(ctx)
 			if err != nil {
 				return nil, err
 			}
@@ -61,7 +61,7 @@ func (r *repetition) recordIdleCPU(ctx context.Context) error {
 		}
 		return all, nil
 	}
-	r.logStage("at rest")
+	r.logProgress("at rest")
 	before, err := sampleBrokers()
 	if err != nil || !fault.SleepUntil(ctx, time.Now().Add(idleSampleDuration)) {
 		return errors.Join(err, ctx.Err())
@@ -71,8 +71,8 @@ func (r *repetition) recordIdleCPU(ctx context.Context) error {
 		return err
 	}
 	for i := range before {
-		used, elapsed := after[i].CPU-before[i].CPU, after[i].At.Sub(before[i].At)
-		r.readings.IdleCores = append(r.readings.IdleCores, used.Seconds()/elapsed.Seconds())
+		used, elapsed := after[i].CPUTime-before[i].CPUTime, after[i].At.Sub(before[i].At)
+		r.hostMeasurements.IdleBrokerCoresUsed = append(r.hostMeasurements.IdleBrokerCoresUsed, used.Seconds()/elapsed.Seconds())
 	}
 	return nil
 }
@@ -86,13 +86,13 @@ func (r *repetition) recordOverheadCPU() {
 		machine, brokers time.Duration // cumulative CPU time
 	}
 	var first, last cpuSample
-	for _, c := range r.observed.Clocks {
-		if c.TotalCPU == 0 || c.Wall.Before(r.observed.Zero) || c.Wall.After(r.observed.LoadEnd) {
+	for _, c := range r.observations.ClockSamples {
+		if c.TotalCPU == 0 || c.Wall.Before(r.observations.ScenarioStart) || c.Wall.After(r.observations.LoadEnd) {
 			continue
 		}
 		now, known := cpuSample{at: c.Wall, machine: c.TotalCPU - c.ExternalCPU}, true
 		for b := range r.spec.Clusters[0].Brokers {
-			used, usedKnown := cpuTimeAt(r.observed.Usage, b+1, c.Wall)
+			used, usedKnown := cpuTimeAt(r.observations.UsageSamples, b+1, c.Wall)
 			now.brokers += used
 			known = known && usedKnown
 		}
@@ -108,30 +108,30 @@ func (r *repetition) recordOverheadCPU() {
 		return
 	}
 	var clients time.Duration
-	for i := range r.observed.Journals {
-		for _, e := range r.observed.Journals[i].Entries {
+	for i := range r.observations.Journals {
+		for _, e := range r.observations.Journals[i].Entries {
 			if e.Kind == journal.ResourceUsage {
 				clients += time.Duration(e.Offset)
 			}
 		}
 	}
 	overhead := last.machine - first.machine - (last.brokers - first.brokers)
-	cores := overhead.Seconds()/last.at.Sub(first.at).Seconds() - clients.Seconds()/r.observed.LoadEnd.Sub(r.observed.Zero).Seconds()
-	r.readings.OverheadCores = append(r.readings.OverheadCores, max(0, cores))
+	cores := overhead.Seconds()/last.at.Sub(first.at).Seconds() - clients.Seconds()/r.observations.LoadEnd.Sub(r.observations.ScenarioStart).Seconds()
+	r.hostMeasurements.OverheadCoresUsed = append(r.hostMeasurements.OverheadCoresUsed, max(0, cores))
 }
 
 // cpuTimeAt returns a node's cumulative CPU time at the given instant, interpolated linearly
 // between two samples. The value is unknown before the first sample and after the last.
-func cpuTimeAt(usage []ledger.UsageSample, node int, at time.Time) (used time.Duration, known bool) {
-	var before *ledger.UsageSample
+func cpuTimeAt(usage []ledger.ResourceUsageSample, node int, at time.Time) (used time.Duration, known bool) {
+	var before *ledger.ResourceUsageSample
 	for i := range usage {
 		s := &usage[i]
-		if s.Node != node {
+		if s.NodeID != node {
 			continue
 		}
 		if before != nil && !at.Before(before.At) && at.Before(s.At) {
 			share := float64(at.Sub(before.At)) / float64(s.At.Sub(before.At))
-			return before.CPU + time.Duration(share*float64(s.CPU-before.CPU)), true
+			return before.CPUTime + time.Duration(share*float64(s.CPUTime-before.CPUTime)), true
 		}
 		before = s
 	}

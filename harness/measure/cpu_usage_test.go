@@ -10,14 +10,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestCPUTimeIsInterpolatedBetweenSamples uses samples of two nodes, taken one second apart.
+// TestCPUTimeIsInterpolatedBetweenSamples reads one node's CPU time from the usage samples of two
+// nodes, which were taken one second apart.
 func TestCPUTimeIsInterpolatedBetweenSamples(t *testing.T) {
 	t.Parallel()
 	zero := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
-	var usage []ledger.UsageSample
+	var usage []ledger.ResourceUsageSample
 	for i := range 3 {
 		at := zero.Add(time.Duration(i) * time.Second)
-		usage = append(usage, ledger.UsageSample{At: at, Node: 1, CPU: time.Duration(i*i) * time.Second}, ledger.UsageSample{At: at, Node: 2, CPU: time.Hour})
+		usage = append(usage, ledger.ResourceUsageSample{At: at, NodeID: 1, CPUTime: time.Duration(i*i) * time.Second}, ledger.ResourceUsageSample{At: at, NodeID: 2, CPUTime: time.Hour})
 	}
 	for _, c := range []struct {
 		at, want time.Duration
@@ -36,25 +37,25 @@ func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
 	t.Parallel()
 	zero := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
 	r := repetition{spec: &scenario.Spec{Clusters: []scenario.Cluster{{Brokers: make([]scenario.Broker, 2)}}}}
-	r.observed.Zero, r.observed.LoadEnd = zero, zero.Add(10*time.Second)
+	r.observations.ScenarioStart, r.observations.LoadEnd = zero, zero.Add(10*time.Second)
 	for i := -2; i <= 12; i++ {
 		at, elapsed := zero.Add(time.Duration(i)*time.Second), time.Duration(i+2)*time.Second
-		r.observed.Clocks = append(r.observed.Clocks, ledger.ClockSample{Wall: at, TotalCPU: time.Hour + elapsed*2, ExternalCPU: elapsed / 2})
+		r.observations.ClockSamples = append(r.observations.ClockSamples, ledger.ClockSample{Wall: at, TotalCPU: time.Hour + elapsed*2, ExternalCPU: elapsed / 2})
 		for node := 1; node <= 2 && i < 10; node++ { // brokers are not sampled after the load
-			r.observed.Usage = append(r.observed.Usage, ledger.UsageSample{At: at, Node: node, CPU: elapsed / 2})
+			r.observations.UsageSamples = append(r.observations.UsageSamples, ledger.ResourceUsageSample{At: at, NodeID: node, CPUTime: elapsed / 2})
 		}
 	}
-	client := journal.File{Entries: []journal.Entry{{Kind: journal.Ready, Offset: 7}, {Kind: journal.ResourceUsage, Offset: int64(2 * time.Second)}}}
-	r.observed.Journals = []journal.File{client, client}
+	client := journal.File{Entries: []journal.Entry{{Kind: journal.ClientReady, Offset: 7}, {Kind: journal.ResourceUsage, Offset: int64(2 * time.Second)}}}
+	r.observations.Journals = []journal.File{client, client}
 	r.recordOverheadCPU()
-	if got := r.readings.OverheadCores; len(got) != 1 || math.Abs(got[0]-0.1) > 1e-9 {
+	if got := r.hostMeasurements.OverheadCoresUsed; len(got) != 1 || math.Abs(got[0]-0.1) > 1e-9 {
 		t.Errorf("%v processors, want 0.1", got)
 	}
 	// No overhead is recorded if the host does not report its CPU time.
-	for i := range r.observed.Clocks {
-		r.observed.Clocks[i].TotalCPU = 0
+	for i := range r.observations.ClockSamples {
+		r.observations.ClockSamples[i].TotalCPU = 0
 	}
-	if r.recordOverheadCPU(); len(r.readings.OverheadCores) != 1 {
-		t.Errorf("%v processors of a machine that does not say", r.readings.OverheadCores)
+	if r.recordOverheadCPU(); len(r.hostMeasurements.OverheadCoresUsed) != 1 {
+		t.Errorf("%v processors of a machine that does not say", r.hostMeasurements.OverheadCoresUsed)
 	}
 }

@@ -9,52 +9,52 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// maxWatermarkAge is the maximum age at which a high watermark sample still shows that the leader
-// is serving.
+// maxWatermarkAge is how long a polled high watermark counts as evidence that the partition's
+// leader is still serving requests.
 const maxWatermarkAge = 2 * watermarkPollTimeout
 
-// generatorGracePeriod is how long after the end of the load a lagging load generator may still
-// send its last record.
-const generatorGracePeriod = 250 * time.Millisecond
+// loadGeneratorGracePeriod is the time after the end of the load in which a load generator that is
+// behind schedule may still send its last record.
+const loadGeneratorGracePeriod = 250 * time.Millisecond
 
-// A progressTracker follows the client journals of a run to detect when every record has reached
-// its final state.
+// A progressTracker reads the clients' journals while they are being written. It detects when all
+// records have been acknowledged or have failed, and how far the consumers have read.
 type progressTracker struct {
-	tails     map[string]*followedJournal
-	position  map[groupPartition]int64 // next offset that each group would process in each partition
-	processed int64                    // records processed by all consumers
+	journalsByPath   map[string]*followedJournal
+	nextOffsets      map[groupPartition]int64 // next offset that each group would process in each partition
+	processedRecords int64                    // records processed by all consumers
 }
 
 type groupPartition struct {
-	group     int
-	partition ledger.Partition
+	groupIndex int
+	partition  ledger.Partition
 }
 
 // A followedJournal is the journal of one client process that a progressTracker is reading.
 type followedJournal struct {
-	tail         *journal.Tail
-	group        int          // index of the consumer group; -1 if the process is not a consumer
-	progressKind journal.Kind // entry kind that advances the group's position; see progressEntryKind
-	inFlight     int          // unacknowledged records, unanswered requests and busy threads
+	tail          *journal.TailReader
+	groupIndex    int               // index of the consumer group; -1 if the process is not a consumer
+	progressKind  journal.EntryKind // entry kind that advances the group's position; see progressEntryKind
+	inFlightCount int               // unacknowledged records, unanswered requests and busy threads
 }
 
 func newProgressTracker() *progressTracker {
-	return &progressTracker{tails: map[string]*followedJournal{}, position: map[groupPartition]int64{}}
+	return &progressTracker{journalsByPath: map[string]*followedJournal{}, nextOffsets: map[groupPartition]int64{}}
 }
 
 // poll reads the journal entries that the clients have written since the previous call.
 func (p *progressTracker) poll(clients []*client) error {
 	for _, c := range clients {
-		for _, path := range c.journals() {
-			t := p.tails[path]
+		for _, path := range c.allJournalPaths() {
+			t := p.journalsByPath[path]
 			if t == nil {
-				t = &followedJournal{tail: journal.Follow(path), group: -1}
+				t = &followedJournal{tail: journal.NewTailReader(path), groupIndex: -1}
 				if c.plan.Role == journal.RoleConsumer {
-					t.group, t.progressKind = c.plan.Index, progressEntryKind(&c.plan.Spec.Groups[c.plan.Index])
+					t.groupIndex, t.progressKind = c.plan.Index, progressEntryKind(&c.plan.Spec.Groups[c.plan.Index])
 				}
-				p.tails[path] = t
+				p.journalsByPath[path] = t
 			}
-			entries, err := t.tail.Next()
+			entries, err := t.tail.ReadNewEntries()
 			if err != nil {
 				return err
 			}
@@ -69,36 +69,36 @@ func (p *progressTracker) poll(clients []*client) error {
 // applyEntry updates the in-flight count and the group's position for one journal entry.
 func (p *progressTracker) applyEntry(t *followedJournal, e *journal.Entry) {
 	switch e.Kind { //nolint:exhaustive // the others do not move a record
-	case journal.Sent, journal.Requested, journal.ThreadAcquired:
-		t.inFlight++
-	case journal.Acked, journal.Failed, journal.Replied, journal.ThreadReleased:
-		t.inFlight--
-	case journal.Processed:
-		p.processed++
-		if t.progressKind != journal.Committed {
-			p.advancePosition(t.group, e, e.Offset+1)
+	case journal.RecordSent, journal.RequestSent, journal.ThreadAcquired:
+		t.inFlightCount++
+	case journal.RecordAcked, journal.RecordFailed, journal.RequestCompleted, journal.ThreadReleased:
+		t.inFlightCount--
+	case journal.RecordProcessed:
+		p.processedRecords++
+		if t.progressKind != journal.OffsetCommitted {
+			p.advancePosition(t.groupIndex, e, e.Offset+1)
 		}
-	case journal.Committed:
-		if t.progressKind != journal.Processed { // a commit can skip over transaction markers
-			p.advancePosition(t.group, e, e.Offset)
+	case journal.OffsetCommitted:
+		if t.progressKind != journal.RecordProcessed { // unlike Processed, a commit also covers transaction markers
+			p.advancePosition(t.groupIndex, e, e.Offset)
 		}
 	}
 }
 
 func (p *progressTracker) advancePosition(group int, e *journal.Entry, to int64) {
-	at := groupPartition{group, ledger.Partition{Topic: e.Topic, Partition: e.Partition}}
-	p.position[at] = max(p.position[at], to)
+	at := groupPartition{group, ledger.Partition{Topic: e.TopicIndex, Partition: e.Partition}}
+	p.nextOffsets[at] = max(p.nextOffsets[at], to)
 }
 
-// progressEntryKind returns the kind of journal entry that shows that a group has finished with a
-// record: Processed if it commits before processing, Committed for exactly-once delivery, and
-// otherwise 0, meaning either kind.
-func progressEntryKind(g *scenario.Group) journal.Kind {
+// progressEntryKind returns the kind of journal entry that marks a record as finished for consumer
+// group g. The result is Processed if the group commits before processing, and Committed if it uses
+// exactly-once delivery. Otherwise it is 0, which means that both kinds count.
+func progressEntryKind(g *scenario.Group) journal.EntryKind {
 	switch {
 	case g.Commit == scenario.CommitBeforeProcessing:
-		return journal.Processed
+		return journal.RecordProcessed
 	case g.Delivery == scenario.ExactlyOnce:
-		return journal.Committed
+		return journal.OffsetCommitted
 	}
 	return 0
 }
@@ -107,7 +107,7 @@ func progressEntryKind(g *scenario.Group) journal.Kind {
 // in flight, every partition has a serving leader, and every group has read to the end of the log.
 // The simulator uses the same rule.
 func (r *repetition) isDrained(ctx context.Context) (bool, error) {
-	if time.Since(r.observed.LoadEnd) < generatorGracePeriod {
+	if time.Since(r.observations.LoadEnd) < loadGeneratorGracePeriod {
 		return false, nil
 	}
 	var all []*client
@@ -121,7 +121,7 @@ func (r *repetition) isDrained(ctx context.Context) (bool, error) {
 		if !c.Running() {
 			continue
 		}
-		if journals := c.journals(); r.progress.tails[journals[len(journals)-1]].inFlight > 0 {
+		if journals := c.allJournalPaths(); r.progress.journalsByPath[journals[len(journals)-1]].inFlightCount > 0 {
 			return false, nil
 		}
 	}
@@ -147,7 +147,7 @@ func (r *repetition) isFullyConsumed(at ledger.Partition) bool {
 	}
 	for g := range r.spec.Groups {
 		for _, t := range r.spec.Groups[g].Topics {
-			if uint16(t) == at.Topic && r.progress.position[groupPartition{g, at}] < hw {
+			if uint16(t) == at.Topic && r.progress.nextOffsets[groupPartition{g, at}] < hw {
 				return false
 			}
 		}

@@ -19,23 +19,23 @@ import (
 // HostMeasurements holds the properties of a machine that can be measured directly on a healthy
 // cluster, without fitting a model.
 type HostMeasurements struct {
-	BrokerStartTimes []time.Duration // time from a broker's process start until it follows its partitions' leaders
-	ClientCPU        []time.Duration // CPU time per request, one value per client process
-	JavaCPU          []time.Duration // CPU time per request, one value per Java client process
-	IdleCores        []float64       // cores used while no records were sent, one value per broker
-	OverheadCores    []float64       // cores used during the load by neither brokers nor clients
-	GCIntervals      []time.Duration // broker CPU time between consecutive garbage collections
-	GCPauses         []time.Duration // pause caused by each garbage collection
+	BrokerStartTimes        []time.Duration // time from a broker's process start until it follows its partitions' leaders
+	ClientCPUPerRequest     []time.Duration // CPU time per request, one value per client process
+	JavaClientCPUPerRequest []time.Duration // CPU time per request, one value per Java client process
+	IdleBrokerCoresUsed     []float64       // cores used while no records were sent, one value per broker
+	OverheadCoresUsed       []float64       // cores used during the load by neither brokers nor clients
+	GCIntervals             []time.Duration // broker CPU time between consecutive garbage collections
+	GCPauses                []time.Duration // pause caused by each garbage collection
 }
 
 // add appends the measurements of another repetition.
-func (r *HostMeasurements) add(o *HostMeasurements) {
-	r.BrokerStartTimes = append(r.BrokerStartTimes, o.BrokerStartTimes...)
-	r.ClientCPU = append(r.ClientCPU, o.ClientCPU...)
-	r.IdleCores = append(r.IdleCores, o.IdleCores...)
-	r.OverheadCores = append(r.OverheadCores, o.OverheadCores...)
-	r.GCIntervals = append(r.GCIntervals, o.GCIntervals...)
-	r.GCPauses = append(r.GCPauses, o.GCPauses...)
+func (m *HostMeasurements) add(o *HostMeasurements) {
+	m.BrokerStartTimes = append(m.BrokerStartTimes, o.BrokerStartTimes...)
+	m.ClientCPUPerRequest = append(m.ClientCPUPerRequest, o.ClientCPUPerRequest...)
+	m.IdleBrokerCoresUsed = append(m.IdleBrokerCoresUsed, o.IdleBrokerCoresUsed...)
+	m.OverheadCoresUsed = append(m.OverheadCoresUsed, o.OverheadCoresUsed...)
+	m.GCIntervals = append(m.GCIntervals, o.GCIntervals...)
+	m.GCPauses = append(m.GCPauses, o.GCPauses...)
 }
 
 // MeasureHealthy measures a scenario without faults, like Measure, and then measures broker startup
@@ -43,31 +43,31 @@ func (r *HostMeasurements) add(o *HostMeasurements) {
 // skipped, so the scenario's own warm-up must include the full load.
 func MeasureHealthy(ctx context.Context, spec *scenario.Spec, o Options) (set *result.Set, measured HostMeasurements, err error) {
 	o.specIncludesWarmup = true
-	set, err = measureThen(ctx, spec, o, func(ctx context.Context, l *liveCluster) (err error) {
-		measured = l.readings
-		if o.JavaSpec != nil {
-			if measured.JavaCPU, err = l.measureJavaCPU(ctx, o); err != nil {
+	set, err = measureWithFinalStep(ctx, spec, o, func(ctx context.Context, l *liveCluster) (err error) {
+		measured = l.hostMeasurements
+		if o.JavaCalibrationSpec != nil {
+			if measured.JavaClientCPUPerRequest, err = l.measureJavaCPU(ctx, o); err != nil {
 				return err
 			}
 		}
-		measured.BrokerStartTimes, err = l.measureBrokerStarts(ctx)
+		measured.BrokerStartTimes, err = l.measureBrokerStartupTimes(ctx)
 		return err
 	})
 	return set, measured, err
 }
 
-// measureJavaCPU runs Options.JavaSpec on the otherwise idle cluster and returns the CPU time per
-// request of each Java client process.
+// measureJavaCPU runs Options.JavaCalibrationSpec on the otherwise idle cluster and returns the CPU
+// time per request of each Java client process.
 func (l *liveCluster) measureJavaCPU(ctx context.Context, o Options) ([]time.Duration, error) {
-	a, err := newAdmin(o.JavaSpec, l.cluster.BootstrapServers())
+	a, err := newAdmin(o.JavaCalibrationSpec, l.cluster.BootstrapServers())
 	if err != nil {
 		return nil, err
 	}
 	defer a.close()
 	o.RawDataDir = ""
-	r := &repetition{spec: o.JavaSpec, options: &o, logStage: func(string) {}}
+	r := &repetition{spec: o.JavaCalibrationSpec, options: &o, logProgress: func(string) {}}
 	_, err = r.run(ctx, &liveCluster{admin: a, cluster: l.cluster})
-	return r.readings.ClientCPU, err
+	return r.hostMeasurements.ClientCPUPerRequest, err
 }
 
 // restartTimeout limits how long a broker may take to stop or to start again.
@@ -76,11 +76,11 @@ const restartTimeout = 60 * time.Second
 // startupPollInterval is how often the log of a starting broker is checked.
 const startupPollInterval = 250 * time.Millisecond
 
-// measureBrokerStarts restarts every broker and returns the startup times. The cluster has not
-// fully recovered when it returns. After a controlled shutdown, a broker cannot register again
-// until its last session expires (BrokerHeartbeatTracker.java), but the next restart need not wait
-// for that as long as the partitions have another in-sync replica.
-func (l *liveCluster) measureBrokerStarts(ctx context.Context) (took []time.Duration, err error) {
+// measureBrokerStartupTimes restarts every broker and returns the startup times. The cluster has
+// not fully recovered when it returns: after a controlled shutdown, a broker cannot register again
+// until its last session expires (BrokerHeartbeatTracker.java). The next broker is restarted
+// without waiting for that registration, provided that its partitions have another in-sync replica.
+func (l *liveCluster) measureBrokerStartupTimes(ctx context.Context) (startupTimes []time.Duration, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(len(l.cluster.Nodes()))*restartTimeout)
 	defer cancel()
 	for _, n := range l.cluster.Nodes() {
@@ -90,13 +90,13 @@ func (l *liveCluster) measureBrokerStarts(ctx context.Context) (took []time.Dura
 		if err := l.waitUntilSafeToStop(ctx, n); err != nil {
 			return nil, err
 		}
-		t, err := l.timeRestart(ctx, n)
+		t, err := l.measureRestartTime(ctx, n)
 		if err != nil {
 			return nil, err
 		}
-		took = append(took, t)
+		startupTimes = append(startupTimes, t)
 	}
-	return took, nil
+	return startupTimes, nil
 }
 
 // waitUntilSafeToStop waits until every replicated partition has an in-sync replica on a broker
@@ -118,9 +118,9 @@ func (l *liveCluster) waitUntilSafeToStop(ctx context.Context, n *cluster.Node) 
 	}
 }
 
-// timeRestart restarts a broker and returns the time from its process start until it became a
+// measureRestartTime restarts a broker and returns the time from its process start until it became a
 // follower.
-func (l *liveCluster) timeRestart(ctx context.Context, n *cluster.Node) (time.Duration, error) {
+func (l *liveCluster) measureRestartTime(ctx context.Context, n *cluster.Node) (time.Duration, error) {
 	if _, err := n.Terminate(ctx); err != nil {
 		return 0, err
 	}
@@ -136,7 +136,7 @@ func (l *liveCluster) timeRestart(ctx context.Context, n *cluster.Node) (time.Du
 		if err != nil {
 			return 0, err
 		}
-		for _, followed := range metadatalog.FetcherStartTimes(log) {
+		for _, followed := range metadatalog.ReplicaFetcherStartTimes(log) {
 			if followed.After(began) {
 				return followed.Sub(began), nil
 			}

@@ -18,29 +18,30 @@ import (
 const resetTimeout = 30 * time.Second
 
 // A liveCluster is a running Kafka cluster that the repetitions of a scenario share. Between
-// repetitions, reset removes the state that Kafka would carry over. The faults of each repetition
-// hit heartbeats and periodic checks at a different phase.
+// repetitions, its reset method removes the state that Kafka would carry over. The brokers' timers
+// keep running, so each repetition's injected faults occur at a different point in the cycle of
+// heartbeats and periodic checks.
 type liveCluster struct {
 	*admin
-	cluster    *cluster.Cluster
-	isExternal bool             // supplied by the caller, so it is left running
-	readings   HostMeasurements // accumulated over all repetitions
+	cluster          *cluster.Cluster
+	isOwnedByCaller  bool             // the caller supplied the cluster, so it is left running
+	hostMeasurements HostMeasurements // host measurements of all repetitions so far
 }
 
 // openCluster starts a cluster, or resets and uses Options.Cluster if that is set.
 func openCluster(ctx context.Context, spec *scenario.Spec, o *Options) (*liveCluster, error) {
 	removeStaleTempDirs(o.Log)
-	l := &liveCluster{cluster: o.Cluster, isExternal: o.Cluster != nil}
+	l := &liveCluster{cluster: o.Cluster, isOwnedByCaller: o.Cluster != nil}
 	var err error
-	if !l.isExternal {
-		if l.cluster, err = cluster.Start(ctx, spec, 0, cluster.Options{Engine: o.Engine, Image: o.Image, Log: o.Log}); err != nil {
+	if !l.isOwnedByCaller {
+		if l.cluster, err = cluster.Start(ctx, spec, 0, cluster.Options{Engine: o.Engine, Image: o.Image, ProgressLog: o.Log}); err != nil {
 			return nil, err
 		}
 	}
-	if err = checkTools(spec, l.cluster); err == nil {
+	if err = checkRequiredTools(spec, l.cluster); err == nil {
 		l.admin, err = newAdmin(spec, l.cluster.BootstrapServers())
 	}
-	if err == nil && l.isExternal {
+	if err == nil && l.isOwnedByCaller {
 		err = l.reset(ctx)
 	}
 	if err != nil {
@@ -49,11 +50,11 @@ func openCluster(ctx context.Context, spec *scenario.Spec, o *Options) (*liveClu
 	return l, nil
 }
 
-// checkTools returns an error if the cluster lacks a tool that the scenario needs, such as Java or
+// checkRequiredTools returns an error if the cluster lacks a tool that the scenario needs, such as Java or
 // the network fault tools. This avoids failing in the middle of a repetition.
-func checkTools(spec *scenario.Spec, c *cluster.Cluster) error {
+func checkRequiredTools(spec *scenario.Spec, c *cluster.Cluster) error {
 	if spec.UsesClient(scenario.Java) {
-		if err := c.CheckJavaClients(); err != nil {
+		if err := c.CheckJavaClientImage(); err != nil {
 			return err
 		}
 	}
@@ -63,7 +64,7 @@ func checkTools(spec *scenario.Spec, c *cluster.Cluster) error {
 		case scenario.NetworkPartition, scenario.NetworkLoss:
 			err = c.CheckNetworkTools()
 		case scenario.NetworkDelay:
-			err = c.CheckDelay()
+			err = c.CheckDelaySupported()
 		default:
 		}
 		if err != nil {
@@ -78,7 +79,7 @@ func (l *liveCluster) release() error {
 	if l.admin != nil {
 		l.close()
 	}
-	if l.isExternal {
+	if l.isOwnedByCaller {
 		return nil
 	}
 	return l.cluster.Close()

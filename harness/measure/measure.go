@@ -19,29 +19,30 @@ import (
 
 // Options holds the settings of a measurement that are not part of the scenario.
 type Options struct {
-	Engine      *engine.Engine
-	Image       image.Image
-	Repetitions int      // must be at least 1
-	MaxRetries  int      // total number of reruns allowed for repetitions with outside interference
-	Seed        uint64   // seeds arrivals, keys and processing times
-	Command     []string // command that runs a client process; the path of its plan file is appended
-	Version     string   // kafkasim version to record in the result
-	RawDataDir  string   // directory in which to save raw observations; "" saves nothing
-	Grid        result.Grid
-	Log         io.Writer // receives one progress line per step; may be nil
+	Engine        *engine.Engine
+	Image         image.Image
+	Repetitions   int      // must be at least 1
+	MaxRetries    int      // total number of reruns allowed for repetitions with outside interference
+	Seed          uint64   // seeds arrivals, keys and processing times
+	ClientCommand []string // command that runs a client process; the path of its plan file is appended
+	Version       string   // kafkasim version to record in the result
+	RawDataDir    string   // directory in which to save raw observations; "" saves nothing
+	Grid          result.Grid
+	Log           io.Writer // receives one progress line per step; may be nil
 	// Cluster is a running cluster to use and leave running. The scenario's topics are recreated in
 	// it. If Cluster is nil, a new cluster is started.
 	Cluster *cluster.Cluster
 
-	// JavaSpec, if not nil, is a second scenario that MeasureHealthy runs on the same cluster to
-	// measure the CPU time per request of Java clients.
-	JavaSpec *scenario.Spec
+	// JavaCalibrationSpec, if not nil, is a second scenario that MeasureHealthy runs on the same
+	// cluster to measure the CPU time per request of Java clients.
+	JavaCalibrationSpec *scenario.Spec
 
-	specIncludesWarmup bool // the scenario has its own warm-up at full load, so skip the generic one
+	specIncludesWarmup bool // the scenario warms up at full load; skip the harness's warm-up
 }
 
-// dataPlaneName is the value of Header.Plane in results measured on real Kafka.
-const dataPlaneName = "kafka"
+// realKafkaPlaneName is the value of result.Header.Plane for results measured on real Kafka. In
+// simulated results, that field names the simulation model.
+const realKafkaPlaneName = "kafka"
 
 // An UnsupportedError reports that a valid scenario uses features that the harness cannot run on
 // real Kafka.
@@ -55,7 +56,7 @@ func (r *UnsupportedError) Error() string {
 // Check returns an UnsupportedError if the scenario cannot be measured.
 func Check(spec *scenario.Spec) error {
 	reasons := unsupportedClientReasons(spec)
-	reasons = append(reasons, fault.UnsupportedReasons(spec)...)
+	reasons = append(reasons, fault.UnsupportedFaultReasons(spec)...)
 	if n := len(spec.Clusters); n != 1 {
 		reasons = append(reasons, fmt.Sprintf("it has %d clusters; one is measured at a time", n))
 	}
@@ -68,7 +69,7 @@ func Check(spec *scenario.Spec) error {
 		}
 	}
 	reasons = append(reasons, unsupportedServiceReasons(spec)...)
-	for _, p := range spec.UnsupportedBy(scenario.BatchModel) { // apart from the checks above, the harness has the batch model's limits
+	for _, p := range spec.UnsupportedBy(scenario.BatchModel) { // what the batch model cannot run cannot be measured either
 		reasons = append(reasons, p.Message)
 	}
 	if len(reasons) > 0 {
@@ -80,12 +81,12 @@ func Check(spec *scenario.Spec) error {
 // Measure runs the repetitions of spec one after another on one cluster. If ctx is canceled, it
 // returns the results so far, marked as partial, together with ctx's error.
 func Measure(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error) {
-	return measureThen(ctx, spec, o, func(context.Context, *liveCluster) error { return nil })
+	return measureWithFinalStep(ctx, spec, o, func(context.Context, *liveCluster) error { return nil })
 }
 
-// measureThen implements Measure. It calls afterRuns on the still running cluster once all
-// repetitions have finished.
-func measureThen(ctx context.Context, spec *scenario.Spec, o Options, afterRuns func(context.Context, *liveCluster) error) (*result.Set, error) {
+// measureWithFinalStep implements Measure. After all repetitions have finished, it calls afterRuns
+// while the cluster is still running.
+func measureWithFinalStep(ctx context.Context, spec *scenario.Spec, o Options, afterRuns func(context.Context, *liveCluster) error) (*result.Set, error) {
 	if err := Check(spec); err != nil {
 		return nil, err
 	}
@@ -101,7 +102,7 @@ func measureThen(ctx context.Context, spec *scenario.Spec, o Options, afterRuns 
 	}
 	defer release()
 	builder := result.NewBuilder(result.Header{
-		Version: o.Version, Origin: result.Measured, Plane: dataPlaneName, Scenario: spec.Name,
+		Version: o.Version, Origin: result.Measured, Plane: realKafkaPlaneName, Scenario: spec.Name,
 		SpecSHA256: spec.SHA256, Seed: o.Seed, Grid: o.Grid, About: result.NewAbout(spec),
 	})
 	builder.AddScenarioWarnings(spec)
@@ -123,7 +124,7 @@ func measureThen(ctx context.Context, spec *scenario.Spec, o Options, afterRuns 
 		err = afterRuns(ctx, m.cluster)
 	}
 	err = errors.Join(err, m.closeCluster())
-	set := builder.Set()
+	set := builder.Build()
 	set.Partial = set.Replications < o.Repetitions
 	if ctx.Err() != nil {
 		err = ctx.Err()
@@ -147,7 +148,7 @@ func (m *measurement) runWithRetries(ctx context.Context, i int) (result.Replica
 		if err != nil || m.retriesLeft == 0 {
 			return replication, err
 		}
-		at := slices.IndexFunc(replication.Warnings, func(w string) bool { _, _, found := result.ParseDisturbedWarning(w); return found })
+		at := slices.IndexFunc(replication.Warnings, func(w string) bool { _, _, found := result.ParseDisturbedMeasurementWarning(w); return found })
 		if at < 0 {
 			return replication, nil
 		}
@@ -160,19 +161,19 @@ func (m *measurement) runWithRetries(ctx context.Context, i int) (result.Replica
 // otherwise starts a new one.
 func (m *measurement) runRepetition(ctx context.Context, i int) (result.Replication, error) {
 	r := &repetition{spec: m.spec, options: m.options, index: i, startTime: time.Now()}
-	r.logStage = func(what string) {
+	r.logProgress = func(what string) {
 		_, _ = fmt.Fprintf(m.options.Log, "%s: repetition %d of %d, %.0f s: %s\n", m.spec.Name, i+1, m.options.Repetitions, time.Since(r.startTime).Seconds(), what)
 	}
 	if m.cluster != nil {
 		if err := m.cluster.reset(ctx); err != nil {
-			r.logStage("the cluster is not as good as new, so another one is started: " + err.Error())
+			r.logProgress("the cluster is not as good as new, so another one is started: " + err.Error())
 			if err := m.closeCluster(); err != nil {
 				return result.Replication{}, err
 			}
 		}
 	}
 	if m.cluster == nil {
-		r.logStage("starting the cluster")
+		r.logProgress("starting the cluster")
 		l, err := openCluster(ctx, m.spec, m.options)
 		if err != nil {
 			return result.Replication{}, err
@@ -180,7 +181,7 @@ func (m *measurement) runRepetition(ctx context.Context, i int) (result.Replicat
 		m.cluster = l
 	}
 	replication, err := r.run(ctx, m.cluster)
-	m.cluster.readings.add(&r.readings)
+	m.cluster.hostMeasurements.add(&r.hostMeasurements)
 	return replication, err
 }
 

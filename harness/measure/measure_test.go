@@ -17,7 +17,7 @@ import (
 
 func TestCheckRejectsUnsupportedScenarios(t *testing.T) {
 	t.Parallel()
-	if err := Check(parse(t, leaderCrashScenario)); err != nil {
+	if err := Check(mustParseScenario(t, leaderCrashScenario)); err != nil {
 		t.Errorf("a scenario that can be measured: %v", err)
 	}
 	for _, c := range []struct{ from, to, want string }{
@@ -27,21 +27,21 @@ func TestCheckRejectsUnsupportedScenarios(t *testing.T) {
 	} {
 		text := strings.Replace(leaderCrashScenario, c.from, c.to, 1)
 		var unsupported *UnsupportedError
-		if err := Check(parse(t, text)); !errors.As(err, &unsupported) || !strings.Contains(err.Error(), c.want) {
+		if err := Check(mustParseScenario(t, text)); !errors.As(err, &unsupported) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want something of %q", c.to, err, c.want)
 		}
 	}
 }
 
-// TestLeadTimeJitterCoversISRCheckInterval relies on brokers checking every 15 s for followers that
-// lag by 30 s. The jitter must span those 15 s if a fault lasts longer than that, and must stay
-// short otherwise.
-func TestLeadTimeJitterCoversISRCheckInterval(t *testing.T) {
+// TestLoadStartJitterCoversISRCheckInterval checks the random delay before the load starts. Brokers
+// check every 15 s for followers that lag by 30 s. The delay must span those 15 s if an injected
+// fault lasts longer than 15 s, and must stay short otherwise.
+func TestLoadStartJitterCoversISRCheckInterval(t *testing.T) {
 	t.Parallel()
-	for duration, want := range map[string]time.Duration{"20 s": 15 * time.Second, "15 s": heartbeatPhaseJitter} {
+	for duration, want := range map[string]time.Duration{"20 s": 15 * time.Second, "15 s": defaultLoadStartJitter} {
 		fault := "kind: broker_pause, target: leader of safe-0, duration: " + duration
-		r := repetition{spec: parse(t, strings.Replace(leaderCrashScenario, "kind: broker_crash, target: leader of safe-0, duration: 6 s", fault, 1))}
-		if got := r.maxLeadTimeJitter(); got != want {
+		r := repetition{spec: mustParseScenario(t, strings.Replace(leaderCrashScenario, "kind: broker_crash, target: leader of safe-0, duration: 6 s", fault, 1))}
+		if got := r.maxLoadStartJitter(); got != want {
 			t.Errorf("with a pause of %s load may begin %s later, want %s", duration, got, want)
 		}
 	}
@@ -58,7 +58,7 @@ func TestIsLatencyStable(t *testing.T) {
 		{[]time.Duration{10 * ms, 10 * ms}, false},
 		{[]time.Duration{900 * ms, 400 * ms, 100 * ms, 20 * ms}, false},
 		{[]time.Duration{900 * ms, 20 * ms, 16 * ms, 18 * ms}, true},
-		{[]time.Duration{20 * ms, 0, 18 * ms}, false}, // a window without acknowledgements
+		{[]time.Duration{20 * ms, 0, 18 * ms}, false}, // p95 is 0 for a window without acknowledged records
 	} {
 		if got := isLatencyStable(c.windows); got != c.want {
 			t.Errorf("%v have settled: %v", c.windows, got)
@@ -75,7 +75,7 @@ func TestProgressTrackerFollowsJournals(t *testing.T) {
 		{journalPaths: []string{dir + "/producer"}}, {journalPaths: []string{dir + "/consumer-0", dir + "/consumer-1"}},
 	}
 	clients[0].plan.Role, clients[1].plan.Role = journal.RoleProducer, journal.RoleConsumer
-	clients[1].plan.Spec = parse(t, leaderCrashScenario)
+	clients[1].plan.Spec = mustParseScenario(t, leaderCrashScenario)
 	write := func(path, role string, entries ...journal.Entry) {
 		w, err := journal.Create(path, journal.Header{Role: role})
 		if err != nil {
@@ -89,29 +89,29 @@ func TestProgressTrackerFollowsJournals(t *testing.T) {
 		}
 	}
 	write(dir+"/producer", journal.RoleProducer,
-		journal.Entry{Kind: journal.Sent}, journal.Entry{Kind: journal.Sent}, journal.Entry{Kind: journal.Sent},
-		journal.Entry{Kind: journal.Acked}, journal.Entry{Kind: journal.Failed})
-	write(dir+"/consumer-0", journal.RoleConsumer, journal.Entry{Kind: journal.Processed, Partition: 2, Offset: 40})
+		journal.Entry{Kind: journal.RecordSent}, journal.Entry{Kind: journal.RecordSent}, journal.Entry{Kind: journal.RecordSent},
+		journal.Entry{Kind: journal.RecordAcked}, journal.Entry{Kind: journal.RecordFailed})
+	write(dir+"/consumer-0", journal.RoleConsumer, journal.Entry{Kind: journal.RecordProcessed, Partition: 2, Offset: 40})
 	write(dir+"/consumer-1", journal.RoleConsumer,
-		journal.Entry{Kind: journal.Processed, Partition: 2, Offset: 31}, journal.Entry{Kind: journal.Processed, Topic: 1, Offset: 5})
+		journal.Entry{Kind: journal.RecordProcessed, Partition: 2, Offset: 31}, journal.Entry{Kind: journal.RecordProcessed, TopicIndex: 1, Offset: 5})
 	p := newProgressTracker()
 	if err := p.poll(clients); err != nil {
 		t.Fatal(err)
 	}
-	if got := p.tails[dir+"/producer"].inFlight; got != 1 {
+	if got := p.journalsByPath[dir+"/producer"].inFlightCount; got != 1 {
 		t.Errorf("the producer holds %d records, want 1", got)
 	}
 	var at []int64
 	for _, partition := range []ledger.Partition{{Partition: 2}, {Topic: 1}, {Topic: 1, Partition: 1}} {
-		at = append(at, p.position[groupPartition{0, partition}])
+		at = append(at, p.nextOffsets[groupPartition{0, partition}])
 	}
 	if !slices.Equal(at, []int64{41, 6, 0}) {
 		t.Errorf("the group is at %v, want [41 6 0]: what a restarted member reads again does not take it back", at)
 	}
 }
 
-// TestStaleTempDirsAreRemoved covers the memory-backed directory of a killed run, which would
-// otherwise keep using memory.
+// TestStaleTempDirsAreRemoved checks that the temporary directory of a killed run is removed. The
+// directory is memory-backed, so it would otherwise keep using memory.
 func TestStaleTempDirsAreRemoved(t *testing.T) {
 	dead := exec.Command("true")
 	if err := dead.Run(); err != nil {
@@ -137,13 +137,13 @@ func TestStaleTempDirsAreRemoved(t *testing.T) {
 	}
 }
 
-// TestSaveJournalsReplacesEarlierRun checks that two runs can share a raw data directory without
+// TestSaveJournalsReplacesJournalsOfEarlierRun checks that two runs can share a raw data directory without
 // mixing their journals.
-func TestSaveJournalsReplacesEarlierRun(t *testing.T) {
+func TestSaveJournalsReplacesJournalsOfEarlierRun(t *testing.T) {
 	t.Parallel()
 	rawDataDir := t.TempDir()
 	for _, name := range []string{"producer-1", "producer-2"} {
-		r := &repetition{spec: parse(t, leaderCrashScenario), options: &Options{RawDataDir: rawDataDir}, tempDir: t.TempDir()}
+		r := &repetition{spec: mustParseScenario(t, leaderCrashScenario), options: &Options{RawDataDir: rawDataDir}, tempDir: t.TempDir()}
 		if err := os.WriteFile(filepath.Join(r.tempDir, name), []byte(name), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// TestNoGroupRequestsWithoutOffsetsTopic uses two brokers with Kafka's defaults, which cannot
-// create the offsets topic, so group requests would never succeed. The harness must send none, and
-// the warm-up must consume without a group.
+// TestNoGroupRequestsWithoutOffsetsTopic uses two brokers with Kafka's defaults. Such a cluster
+// cannot create the offsets topic, so consumer group requests would never succeed. The harness must
+// send no group requests, and the warm-up must consume without a group.
 func TestNoGroupRequestsWithoutOffsetsTopic(t *testing.T) {
 	t.Parallel()
 	c, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.SeedTopics(2, warmupTopic, "events"))
@@ -25,7 +25,7 @@ func TestNoGroupRequestsWithoutOffsetsTopic(t *testing.T) {
 		coordinatorLookups.Add(1)
 		return nil, nil, false
 	})
-	spec := parse(t, `scenario: s
+	spec := mustParseScenario(t, `scenario: s
 duration: 1 s
 cluster: {brokers: 2}
 topics: [{name: events, partitions: 2, replication_factor: 2}]
@@ -42,7 +42,7 @@ consumers: [{group: g, topics: [events], members: 1, processing: {time: 1 ms}, c
 	if err := a.deleteGroup(t.Context(), a.groupID(0)); err != nil {
 		t.Error(err)
 	}
-	if back, err := a.readBack(t.Context(), c.ListenAddrs()); err != nil || len(back.committed[0]) > 0 {
+	if back, err := a.readFinalLogState(t.Context(), c.ListenAddrs()); err != nil || len(back.committedOffsetsByGroup[0]) > 0 {
 		t.Errorf("read back %+v: %v", back, err)
 	}
 	consumer, err := a.newWarmupConsumer(c.ListenAddrs())

@@ -13,27 +13,27 @@ import (
 	"github.com/kafkasim/kafkasim/harness/load"
 )
 
-// readbackTimeout limits how long reading back all partition logs may take.
-const readbackTimeout = 2 * time.Minute
+// readLogsTimeout limits how long reading back all partition logs may take.
+const readLogsTimeout = 2 * time.Minute
 
-// A readback holds the final contents of every partition log and the committed offsets of every
+// A finalLogState holds the final contents of every partition log and the committed offsets of every
 // group.
-type readback struct {
-	logs      map[ledger.Partition][]ledger.LogRecord
-	markers   map[ledger.Partition][]int64
-	start     map[ledger.Partition]int64
-	end       map[ledger.Partition]int64
-	committed map[int]map[ledger.Partition]int64
+type finalLogState struct {
+	recordsByPartition      map[ledger.Partition][]ledger.LogRecord
+	txnMarkerOffsets        map[ledger.Partition][]int64
+	logStartOffsets         map[ledger.Partition]int64
+	logEndOffsets           map[ledger.Partition]int64
+	committedOffsetsByGroup map[int]map[ledger.Partition]int64
 }
 
-// readBack reads every partition of the scenario from start to end, and the groups' committed
+// readFinalLogState reads every partition of the scenario from start to end, and the groups' committed
 // offsets.
-func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error) {
-	ctx, cancel := context.WithTimeout(ctx, readbackTimeout)
+func (a *admin) readFinalLogState(ctx context.Context, seeds []string) (*finalLogState, error) {
+	ctx, cancel := context.WithTimeout(ctx, readLogsTimeout)
 	defer cancel()
-	r := &readback{
-		logs: map[ledger.Partition][]ledger.LogRecord{}, markers: map[ledger.Partition][]int64{}, start: map[ledger.Partition]int64{},
-		end: map[ledger.Partition]int64{}, committed: map[int]map[ledger.Partition]int64{},
+	r := &finalLogState{
+		recordsByPartition: map[ledger.Partition][]ledger.LogRecord{}, txnMarkerOffsets: map[ledger.Partition][]int64{}, logStartOffsets: map[ledger.Partition]int64{},
+		logEndOffsets: map[ledger.Partition]int64{}, committedOffsetsByGroup: map[int]map[ledger.Partition]int64{},
 	}
 	if err := a.listLogOffsets(ctx, r); err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error)
 		return nil, err
 	}
 	for g := range a.spec.Groups {
-		r.committed[g] = map[ledger.Partition]int64{}
+		r.committedOffsetsByGroup[g] = map[ledger.Partition]int64{}
 		if !a.canHostGroups() {
 			continue
 		}
@@ -52,7 +52,7 @@ func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error)
 		}
 		for _, o := range response.Offsets().Sorted() {
 			if t := a.topicIndex(o.Topic); t >= 0 {
-				r.committed[g][ledger.Partition{Topic: uint16(t), Partition: o.Partition}] = o.At
+				r.committedOffsetsByGroup[g][ledger.Partition{Topic: uint16(t), Partition: o.Partition}] = o.At
 			}
 		}
 	}
@@ -60,7 +60,7 @@ func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error)
 }
 
 // listLogOffsets stores the start and end offset of every partition in r.
-func (a *admin) listLogOffsets(ctx context.Context, r *readback) error {
+func (a *admin) listLogOffsets(ctx context.Context, r *finalLogState) error {
 	names := a.topicNames()
 	starts, err := a.kadm.ListStartOffsets(ctx, names...)
 	if err == nil {
@@ -81,7 +81,7 @@ func (a *admin) listLogOffsets(ctx context.Context, r *readback) error {
 			at := ledger.Partition{Topic: uint16(t), Partition: int32(p)}
 			from, _ := starts.Lookup(names[t], int32(p))
 			to, _ := ends.Lookup(names[t], int32(p))
-			r.start[at], r.end[at] = from.Offset, to.Offset
+			r.logStartOffsets[at], r.logEndOffsets[at] = from.Offset, to.Offset
 		}
 	}
 	return nil
@@ -89,16 +89,16 @@ func (a *admin) listLogOffsets(ctx context.Context, r *readback) error {
 
 // readLogs reads all records between the start and end offsets, except those of aborted
 // transactions. An open transaction blocks the read until its transaction.timeout.ms expires.
-func (a *admin) readLogs(ctx context.Context, seeds []string, r *readback) error {
+func (a *admin) readLogs(ctx context.Context, seeds []string, r *finalLogState) error {
 	want := map[string]map[int32]kgo.Offset{}
 	remaining := 0
-	for at, end := range r.end {
-		if end > r.start[at] {
+	for at, end := range r.logEndOffsets {
+		if end > r.logStartOffsets[at] {
 			name := a.spec.Topics[at.Topic].Name
 			if want[name] == nil {
 				want[name] = map[int32]kgo.Offset{}
 			}
-			want[name][at.Partition] = kgo.NewOffset().At(r.start[at])
+			want[name][at.Partition] = kgo.NewOffset().At(r.logStartOffsets[at])
 			remaining++
 		}
 	}
@@ -116,11 +116,11 @@ func (a *admin) readLogs(ctx context.Context, seeds []string, r *readback) error
 	for remaining > 0 {
 		fetches := client.PollFetches(ctx)
 		if ctx.Err() != nil {
-			return fmt.Errorf("%d partitions could not be read back within %s", remaining, readbackTimeout)
+			return fmt.Errorf("%d partitions could not be read back within %s", remaining, readLogsTimeout)
 		}
 		var failed error
 		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
-			reachedEnd, err := a.appendFetched(r, p)
+			reachedEnd, err := a.storeFetchedRecords(r, p)
 			failed = errors.Join(failed, err)
 			if reachedEnd {
 				remaining--
@@ -133,24 +133,24 @@ func (a *admin) readLogs(ctx context.Context, seeds []string, r *readback) error
 	return nil
 }
 
-// appendFetched adds the records fetched from one partition to r and reports whether they included
+// storeFetchedRecords adds the records fetched from one partition to r and reports whether they included
 // the partition's last record.
-func (a *admin) appendFetched(r *readback, p kgo.FetchTopicPartition) (reachedEnd bool, err error) {
+func (a *admin) storeFetchedRecords(r *finalLogState, p kgo.FetchTopicPartition) (reachedEnd bool, err error) {
 	if p.Err != nil {
 		return false, p.Err
 	}
 	at := ledger.Partition{Topic: uint16(a.topicIndex(p.Topic)), Partition: p.Partition}
 	for _, record := range p.Records {
-		reachedEnd = reachedEnd || record.Offset == r.end[at]-1
+		reachedEnd = reachedEnd || record.Offset == r.logEndOffsets[at]-1
 		if record.Attrs.IsControl() {
-			r.markers[at] = append(r.markers[at], record.Offset)
+			r.txnMarkerOffsets[at] = append(r.txnMarkerOffsets[at], record.Offset)
 			continue
 		}
-		id, _, err := load.DecodeValue(record.Value)
+		id, _, err := load.DecodeRecordValue(record.Value)
 		if err != nil {
 			return false, fmt.Errorf("%s-%d offset %d: %w", p.Topic, p.Partition, record.Offset, err)
 		}
-		r.logs[at] = append(r.logs[at], ledger.LogRecord{Offset: record.Offset, ID: id, Timestamp: record.Timestamp})
+		r.recordsByPartition[at] = append(r.recordsByPartition[at], ledger.LogRecord{Offset: record.Offset, ID: id, Timestamp: record.Timestamp})
 	}
 	return reachedEnd, nil
 }

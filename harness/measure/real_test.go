@@ -38,13 +38,13 @@ func TestMain(m *testing.M) {
 // it skips the test, or fails it if KAFKASIM_REQUIRE_KAFKA=1.
 func realKafkaOptions(t *testing.T) Options {
 	t.Helper()
-	e, found := imagetest.RealKafka(t)
+	e, found := imagetest.RequireEngineAndImage(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return Options{
-		Engine: e, Image: found, Repetitions: 1, Seed: 1, Command: []string{self, "client-process"}, Version: "test",
+		Engine: e, Image: found, Repetitions: 1, Seed: 1, ClientCommand: []string{self, "client-process"}, Version: "test",
 		Grid: result.Grid{Step: time.Second, Count: 40}, Log: testLogWriter{t}, RawDataDir: t.TempDir(),
 	}
 }
@@ -81,7 +81,7 @@ faults:
   - {at: 8 s, kind: consumer_crash, target: member 2 of readers}
 `
 
-func parse(t *testing.T, text string) *scenario.Spec {
+func mustParseScenario(t *testing.T, text string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("story.yaml", []byte(text), nil)
 	for _, p := range problems {
@@ -90,14 +90,14 @@ func parse(t *testing.T, text string) *scenario.Spec {
 	return spec
 }
 
-// singleValue returns the value of a count or gauge that was observed exactly once.
-func singleValue(t *testing.T, set *result.Set, name string) float64 {
+// singleMetricValue returns the value of a count or gauge that was observed exactly once.
+func singleMetricValue(t *testing.T, set *result.Set, name string) float64 {
 	t.Helper()
 	m, found := set.Metric(name)
-	if !found || len(m.Column("value")) != 1 {
+	if !found || len(m.PerRunValues("value")) != 1 {
 		t.Fatalf("%s was not observed once: %v", name, m)
 	}
-	return m.Column("value")[0]
+	return m.PerRunValues("value")[0]
 }
 
 // TestRealLeaderCrash runs a scenario on real Kafka and checks the outcomes that must hold on any
@@ -107,12 +107,12 @@ func TestRealLeaderCrash(t *testing.T) {
 	checkForwarding := func(ctx context.Context, l *liveCluster) error {
 		return checkForwardedExactlyOnce(ctx, t, l, o.RawDataDir)
 	}
-	set, err := measureThen(t.Context(), parse(t, leaderCrashScenario), o, checkForwarding)
+	set, err := measureWithFinalStep(t.Context(), mustParseScenario(t, leaderCrashScenario), o, checkForwarding)
 	// On a busy machine, a healthy broker can also exceed the 3 s session timeout. Retry such runs.
-	for retries := 0; retries < 2 && err == nil && singleValue(t, set, "fencings") > 1; retries++ {
+	for retries := 0; retries < 2 && err == nil && singleMetricValue(t, set, "fencings") > 1; retries++ {
 		t.Log("more brokers were fenced than died; once more")
 		o.RawDataDir = t.TempDir()
-		set, err = measureThen(t.Context(), parse(t, leaderCrashScenario), o, checkForwarding)
+		set, err = measureWithFinalStep(t.Context(), mustParseScenario(t, leaderCrashScenario), o, checkForwarding)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -124,16 +124,16 @@ func TestRealLeaderCrash(t *testing.T) {
 		"records.lost.acked{producer=careful}": 0, // acks=all loses no acknowledged records
 		"records.lost.expired":                 0, // the producers never time out
 		"records.phantom":                      0,
-		"records.in_flight_at_end":             0, // the drain period is long enough
+		"records.in_flight_at_end":             0, // the run waits long enough for outstanding records
 		"elections.unclean":                    0,
 		"fencings":                             1,
 	} {
-		if got := singleValue(t, set, name); got != want {
+		if got := singleMetricValue(t, set, name); got != want {
 			t.Errorf("%s is %v, want %v", name, got, want)
 		}
 	}
 	// Poisson arrivals at 300/s for 16 s give 4,800 records; allow 6 standard deviations.
-	if n := singleValue(t, set, "records.generated"); n < 4380 || n > 5220 {
+	if n := singleMetricValue(t, set, "records.generated"); n < 4380 || n > 5220 {
 		t.Errorf("%v records were generated, want about 4,800", n)
 	}
 	// The leader is fenced 3 s after its last heartbeat, which was at most 0.5 s before the crash.
@@ -141,13 +141,13 @@ func TestRealLeaderCrash(t *testing.T) {
 	if m, _ := set.Metric("leader.failover"); len(m.Quantiles) == 0 || m.Quantiles[0].Value < 2.4 || m.Mean > 5 {
 		t.Errorf("leader.failover %+v, want 2.5 to 3.4 s", m.Quantiles)
 	}
-	if got := singleValue(t, set, "elections.clean"); got < 2 {
+	if got := singleMetricValue(t, set, "elections.clean"); got < 2 {
 		t.Errorf("%v clean elections, want one for each partition that the dead broker led", got)
 	}
-	if got := singleValue(t, set, "rebalances"); got < 1 {
+	if got := singleMetricValue(t, set, "rebalances"); got < 1 {
 		t.Errorf("%v rebalances, want the one after the session of the dead member", got)
 	}
-	if got := singleValue(t, set, "rebalance.pause"); got < 2.5 || got > 16 {
+	if got := singleMetricValue(t, set, "rebalance.pause"); got < 2.5 || got > 16 {
 		t.Errorf("the pause was %v s, want about the session of 6 s", got)
 	}
 	kept, err := os.ReadDir(o.RawDataDir + "/story/repetition-1")
@@ -162,7 +162,7 @@ func TestRealLeaderCrash(t *testing.T) {
 // forwarded record to its original.
 func checkForwardedExactlyOnce(ctx context.Context, t *testing.T, l *liveCluster, rawDataDir string) error {
 	t.Helper()
-	back, err := l.readBack(ctx, l.cluster.BootstrapServers())
+	back, err := l.readFinalLogState(ctx, l.cluster.BootstrapServers())
 	if err != nil {
 		return err
 	}
@@ -175,13 +175,13 @@ func checkForwardedExactlyOnce(ctx context.Context, t *testing.T, l *liveCluster
 			return err
 		}
 		for _, e := range file.Entries {
-			if e.Kind == journal.Sent {
-				originals[e.ID] = logPosition{int64(e.Partition), e.Offset}
+			if e.Kind == journal.RecordSent {
+				originals[e.RecordID] = logPosition{int64(e.Partition), e.Offset}
 			}
 		}
 	}
 	written, forwardCounts := 0, map[logPosition]int{}
-	for at, log := range back.logs {
+	for at, log := range back.recordsByPartition {
 		switch l.spec.Topics[at.Topic].Name {
 		case "safe":
 			written += len(log)
@@ -202,9 +202,9 @@ func checkForwardedExactlyOnce(ctx context.Context, t *testing.T, l *liveCluster
 	return nil
 }
 
-// TestRealInterrupt cancels a measurement during the load. The results so far must be returned,
+// TestRealInterruptReturnsPartialResults cancels a measurement during the load. The results so far must be returned,
 // marked as partial, and no containers may remain.
-func TestRealInterrupt(t *testing.T) {
+func TestRealInterruptReturnsPartialResults(t *testing.T) {
 	const singleBrokerScenario = `scenario: alone
 duration: 16 s
 cluster: {kafka: "4.3", brokers: 1, controllers: 0, hardware: container, features: {eligible_leader_replicas: false}}
@@ -213,8 +213,8 @@ producers: [{name: p, topic: t, rate: 100/s, record_size: 500 B, client: franz-g
 `
 	o := realKafkaOptions(t)
 	ctx, cancel := context.WithCancel(t.Context())
-	o.Log = logTrigger{testLogWriter{t}, ": load", cancel}
-	set, err := Measure(ctx, parse(t, singleBrokerScenario), o)
+	o.Log = triggeringLogWriter{testLogWriter{t}, ": load", cancel}
+	set, err := Measure(ctx, mustParseScenario(t, singleBrokerScenario), o)
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("interrupted: %v", err)
 	}
@@ -224,15 +224,15 @@ producers: [{name: p, topic: t, rate: 100/s, record_size: 500 B, client: franz-g
 	checkNoContainersLeft(t, o.Engine)
 }
 
-// A logTrigger is a log writer that calls action whenever a message contains substring.
-type logTrigger struct {
+// A triggeringLogWriter is a log writer that calls action whenever a message contains substring.
+type triggeringLogWriter struct {
 	testLogWriter
 
 	substring string
 	action    func()
 }
 
-func (w logTrigger) Write(text []byte) (int, error) {
+func (w triggeringLogWriter) Write(text []byte) (int, error) {
 	if strings.Contains(string(text), w.substring) {
 		w.action()
 	}

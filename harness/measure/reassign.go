@@ -35,7 +35,7 @@ func (a *admin) DescribePartitions(ctx context.Context) (serving []int, partitio
 	for k, t := range response.Topics {
 		topic := slices.Index(names, *t.Topic)
 		for _, p := range t.Partitions {
-			partition := fault.Partition{Name: *t.Topic, TopicIndex: topic, Number: int(p.Partition), Leader: max(0, int(p.Leader)), Replicas: convertInts[int](p.Replicas), ISR: convertInts[int](p.ISR)}
+			partition := fault.Partition{TopicName: *t.Topic, TopicIndex: topic, PartitionID: int(p.Partition), Leader: max(0, int(p.Leader)), Replicas: convertInts[int](p.Replicas), ISR: convertInts[int](p.ISR)}
 			if topic < 0 {
 				partition.TopicIndex, partition.ReplicationFactor = len(names)+k, len(partition.Replicas)
 			} else {
@@ -44,7 +44,7 @@ func (a *admin) DescribePartitions(ctx context.Context) (serving []int, partitio
 			partitions = append(partitions, partition)
 		}
 	}
-	slices.SortFunc(partitions, func(x, y fault.Partition) int { return cmp.Or(x.TopicIndex-y.TopicIndex, x.Number-y.Number) })
+	slices.SortFunc(partitions, func(x, y fault.Partition) int { return cmp.Or(x.TopicIndex-y.TopicIndex, x.PartitionID-y.PartitionID) })
 	return serving, partitions, nil
 }
 
@@ -56,11 +56,11 @@ func convertInts[To, From ~int | ~int32](ids []From) (converted []To) {
 	return converted
 }
 
-// Reassign starts a partition reassignment, like kafka-reassign-partitions --execute.
-func (a *admin) Reassign(ctx context.Context, to []fault.Partition) error {
+// StartReassignment starts a partition reassignment, like kafka-reassign-partitions --execute.
+func (a *admin) StartReassignment(ctx context.Context, to []fault.Partition) error {
 	var request kadm.AlterPartitionAssignmentsReq
 	for _, p := range to {
-		request.Assign(p.Name, int32(p.Number), convertInts[int32](p.Replicas))
+		request.Assign(p.TopicName, int32(p.PartitionID), convertInts[int32](p.Replicas))
 	}
 	responses, err := a.kadm.AlterPartitionAssignments(ctx, request)
 	if err = errors.Join(err, responses.Error()); err != nil {
@@ -69,10 +69,10 @@ func (a *admin) Reassign(ctx context.Context, to []fault.Partition) error {
 	return nil
 }
 
-// Throttle throttles replication like kafka-reassign-partitions --throttle: it sets the rate on
+// ThrottleReplication throttles replication like kafka-reassign-partitions --throttle: it sets the rate on
 // each broker involved and lists the throttled replicas on each topic. The returned function clears
 // the replica lists. The rates remain set, but then have no effect.
-func (a *admin) Throttle(ctx context.Context, rate unit.ByteRate, leaders, followers []fault.Partition) (func(context.Context) error, error) {
+func (a *admin) ThrottleReplication(ctx context.Context, rate unit.ByteRate, leaders, followers []fault.Partition) (func(context.Context) error, error) {
 	alterLists := func(ctx context.Context, op kadm.IncrementalOp) error {
 		return errors.Join(a.alterThrottledReplicas(ctx, op, "leader", leaders), a.alterThrottledReplicas(ctx, op, "follower", followers))
 	}
@@ -100,11 +100,11 @@ func (a *admin) alterThrottledReplicas(ctx context.Context, op kadm.IncrementalO
 	var replicas []string
 	for i, p := range partitions {
 		for _, b := range p.Replicas {
-			replicas = append(replicas, fmt.Sprintf("%d:%d", p.Number, b))
+			replicas = append(replicas, fmt.Sprintf("%d:%d", p.PartitionID, b))
 		}
-		if len(replicas) > 0 && (i+1 == len(partitions) || partitions[i+1].Name != p.Name) {
+		if len(replicas) > 0 && (i+1 == len(partitions) || partitions[i+1].TopicName != p.TopicName) {
 			change := kadm.AlterConfig{Op: op, Name: side + ".replication.throttled.replicas", Value: new(strings.Join(replicas, ","))}
-			err, replicas = errors.Join(err, alterConfigsError(a.kadm.AlterTopicConfigs(ctx, []kadm.AlterConfig{change}, p.Name))), nil
+			err, replicas = errors.Join(err, alterConfigsError(a.kadm.AlterTopicConfigs(ctx, []kadm.AlterConfig{change}, p.TopicName))), nil
 		}
 	}
 	return err
@@ -128,8 +128,9 @@ func (a *admin) ElectPreferredLeaders(ctx context.Context) error {
 	return nil
 }
 
-// placeOnInitialBrokers returns t with a replica assignment that avoids the brokers that a fault
-// adds later. Those brokers run from the start, so Kafka's own placement would use them.
+// placeOnInitialBrokers returns t with a replica assignment that uses only the cluster's initial
+// brokers. Brokers that the scenario adds later actually run from the start, so Kafka's own
+// placement would use them too early.
 func placeOnInitialBrokers(c *scenario.Cluster, t scenario.Topic) *scenario.Topic {
 	if c.Added == 0 || t.Assignment != nil {
 		return &t
@@ -144,14 +145,14 @@ func placeOnInitialBrokers(c *scenario.Cluster, t scenario.Topic) *scenario.Topi
 	return &t
 }
 
-// operations converts a repetition's reassignment and restart tasks to times relative to the start
-// of the load.
-func (r *repetition) operations(tasks []fault.Task) (o tally.Operations) {
-	since := func(at time.Time) time.Duration { return at.Sub(r.observed.Zero) }
+// operationTimings returns the start and end times of the repetition's partition reassignments and
+// restarts, relative to the start of the load.
+func (r *repetition) operationTimings(tasks []fault.AdminTask) (o tally.ClusterOperations) {
+	since := func(at time.Time) time.Duration { return at.Sub(r.observations.ScenarioStart) }
 	for _, t := range tasks {
-		task, list := tally.NewReplacementTask(since(t.Start)), &o.Reassignments
+		task, list := tally.NewBrokerReplacementTask(since(t.Start)), &o.Reassignments
 		if t.FaultIndex >= 0 {
-			if task = tally.NewFaultTask(&r.spec.Faults[t.FaultIndex]); r.spec.Faults[t.FaultIndex].Move == nil {
+			if task = tally.NewTaskForFault(&r.spec.Faults[t.FaultIndex]); r.spec.Faults[t.FaultIndex].Move == nil {
 				list = &o.Restarts
 			}
 		}

@@ -25,28 +25,28 @@ import (
 )
 
 const (
-	// clientLeadTime is how long before the load the clients start, so that groups form and
-	// connections open without load. Consumers start up to 5 s apart (load.awaitPhase), and Kafka
-	// waits for members until 9 s after the first one joins (group.initial.rebalance.delay.ms,
-	// extended in steps).
-	clientLeadTime = 12 * time.Second
-	// javaExtraLeadTime is added to the lead time for Java clients, which take several seconds to
-	// start on a busy machine.
-	javaExtraLeadTime = 6 * time.Second
-	// heartbeatPhaseJitter is the maximum random delay added to the lead time. Broker heartbeats
-	// and periodic checks keep their phase, and without jitter a fault would always hit them at the
-	// same phase (kafka.md J.13).
-	heartbeatPhaseJitter = 2 * time.Second
-	// leadTimeWithWarmup replaces clientLeadTime for scenarios that include their own warm-up.
-	// Groups can finish forming during that warm-up, and there are no faults whose phase could
-	// matter.
-	leadTimeWithWarmup = 5 * time.Second
-	// pollInterval is how often the harness checks a condition that it is waiting for, such as the
-	// end of the drain.
+	// clientHeadStart is how long before the load the clients start, so that consumer groups form
+	// and connections open without load. Consumers start up to 5 s apart (load.awaitPhase), and
+	// Kafka waits for members until 9 s after the first one joins
+	// (group.initial.rebalance.delay.ms, extended in steps).
+	clientHeadStart = 12 * time.Second
+	// javaExtraHeadStart is how much earlier clients start if the scenario has Java clients, which
+	// take several seconds to start on a busy machine.
+	javaExtraHeadStart = 6 * time.Second
+	// defaultLoadStartJitter is the maximum random delay before the load starts. Broker heartbeats
+	// and periodic checks run on a fixed cycle. Without jitter, an injected fault would always
+	// occur at the same point of that cycle (kafka.md J.13).
+	defaultLoadStartJitter = 2 * time.Second
+	// clientHeadStartWithWarmup is how long before the load the clients start if the scenario
+	// includes its own warm-up. It can be short because consumer groups finish forming during the
+	// warm-up. No jitter is needed because such scenarios inject no faults.
+	clientHeadStartWithWarmup = 5 * time.Second
+	// pollInterval is how often the harness checks a condition that it is waiting for, such as
+	// whether the consumers have caught up.
 	pollInterval = 250 * time.Millisecond
-	// propagationDelay is the time allowed for the last high watermarks and offset commits to
+	// offsetPropagationDelay is the time allowed for the last high watermarks and offset commits to
 	// propagate.
-	propagationDelay = time.Second
+	offsetPropagationDelay = time.Second
 	// recoveryTimeout is how long to wait for all replicas to be in sync before the logs are read
 	// back.
 	recoveryTimeout = 90 * time.Second
@@ -54,19 +54,19 @@ const (
 
 // A repetition is one run of a scenario on real Kafka.
 type repetition struct {
-	spec      *scenario.Spec
-	options   *Options
-	index     int
-	startTime time.Time
-	logStage  func(what string)
+	spec        *scenario.Spec
+	options     *Options
+	index       int
+	startTime   time.Time
+	logProgress func(what string)
 
 	testbed          *testbed
-	watcher          *watcher
+	watcher          *clusterMonitor
 	progress         *progressTracker
-	observed         ledger.Observations
+	observations     ledger.Observations
 	tempDir          string
 	warnings         []string
-	readings         HostMeasurements
+	hostMeasurements HostMeasurements
 	scalingDecisions []result.Decision
 	operatorLog      []operator.Entry
 }
@@ -78,24 +78,24 @@ func (r *repetition) seed() uint64 {
 	return stream.Uint64()
 }
 
-// leadTime returns how long before the load this repetition's clients start.
-func (r *repetition) leadTime() time.Duration {
-	until := leadTimeWithWarmup
+// timeBeforeLoadStart returns how long before the load this repetition's clients start.
+func (r *repetition) timeBeforeLoadStart() time.Duration {
+	headStart := clientHeadStartWithWarmup
 	if !r.options.specIncludesWarmup {
 		phase := rng.New(r.seed(), "measure", "phase")
-		until = clientLeadTime + phase.UniformDuration(0, r.maxLeadTimeJitter())
+		headStart = clientHeadStart + phase.UniformDuration(0, r.maxLoadStartJitter())
 	}
 	if r.spec.UsesClient(scenario.Java) {
-		until += javaExtraLeadTime
+		headStart += javaExtraHeadStart
 	}
-	return until
+	return headStart
 }
 
-// maxLeadTimeJitter returns the maximum random delay added to clientLeadTime. Brokers check for
+// maxLoadStartJitter returns the maximum random delay before the load starts. Brokers check for
 // lagging followers every replica.lag.time.max.ms / 2, and repetitions follow each other about a
-// minute apart. If a fault makes followers lag for longer than the check interval, the jitter
-// covers that whole interval, so that the fault can start at any phase of the check.
-func (r *repetition) maxLeadTimeJitter() time.Duration {
+// minute apart. If an injected fault makes followers lag for longer than the check interval, the
+// jitter equals that interval, so that the fault can start at any time between two checks.
+func (r *repetition) maxLoadStartJitter() time.Duration {
 	checkInterval := r.spec.Clusters[0].Config.ReplicaLagTimeMax / 2
 	for i := range r.spec.Faults {
 		switch r.spec.Faults[i].Kind { //nolint:exhaustive // the others end a follower or leave it alone
@@ -106,7 +106,7 @@ func (r *repetition) maxLeadTimeJitter() time.Duration {
 		default:
 		}
 	}
-	return heartbeatPhaseJitter
+	return defaultLoadStartJitter
 }
 
 // run runs the repetition on a new or reset cluster and stops the clients afterwards.
@@ -124,8 +124,8 @@ func (r *repetition) run(ctx context.Context, l *liveCluster) (replication resul
 	if err := r.runLoad(ctx); err != nil {
 		return replication, err
 	}
-	r.logStage("accounting for every record")
-	replication, err = ledger.Analyze(&r.observed)
+	r.logProgress("accounting for every record")
+	replication, err = ledger.Analyze(&r.observations)
 	replication.Warnings = append(replication.Warnings, r.warnings...)
 	replication.Decisions, replication.Operator = r.scalingDecisions, r.operatorLog
 	if saveErr := r.saveRawData(); saveErr != nil {
@@ -170,7 +170,7 @@ const userlandProxyWarning = "the container engine publishes ports through a pro
 
 // prepare warms up the cluster, creates the topics and starts the clients.
 func (r *repetition) prepare(ctx context.Context) error {
-	if r.testbed.cluster.IsProxied() {
+	if r.testbed.cluster.UsesPortProxy() {
 		r.warnings = append(r.warnings, userlandProxyWarning)
 	}
 	if err := r.testbed.waitForCoordinators(ctx); err != nil {
@@ -190,51 +190,51 @@ func (r *repetition) prepare(ctx context.Context) error {
 	if err := r.testbed.restorePreferredLeaders(ctx); err != nil {
 		return err
 	}
-	zero := time.Now().Add(r.leadTime())
-	r.observed = ledger.Observations{Spec: r.spec, Index: r.index, Zero: zero, LoadEnd: zero.Add(r.spec.Duration), Grid: r.options.Grid}
+	zero := time.Now().Add(r.timeBeforeLoadStart())
+	r.observations = ledger.Observations{Spec: r.spec, RepetitionIndex: r.index, ScenarioStart: zero, LoadEnd: zero.Add(r.spec.Duration), TimeSeriesGrid: r.options.Grid}
 	for p := range r.spec.Producers {
-		r.observed.ScheduledTimes = append(r.observed.ScheduledTimes, load.ScheduledTimes(r.spec, p, r.seed()))
+		r.observations.RecordScheduledTimes = append(r.observations.RecordScheduledTimes, load.ScheduledSendTimes(r.spec, p, r.seed()))
 	}
-	r.logStage("starting the clients")
+	r.logProgress("starting the clients")
 	return r.testbed.startClients(ctx, r, zero, r.tempDir)
 }
 
 // runWarmUp warms up the cluster and records a warning if latencies do not stabilize.
 func (r *repetition) runWarmUp(ctx context.Context) error {
-	r.logStage("warming up")
+	r.logProgress("warming up")
 	w, err := r.testbed.warmUp(ctx, r.testbed.cluster.BootstrapServers())
 	if err != nil {
 		return fmt.Errorf("warm up: %w", err)
 	}
-	r.logStage(fmt.Sprintf("warm after %.0f s, p95 by second %v", w.Duration.Seconds(), w.P95))
+	r.logProgress(fmt.Sprintf("warm after %.0f s, p95 by second %v", w.Duration.Seconds(), w.P95LatencyByWindow))
 	if !w.Stable {
 		reason := fmt.Sprintf("latencies had not settled after a warm-up of %.0f s", w.Duration.Seconds())
-		r.warnings = append(r.warnings, result.DisturbedWarning(r.index+1, reason))
+		r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, reason))
 	}
 	return nil
 }
 
-// runLoad runs the scenario's load and faults from time 0 through the drain, then collects the
-// observations.
+// runLoad runs the scenario's load and injects its faults, waits for the outstanding records to be
+// delivered, and then collects the observations.
 func (r *repetition) runLoad(ctx context.Context) error {
-	w, err := startWatcher(ctx, r.spec, r.testbed.cluster, r.observed.Zero)
+	w, err := startClusterMonitor(ctx, r.spec, r.testbed.cluster, r.observations.ScenarioStart)
 	if err != nil {
 		return err
 	}
 	r.watcher, r.progress = w, newProgressTracker()
 	pick := rng.New(r.seed(), "measure", "random target")
-	faults := fault.New(r.spec, r.testbed, r.observed.Zero, pick.IntN, r.options.Log)
+	faults := fault.New(r.spec, r.testbed, r.observations.ScenarioStart, pick.IntN, r.options.Log)
 	faultCtx, stopFaults := context.WithCancel(ctx)
 	faultDone := make(chan error, 1)
 	go func() { faultDone <- bug.Catch(func() error { return faults.Run(faultCtx) }) }()
 	waitForScalers := r.startScalers(faultCtx)
-	r.logStage("load")
-	waited := fault.SleepUntil(ctx, r.observed.LoadEnd)
+	r.logProgress("load")
+	waited := fault.SleepUntil(ctx, r.observations.LoadEnd)
 	if waited {
-		r.logStage("draining")
+		r.logProgress("draining")
 		waited, err = r.waitForDrain(ctx)
 	}
-	r.observed.End = time.Now()
+	r.observations.End = time.Now()
 	if waited && err == nil && r.options.specIncludesWarmup {
 		err = r.recordIdleCPU(ctx)
 	}
@@ -246,47 +246,47 @@ func (r *repetition) runLoad(ctx context.Context) error {
 	if err = errors.Join(err, faultErr, scalerErr); err != nil || !waited {
 		return errors.Join(err, ctx.Err())
 	}
-	for _, f := range faults.Outcomes() {
-		r.observed.Faults = append(r.observed.Faults, ledger.AppliedFault{Index: f.FaultIndex, At: f.At, HealedAt: f.HealedAt, Brokers: f.Brokers, StopRequestTimes: f.StopRequestedAt, SkipReason: f.SkipReason})
+	for _, f := range faults.InjectionOutcomes() {
+		r.observations.Faults = append(r.observations.Faults, ledger.AppliedFault{FaultIndex: f.FaultIndex, At: f.InjectedAt, HealedAt: f.HealedAt, BrokerIDs: f.AffectedBrokerIDs, StopRequestTimes: f.StopRequestedAt, SkipReason: f.SkipReason})
 		if f.SkipReason != "" {
 			r.warnings = append(r.warnings, fmt.Sprintf("fault %d (line %d) was skipped: %s", f.FaultIndex+1, r.spec.Faults[f.FaultIndex].Line, f.SkipReason))
 		}
 	}
-	r.observed.Operations, r.operatorLog = r.operations(faults.Tasks()), faults.OperatorLog()
-	r.observed.Watermarks, r.observed.Usage, r.observed.Clocks = w.watermarks, w.usage, w.clocks
-	return r.collect(ctx, faults)
+	r.observations.Operations, r.operatorLog = r.operationTimings(faults.AdminTasks()), faults.OperatorLog()
+	r.observations.Watermarks, r.observations.UsageSamples, r.observations.ClockSamples = w.watermarks, w.usageSamples, w.clockSamples
+	return r.collectObservations(ctx, faults)
 }
 
-// minRequestsForCPUCost is the number of requests needed for a meaningful estimate of CPU time per
+// minRequestsForCPUEstimate is the number of requests needed for a meaningful estimate of CPU time per
 // request.
-const minRequestsForCPUCost = 500
+const minRequestsForCPUEstimate = 500
 
 // cpuPerRequest returns a client process's CPU time per request as a one-element slice, or nil if
 // its journal has no usable usage entry.
 func cpuPerRequest(file *journal.File) []time.Duration {
 	for i := range file.Entries {
-		if e := &file.Entries[i]; e.Kind == journal.ResourceUsage && e.Offset > 0 && e.Count >= minRequestsForCPUCost {
+		if e := &file.Entries[i]; e.Kind == journal.ResourceUsage && e.Offset > 0 && e.Count >= minRequestsForCPUEstimate {
 			return []time.Duration{time.Duration(e.Offset / int64(e.Count))}
 		}
 	}
 	return nil
 }
 
-// collect reads the client journals, the partition logs and the metadata log after a run.
-func (r *repetition) collect(ctx context.Context, faults *fault.Executor) error {
-	r.logStage("reading back")
+// collectObservations reads the client journals, the partition logs and the metadata log after a run.
+func (r *repetition) collectObservations(ctx context.Context, faults *fault.Executor) error {
+	r.logProgress("reading back")
 	if err := r.testbed.stopClients(); err != nil {
-		r.warnings = append(r.warnings, result.DisturbedWarning(r.index+1, err.Error()))
+		r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, err.Error()))
 	}
 	for _, c := range r.testbed.clients {
-		for _, path := range c.journals() {
+		for _, path := range c.allJournalPaths() {
 			file, err := journal.Read(path)
 			if err != nil {
 				return err
 			}
-			r.observed.Journals = append(r.observed.Journals, file)
-			r.recordUnplannedArrivals(&file)
-			r.readings.ClientCPU = append(r.readings.ClientCPU, cpuPerRequest(&file)...)
+			r.observations.Journals = append(r.observations.Journals, file)
+			r.recordClosedLoopArrivalTimes(&file)
+			r.hostMeasurements.ClientCPUPerRequest = append(r.hostMeasurements.ClientCPUPerRequest, cpuPerRequest(&file)...)
 		}
 	}
 	if err := errors.Join(faults.RestoreCluster(ctx), r.recordGCStats(ctx)); err != nil {
@@ -295,26 +295,27 @@ func (r *repetition) collect(ctx context.Context, faults *fault.Executor) error 
 	if err := r.testbed.waitForFullISR(ctx, recoveryTimeout); err != nil {
 		r.warnings = append(r.warnings, "the logs were read before the cluster was whole again: "+err.Error())
 	}
-	fault.SleepUntil(ctx, time.Now().Add(propagationDelay))
-	back, err := r.testbed.readBack(ctx, r.testbed.cluster.BootstrapServers())
+	fault.SleepUntil(ctx, time.Now().Add(offsetPropagationDelay))
+	back, err := r.testbed.readFinalLogState(ctx, r.testbed.cluster.BootstrapServers())
 	if err != nil {
 		return err
 	}
-	r.observed.Logs, r.observed.Markers, r.observed.LogStart, r.observed.LogEnd, r.observed.Committed = back.logs, back.markers, back.start, back.end, back.committed
-	r.observed.MetadataHistory, err = r.readMetadataLog(ctx)
+	r.observations.Logs, r.observations.TransactionMarkerOffsets, r.observations.LogStartOffsets, r.observations.LogEndOffsets, r.observations.CommittedOffsetsByGroup = back.recordsByPartition, back.txnMarkerOffsets, back.logStartOffsets, back.logEndOffsets, back.committedOffsetsByGroup
+	r.observations.MetadataHistory, err = r.readMetadataLog(ctx)
 	return err
 }
 
-// recordUnplannedArrivals copies arrival times from a journal for producers without a precomputed
-// schedule, which send after the previous record completes or when a service is called.
-func (r *repetition) recordUnplannedArrivals(file *journal.File) {
+// recordClosedLoopArrivalTimes copies the arrival times of records from a client's journal. It
+// covers only producers without a precomputed schedule: those that send when the previous record
+// completes, or when a service is called.
+func (r *repetition) recordClosedLoopArrivalTimes(file *journal.File) {
 	if file.Header.Role == journal.RoleConsumer {
 		return
 	}
 	for i := range file.Entries {
-		if e := &file.Entries[i]; e.Kind == journal.Sent && !r.spec.Producers[e.ID.Producer].Arrivals.IsOpenLoop() {
-			at := &r.observed.ScheduledTimes[e.ID.Producer][e.ID.Instance]
-			*at = append(*at, time.Duration(e.ScheduledAt-r.observed.Zero.UnixNano()))
+		if e := &file.Entries[i]; e.Kind == journal.RecordSent && !r.spec.Producers[e.RecordID.ProducerIndex].Arrivals.IsOpenLoop() {
+			at := &r.observations.RecordScheduledTimes[e.RecordID.ProducerIndex][e.RecordID.InstanceIndex]
+			*at = append(*at, time.Duration(e.ScheduledAt-r.observations.ScenarioStart.UnixNano()))
 		}
 	}
 }
@@ -347,7 +348,7 @@ func (r *repetition) readMetadataLog(ctx context.Context) (longest metadatalog.H
 // waitForDrain waits until every record has reached its final state or the drain period is over. It
 // returns false if ctx is canceled first.
 func (r *repetition) waitForDrain(ctx context.Context) (bool, error) {
-	until := r.observed.LoadEnd.Add(r.spec.Drain)
+	until := r.observations.LoadEnd.Add(r.spec.Drain)
 	for time.Now().Before(until) {
 		if done, err := r.isDrained(ctx); done || err != nil {
 			return err == nil, err

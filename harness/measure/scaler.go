@@ -17,59 +17,59 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// A scaler runs a consumer group's autoscaler against real processes. It reads offsets from the
-// brokers and throughput from the consumers' journals, and starts and stops consumer processes. The
-// lowest-numbered members run, so the newest are stopped first.
-type scaler struct {
-	testbed        *testbed
-	group          int
-	loadStart      time.Time
-	members        []*client // all possible members, running or not
-	policy         autoscale.Scaler
-	startupDelay   time.Duration
-	desiredMembers int         // number of consumers; always fills whole pods
-	pendingStarts  []time.Time // scheduled start time per member; zero if none is pending
-	decisions      autoscale.History
+// A groupAutoscaler runs a consumer group's autoscaler against real processes. It reads offsets
+// from the brokers and throughput from the consumers' journals, and starts and stops consumer
+// processes. Members start in order of their number and stop in reverse order.
+type groupAutoscaler struct {
+	testbed             *testbed
+	groupIndex          int
+	loadStart           time.Time
+	members             []*client // the group's consumers up to its maximum size, running or not
+	policy              autoscale.Scaler
+	startupDelay        time.Duration
+	desiredMembers      int         // target number of consumers; a multiple of the consumers per pod
+	scheduledStartTimes []time.Time // scheduled start time per member; zero if none is pending
+	decisions           autoscale.History
 
-	journals   *progressTracker
-	lastSample progressSample // taken at the previous evaluation
+	progress         *progressTracker
+	previousProgress progressSample // records processed as of the autoscaler's previous evaluation
 }
 
 // A progressSample is the number of records that a group had processed at a point in time.
 type progressSample struct {
-	at        time.Time
-	processed int64
+	at               time.Time
+	processedRecords int64
 }
 
 // exitPollInterval is how long to postpone restarting a member whose previous process has not
 // exited yet.
 const exitPollInterval = 50 * time.Millisecond
 
-// newScaler returns the autoscaler for a consumer group.
-func newScaler(s *testbed, group int, loadStart time.Time, seed uint64) *scaler {
+// newGroupAutoscaler returns the autoscaler for a consumer group.
+func newGroupAutoscaler(s *testbed, group int, loadStart time.Time, seed uint64) *groupAutoscaler {
 	g := &s.spec.Groups[group]
-	x := &scaler{
-		testbed: s, group: group, loadStart: loadStart, policy: autoscale.NewForGroup(g.Name, g.Autoscaler, seed),
-		startupDelay: g.Autoscaler.Startup, desiredMembers: g.Members, pendingStarts: make([]time.Time, g.MaxMembers()), journals: newProgressTracker(), lastSample: progressSample{at: loadStart},
+	x := &groupAutoscaler{
+		testbed: s, groupIndex: group, loadStart: loadStart, policy: autoscale.NewForGroup(g.Name, g.Autoscaler, seed),
+		startupDelay: g.Autoscaler.Startup, desiredMembers: g.Members, scheduledStartTimes: make([]time.Time, g.MaxMembers()), progress: newProgressTracker(), previousProgress: progressSample{at: loadStart},
 	}
 	for m := range g.MaxMembers() {
-		x.members = append(x.members, s.clients[fault.ClientRef{Index: group, Member: m + 1}])
+		x.members = append(x.members, s.clients[fault.ClientRef{SpecIndex: group, MemberNumber: m + 1}])
 	}
 	return x
 }
 
 // run evaluates the autoscaler and applies its decisions until ctx is canceled.
-func (s *scaler) run(ctx context.Context) error {
+func (s *groupAutoscaler) run(ctx context.Context) error {
 	for fault.SleepUntil(ctx, s.nextWakeup()) {
-		if !time.Now().Before(s.loadStart.Add(s.policy.Next())) {
-			v, err := s.observe(ctx)
+		if !time.Now().Before(s.loadStart.Add(s.policy.NextEvaluationAt())) {
+			v, err := s.observeGroupState(ctx)
 			if err != nil || ctx.Err() != nil {
 				return err
 			}
-			at := s.policy.Next()
+			at := s.policy.NextEvaluationAt()
 			d := s.policy.Evaluate(&v)
-			s.decisions.Add(at, v.Members, d)
-			if err := s.scaleTo(min(d.Members*s.testbed.spec.Groups[s.group].ConsumersPerPod(), len(s.members))); err != nil {
+			s.decisions.Add(at, v.RequestedMembers, d)
+			if err := s.scaleTo(min(d.Members*s.testbed.spec.Groups[s.groupIndex].ConsumersPerPod(), len(s.members))); err != nil {
 				return err
 			}
 		}
@@ -81,9 +81,9 @@ func (s *scaler) run(ctx context.Context) error {
 }
 
 // nextWakeup returns the time of the next evaluation or pending member start, whichever is earlier.
-func (s *scaler) nextWakeup() time.Time {
-	at := s.loadStart.Add(s.policy.Next())
-	for _, join := range s.pendingStarts {
+func (s *groupAutoscaler) nextWakeup() time.Time {
+	at := s.loadStart.Add(s.policy.NextEvaluationAt())
+	for _, join := range s.scheduledStartTimes {
 		if !join.IsZero() && join.Before(at) {
 			at = join
 		}
@@ -92,14 +92,14 @@ func (s *scaler) nextWakeup() time.Time {
 }
 
 // scaleTo schedules member starts or stops members to reach the given member count.
-func (s *scaler) scaleTo(members int) error {
+func (s *groupAutoscaler) scaleTo(members int) error {
 	for ; s.desiredMembers < members; s.desiredMembers++ {
-		s.pendingStarts[s.desiredMembers] = time.Now().Add(s.startupDelay)
+		s.scheduledStartTimes[s.desiredMembers] = time.Now().Add(s.startupDelay)
 	}
 	for s.desiredMembers > members {
 		s.desiredMembers--
-		if !s.pendingStarts[s.desiredMembers].IsZero() {
-			s.pendingStarts[s.desiredMembers] = time.Time{}
+		if !s.scheduledStartTimes[s.desiredMembers].IsZero() {
+			s.scheduledStartTimes[s.desiredMembers] = time.Time{}
 			continue
 		}
 		if _, err := s.members[s.desiredMembers].Leave(); err != nil {
@@ -110,15 +110,15 @@ func (s *scaler) scaleTo(members int) error {
 }
 
 // startDueMembers starts the members whose startup delay has elapsed.
-func (s *scaler) startDueMembers() error {
+func (s *groupAutoscaler) startDueMembers() error {
 	now := time.Now()
-	for i, join := range s.pendingStarts {
+	for i, join := range s.scheduledStartTimes {
 		switch {
 		case join.IsZero() || join.After(now):
 		case s.members[i].isProcessAlive():
-			s.pendingStarts[i] = now.Add(exitPollInterval)
+			s.scheduledStartTimes[i] = now.Add(exitPollInterval)
 		default:
-			s.pendingStarts[i] = time.Time{}
+			s.scheduledStartTimes[i] = time.Time{}
 			if err := s.members[i].start(); err != nil {
 				return err
 			}
@@ -127,23 +127,23 @@ func (s *scaler) startDueMembers() error {
 	return nil
 }
 
-// observe collects the metrics on which the autoscaler bases its decision.
-func (s *scaler) observe(ctx context.Context) (autoscale.GroupState, error) {
-	g := &s.testbed.spec.Groups[s.group]
-	v := autoscale.GroupState{Members: g.PodsFor(s.desiredMembers)}
+// observeGroupState collects the metrics on which the autoscaler bases its decision.
+func (s *groupAutoscaler) observeGroupState(ctx context.Context) (autoscale.GroupState, error) {
+	g := &s.testbed.spec.Groups[s.groupIndex]
+	v := autoscale.GroupState{RequestedMembers: g.PodCountForConsumers(s.desiredMembers)}
 	for _, c := range s.members {
-		if c.isWorking() {
+		if c.isReady() {
 			v.ReadyMembers++
 		}
 	}
-	v.ReadyMembers = g.PodsFor(v.ReadyMembers)
+	v.ReadyMembers = g.PodCountForConsumers(v.ReadyMembers)
 	now := time.Now()
-	if err := s.journals.poll(s.members); err != nil {
+	if err := s.progress.poll(s.members); err != nil {
 		return v, err
 	}
-	v.ProcessedPerSecond = float64(s.journals.processed-s.lastSample.processed) / now.Sub(s.lastSample.at).Seconds()
-	s.lastSample = progressSample{now, s.journals.processed}
-	v.Partitions = s.testbed.groupOffsets(ctx, s.group)
+	v.ProcessedRecordsPerSecond = float64(s.progress.processedRecords-s.previousProgress.processedRecords) / now.Sub(s.previousProgress.at).Seconds()
+	s.previousProgress = progressSample{now, s.progress.processedRecords}
+	v.Partitions = s.testbed.groupOffsets(ctx, s.groupIndex)
 	return v, nil
 }
 
@@ -170,7 +170,7 @@ func (a *admin) groupOffsets(ctx context.Context, group int) []autoscale.Partiti
 		if end.Err != nil || !found || start.Err != nil {
 			return
 		}
-		p := autoscale.PartitionOffsets{Start: start.Offset, End: end.Offset, Committed: autoscale.NotCommitted}
+		p := autoscale.PartitionOffsets{LogStart: start.Offset, LogEnd: end.Offset, Committed: autoscale.NotCommitted}
 		if at, ok := committed.Lookup(end.Topic, end.Partition); ok && at.Err == nil {
 			p.Committed = at.At
 		}
@@ -194,8 +194,8 @@ func unsupportedScalerReason(spec *scenario.Spec, group int) string {
 	}
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		member := f.Target.Kind == scenario.TargetMember && f.Target.Group == group
-		if member || f.Kind == scenario.SlowDownstream && f.Target.Kind != scenario.TargetMember {
+		member := f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group
+		if member || f.Kind == scenario.SlowDownstream && f.Target.Kind != scenario.TargetGroupMember {
 			return fmt.Sprintf("its autoscaler and fault %d (line %d) would both start and stop members; remove one of them", i+1, f.Line)
 		}
 	}
@@ -205,12 +205,12 @@ func unsupportedScalerReason(spec *scenario.Spec, group int) string {
 // startScalers runs the autoscalers of all groups until ctx is canceled. The returned function
 // waits for them to stop and returns their decisions.
 func (r *repetition) startScalers(ctx context.Context) func() ([]result.Decision, error) {
-	all := make([]*scaler, len(r.spec.Groups))
+	all := make([]*groupAutoscaler, len(r.spec.Groups))
 	errs := make([]error, len(all))
 	var running bug.WaitGroup
 	for g := range all {
 		if r.spec.Groups[g].Autoscaler != nil {
-			all[g] = newScaler(r.testbed, g, r.observed.Zero, r.seed())
+			all[g] = newGroupAutoscaler(r.testbed, g, r.observations.ScenarioStart, r.seed())
 			running.Go(func() { errs[g] = all[g].run(ctx) })
 		}
 	}
@@ -222,6 +222,6 @@ func (r *repetition) startScalers(ctx context.Context) func() ([]result.Decision
 				records[g] = s.decisions
 			}
 		}
-		return result.CollectDecisions(r.spec, records), errors.Join(errs...)
+		return result.CollectScalingDecisions(r.spec, records), errors.Join(errs...)
 	}
 }

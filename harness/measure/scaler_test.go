@@ -29,28 +29,28 @@ consumers:
   - {group: readers, topics: [events], protocol: cooperative, client: franz-go, processing: {time: 0.1 ms}, autoscaler: {kind: threshold, metric: lag, scale_up_above: 10, scale_down_below: 1, max: 3}}
 `
 
-// A scriptedScaler is a fake autoscaler that requests a sequence of member counts. It advances as
-// soon as the current count is reached.
+// A scriptedScaler is a fake autoscaler that requests a fixed sequence of member counts. It
+// requests the next count as soon as the group has reached the current one.
 type scriptedScaler struct {
-	targets  []int
-	done     func() // called when the last target is reached
-	next     time.Duration
-	lastView autoscale.GroupState
+	targetMemberCounts  []int
+	onLastTargetReached func() // called when the group reaches the last member count
+	nextEvaluationTime  time.Duration
+	lastGroupState      autoscale.GroupState
 }
 
-func (w *scriptedScaler) Next() time.Duration { return w.next }
+func (s *scriptedScaler) NextEvaluationAt() time.Duration { return s.nextEvaluationTime }
 
-func (w *scriptedScaler) Evaluate(v *autoscale.GroupState) autoscale.Decision {
-	w.next += 50 * time.Millisecond
-	w.lastView = *v
-	if v.Members == w.targets[0] && v.ReadyMembers == v.Members {
-		if len(w.targets) == 1 {
-			w.done()
+func (s *scriptedScaler) Evaluate(v *autoscale.GroupState) autoscale.Decision {
+	s.nextEvaluationTime += 50 * time.Millisecond
+	s.lastGroupState = *v
+	if v.RequestedMembers == s.targetMemberCounts[0] && v.ReadyMembers == v.RequestedMembers {
+		if len(s.targetMemberCounts) == 1 {
+			s.onLastTargetReached()
 		} else {
-			w.targets = w.targets[1:]
+			s.targetMemberCounts = s.targetMemberCounts[1:]
 		}
 	}
-	return autoscale.Decision{Members: w.targets[0]}
+	return autoscale.Decision{Members: s.targetMemberCounts[0]}
 }
 
 // TestAutoscalerStartsAndStopsProcesses checks that real consumer processes are started and stopped
@@ -61,54 +61,54 @@ func TestAutoscalerStartsAndStopsProcesses(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer cluster.Close()
-	spec := parse(t, autoscalingScenario)
+	spec := mustParseScenario(t, autoscalingScenario)
 	a, err := newAdmin(spec, cluster.ListenAddrs())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.close()
-	value := load.EncodeValue(journal.RecordID{}, 0, 100, 1)
+	value := load.EncodeRecordValue(journal.RecordID{}, 0, 100, 1)
 	if err := a.client.ProduceSync(t.Context(), &kgo.Record{Topic: "events", Value: value}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
 	s := &testbed{admin: a, clients: map[fault.ClientRef]*client{}}
 	for m := 1; m <= 3; m++ {
-		plan := load.Plan{Spec: spec, Role: journal.RoleConsumer, Member: m, Seeds: cluster.ListenAddrs(), Zero: time.Now(), GroupID: a.groupID(0)}
-		s.clients[fault.ClientRef{Member: m}] = &client{ctx: t.Context(), launch: load.CommandLauncher([]string{os.Args[0], "client-process"}), plan: plan, journalDir: t.TempDir()}
+		plan := load.ClientProcessConfig{Spec: spec, Role: journal.RoleConsumer, Member: m, Seeds: cluster.ListenAddrs(), Zero: time.Now(), GroupID: a.groupID(0)}
+		s.clients[fault.ClientRef{MemberNumber: m}] = &client{ctx: t.Context(), launcher: load.CommandLauncher([]string{os.Args[0], "client-process"}), plan: plan, journalDir: t.TempDir()}
 	}
-	if err := s.clients[fault.ClientRef{Member: 1}].start(); err != nil {
+	if err := s.clients[fault.ClientRef{MemberNumber: 1}].start(); err != nil {
 		t.Fatal(err)
 	}
 	ctx, done := context.WithTimeout(t.Context(), 30*time.Second)
 	defer done()
-	x := newScaler(s, 0, time.Now(), 1)
-	w := &scriptedScaler{targets: []int{3, 1, 2}, done: done}
+	x := newGroupAutoscaler(s, 0, time.Now(), 1)
+	w := &scriptedScaler{targetMemberCounts: []int{3, 1, 2}, onLastTargetReached: done}
 	x.policy = w
 	if err := x.run(ctx); err != nil || !errors.Is(ctx.Err(), context.Canceled) {
-		t.Fatalf("%v, %v; it still wanted %v and saw %+v", err, ctx.Err(), w.targets, w.lastView)
+		t.Fatalf("%v, %v; it still wanted %v and saw %+v", err, ctx.Err(), w.targetMemberCounts, w.lastGroupState)
 	}
 	if err := s.stopClients(); err != nil {
 		t.Error(err)
 	}
 	var startCounts []int
 	for m := 1; m <= 3; m++ {
-		startCounts = append(startCounts, len(s.clients[fault.ClientRef{Member: m}].journals()))
+		startCounts = append(startCounts, len(s.clients[fault.ClientRef{MemberNumber: m}].allJournalPaths()))
 	}
 	if want := []int{1, 2, 1}; !slices.Equal(startCounts, want) {
 		t.Errorf("the members were started %v times, want %v", startCounts, want)
 	}
 	written := int64(0)
-	for _, p := range w.lastView.Partitions {
-		written += p.End - p.Start
+	for _, p := range w.lastGroupState.Partitions {
+		written += p.LogEnd - p.LogStart
 	}
-	if len(w.lastView.Partitions) != 4 || written != 1 {
-		t.Errorf("it saw %+v, want four partitions with one record", w.lastView.Partitions)
+	if len(w.lastGroupState.Partitions) != 4 || written != 1 {
+		t.Errorf("it saw %+v, want four partitions with one record", w.lastGroupState.Partitions)
 	}
 }
 
 func TestCheckRejectsUnsupportedAutoscalers(t *testing.T) {
 	t.Parallel()
-	if err := Check(parse(t, autoscalingScenario)); err != nil {
+	if err := Check(mustParseScenario(t, autoscalingScenario)); err != nil {
 		t.Errorf("a group that can be measured: %v", err)
 	}
 	crash := "faults:\n  - {at: 4 s, kind: consumer_crash, target: member 1 of readers}\n"
@@ -117,7 +117,7 @@ func TestCheckRejectsUnsupportedAutoscalers(t *testing.T) {
 		{"metric: lag, scale_up_above: 10, scale_down_below: 1,", "metric: lag_time, scale_up_above: 10 s, scale_down_below: 1 s,", "follows lag_time"},
 		{"consumers:\n", crash + "consumers:\n", "would both start and stop members"},
 	} {
-		err := Check(parse(t, strings.Replace(autoscalingScenario, c.from, c.to, 1)))
+		err := Check(mustParseScenario(t, strings.Replace(autoscalingScenario, c.from, c.to, 1)))
 		var unsupported *UnsupportedError
 		if !errors.As(err, &unsupported) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want something of %q", c.to, err, c.want)

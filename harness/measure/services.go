@@ -45,8 +45,8 @@ func unsupportedServiceReasons(spec *scenario.Spec) []string {
 	return reasons
 }
 
-// SetServiceFault applies an injected fault to a service instance, including its future
-// incarnations. It implements fault.Process.
+// SetServiceFault applies an injected fault to a service instance. The fault stays in effect if the
+// instance restarts. SetServiceFault implements fault.Process.
 func (c *client) SetServiceFault(t service.Degradation) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -56,16 +56,16 @@ func (c *client) SetServiceFault(t service.Degradation) error {
 	return c.process.SetServiceFault(t)
 }
 
-// countPublished counts the records that a service instance's last incarnation published, so that
-// the next incarnation continues the numbering.
-func (c *client) countPublished() error {
+// updatePublishedRecordCount counts the records that a service instance published before its
+// restart, so that the new process continues the record numbering.
+func (c *client) updatePublishedRecordCount() error {
 	if c.plan.Role != journal.RoleService || len(c.journalPaths) == 0 {
 		return nil
 	}
-	last := journal.Follow(c.journalPaths[len(c.journalPaths)-1]) // the process may have been killed before it created a journal
-	entries, err := last.Next()
+	last := journal.NewTailReader(c.journalPaths[len(c.journalPaths)-1]) // the process may have been killed before it created a journal
+	entries, err := last.ReadNewEntries()
 	for i := range entries {
-		if entries[i].Kind == journal.Sent {
+		if entries[i].Kind == journal.RecordSent {
 			c.plan.Published++
 		}
 	}

@@ -18,8 +18,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// clientTimeout limits how long a client process may take to exit.
-const clientTimeout = 30 * time.Second
+// clientExitTimeout limits how long a client process may take to exit.
+const clientExitTimeout = 30 * time.Second
 
 // A testbed is a cluster and its client processes. The fault executor injects faults through it.
 type testbed struct {
@@ -32,13 +32,13 @@ type testbed struct {
 // of its process.
 type client struct {
 	ctx        context.Context
-	launch     load.Launcher
-	plan       load.Plan
+	launcher   load.ProcessLauncher
+	plan       load.ClientProcessConfig
 	journalDir string
 
 	mutex        sync.Mutex    // guards the fields below
 	process      *load.Process // nil if the client has never been started
-	journalPaths []string      // one journal per incarnation
+	journalPaths []string      // one journal file for each start of the process
 	stopped      bool          // the process was killed or stopped on purpose
 }
 
@@ -46,7 +46,7 @@ type client struct {
 func (c *client) start() error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if err := c.countPublished(); err != nil {
+	if err := c.updatePublishedRecordCount(); err != nil {
 		return err
 	}
 	c.plan.Life = len(c.journalPaths)
@@ -54,10 +54,10 @@ func (c *client) start() error {
 	if c.plan.Role == journal.RoleConsumer && time.Since(c.plan.Zero) >= c.plan.Spec.ProtocolMigrationTime(c.plan.Index) {
 		spec := *c.plan.Spec
 		spec.Groups = slices.Clone(spec.Groups)
-		spec.Groups[c.plan.Index] = spec.MigratedGroup(c.plan.Index)
+		spec.Groups[c.plan.Index] = spec.GroupAfterProtocolMigration(c.plan.Index)
 		c.plan.Spec = &spec
 	}
-	process, err := load.Start(c.ctx, c.launch, c.plan)
+	process, err := load.Start(c.ctx, c.launcher, c.plan)
 	if err != nil {
 		return fmt.Errorf("start %s: %w", c.name(), err)
 	}
@@ -72,14 +72,14 @@ func (c *client) name() string {
 		return "producer " + c.plan.Spec.Producers[c.plan.Index].Name
 	case journal.RoleService:
 		return fmt.Sprintf("instance %d of %s", c.plan.Member, c.plan.Spec.Services[c.plan.Index].Name)
-	case journal.RoleRequests:
+	case journal.RoleRequestGenerator:
 		return "the caller " + c.plan.Spec.Requests[c.plan.Index].Name
 	}
 	return fmt.Sprintf("member %d of %s", c.plan.Member, c.plan.Spec.Groups[c.plan.Index].Name)
 }
 
-// journals returns the journal paths of all incarnations of the client so far.
-func (c *client) journals() []string {
+// allJournalPaths returns the journal paths of all incarnations of the client so far.
+func (c *client) allJournalPaths() []string {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	return slices.Clone(c.journalPaths)
@@ -92,8 +92,8 @@ func (c *client) currentProcess() *load.Process {
 	return c.process
 }
 
-// isWorking reports whether the client has finished starting and has not been stopped.
-func (c *client) isWorking() bool { return c.Running() && c.currentProcess().IsReady() }
+// isReady reports whether the client has finished starting and has not been stopped.
+func (c *client) isReady() bool { return c.Running() && c.currentProcess().IsReady() }
 
 // isProcessAlive reports whether the client has a process that has not exited yet.
 func (c *client) isProcessAlive() bool {
@@ -107,10 +107,10 @@ func (c *client) Running() bool {
 	return c.process != nil && !c.stopped
 }
 
-func (c *client) Joined() bool {
+func (c *client) HasJoinedGroup() bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	return c.process != nil && c.process.HasJoined()
+	return c.process != nil && c.process.HasJoinedGroup()
 }
 
 // markStopped marks the client as intentionally stopped and returns its process.
@@ -127,10 +127,10 @@ func (c *client) Pause() (time.Time, error) { return c.currentProcess().Pause() 
 
 func (c *client) Resume() (time.Time, error) { return c.currentProcess().Resume() }
 
-func (c *client) Leave() (time.Time, error) { return time.Now(), c.markStopped().Leave() }
+func (c *client) Leave() (time.Time, error) { return time.Now(), c.markStopped().RequestShutdown() }
 
 func (c *client) Start() (time.Time, error) {
-	waitCtx, cancel := context.WithTimeout(c.ctx, clientTimeout)
+	waitCtx, cancel := context.WithTimeout(c.ctx, clientExitTimeout)
 	defer cancel()
 	if err := c.currentProcess().Wait(waitCtx); err != nil && waitCtx.Err() != nil {
 		return time.Time{}, fmt.Errorf("%s did not end: %w", c.name(), err)
@@ -147,27 +147,27 @@ func (c *client) SetSlowdown(factor float64) (time.Time, error) {
 // stable when the load begins.
 func (s *testbed) startClients(ctx context.Context, r *repetition, loadStart time.Time, dir string) error {
 	s.clients = map[fault.ClientRef]*client{}
-	base := load.Plan{Spec: s.spec, Seeds: s.cluster.BootstrapServers(), Zero: loadStart, Seed: r.seed(), Sockets: filepath.Join(dir, socketDir)}
+	base := load.ClientProcessConfig{Spec: s.spec, Seeds: s.cluster.BootstrapServers(), Zero: loadStart, Seed: r.seed(), Sockets: filepath.Join(dir, socketDir)}
 	if err := os.Mkdir(base.Sockets, 0o700); err != nil {
 		return err
 	}
-	add := func(name fault.ClientRef, role string) *client {
+	add := func(ref fault.ClientRef, role string) *client {
 		plan := base
-		plan.Role, plan.Index, plan.Member = role, name.Index, name.Member
+		plan.Role, plan.Index, plan.Member = role, ref.SpecIndex, ref.MemberNumber
 		if role == journal.RoleConsumer {
-			plan.GroupID = s.groupID(name.Index)
+			plan.GroupID = s.groupID(ref.SpecIndex)
 		}
-		c := &client{ctx: ctx, launch: load.CommandLauncher(r.options.Command), plan: plan, journalDir: dir}
-		if plan.Client() == scenario.Java {
-			c.launch, c.plan.Seeds = s.launchJava, s.cluster.ContainerBootstrapServers()
+		c := &client{ctx: ctx, launcher: load.CommandLauncher(r.options.ClientCommand), plan: plan, journalDir: dir}
+		if plan.ClientLibrary() == scenario.Java {
+			c.launcher, c.plan.Seeds = s.launchJava, s.cluster.ContainerBootstrapServers()
 		}
-		s.clients[name] = c
+		s.clients[ref] = c
 		return c
 	}
 	for g := range s.spec.Groups {
 		group := &s.spec.Groups[g]
 		for m := range group.MaxMembers() {
-			c := add(fault.ClientRef{Index: g, Member: m + 1}, journal.RoleConsumer)
+			c := add(fault.ClientRef{SpecIndex: g, MemberNumber: m + 1}, journal.RoleConsumer)
 			if m >= group.Members {
 				continue // the autoscaler may start this member later
 			}
@@ -177,39 +177,39 @@ func (s *testbed) startClients(ctx context.Context, r *repetition, loadStart tim
 		}
 	}
 	for _, x := range nonConsumerClients(s.spec) {
-		if err := add(x.name, x.role).start(); err != nil {
+		if err := add(x.ref, x.role).start(); err != nil {
 			return err
 		}
 	}
 	return s.waitForClients(ctx, loadStart)
 }
 
-// A clientRole identifies a client process that a scenario needs, and its role.
-type clientRole struct {
-	name fault.ClientRef
+// A clientWithRole identifies a client process that a scenario needs, and its role.
+type clientWithRole struct {
+	ref  fault.ClientRef
 	role string
 }
 
 // nonConsumerClients lists the scenario's producers, service instances and request generators.
-func nonConsumerClients(spec *scenario.Spec) (all []clientRole) {
+func nonConsumerClients(spec *scenario.Spec) (all []clientWithRole) {
 	for p := range spec.Producers {
-		if spec.PublisherOf(p) < 0 { // a service's producer runs inside the service's instances
-			all = append(all, clientRole{fault.ClientRef{IsProducer: true, Index: p}, journal.RoleProducer})
+		if spec.ServiceOwningProducer(p) < 0 { // a service's producer runs inside the service's instances
+			all = append(all, clientWithRole{fault.ClientRef{IsProducer: true, SpecIndex: p}, journal.RoleProducer})
 		}
 	}
 	for i := range spec.Services {
 		for n := range spec.Services[i].Instances {
-			all = append(all, clientRole{fault.ClientRef{IsService: true, Index: i, Member: n + 1}, journal.RoleService})
+			all = append(all, clientWithRole{fault.ClientRef{IsService: true, SpecIndex: i, MemberNumber: n + 1}, journal.RoleService})
 		}
 	}
 	for i := range spec.Requests {
-		all = append(all, clientRole{fault.ClientRef{IsRequestGenerator: true, Index: i}, journal.RoleRequests})
+		all = append(all, clientWithRole{fault.ClientRef{IsRequestGenerator: true, SpecIndex: i}, journal.RoleRequestGenerator})
 	}
 	return all
 }
 
-// launchJava is the load.Launcher function for Java clients.
-func (s *testbed) launchJava(ctx context.Context, file string, stderr io.Writer) (load.Child, io.WriteCloser, io.Reader, error) {
+// launchJava is the load.ProcessLauncher function for Java clients.
+func (s *testbed) launchJava(ctx context.Context, file string, stderr io.Writer) (load.ChildProcess, io.WriteCloser, io.Reader, error) {
 	return s.cluster.StartJavaClient(ctx, file, stderr)
 }
 
@@ -240,18 +240,18 @@ func (s *testbed) stopClients() error {
 // otherwise.
 func (s *testbed) stopProcesses(services bool) error {
 	var failures []error
-	for name, c := range s.clients {
-		if name.IsService == services && c.Running() {
+	for ref, c := range s.clients {
+		if ref.IsService == services && c.Running() {
 			_, _ = c.Resume() // a paused process cannot receive the request to leave
-			_ = c.currentProcess().Leave()
+			_ = c.currentProcess().RequestShutdown()
 		}
 	}
-	for name, c := range s.clients {
+	for ref, c := range s.clients {
 		process := c.currentProcess()
-		if name.IsService != services || process == nil {
+		if ref.IsService != services || process == nil {
 			continue
 		}
-		waitCtx, cancel := context.WithTimeout(context.Background(), clientTimeout)
+		waitCtx, cancel := context.WithTimeout(context.Background(), clientExitTimeout)
 		err := process.Wait(waitCtx)
 		if waitCtx.Err() != nil {
 			_, _ = process.Kill()
@@ -280,7 +280,7 @@ func (s *testbed) Controllers() (ids []int) {
 	return ids
 }
 
-func (s *testbed) Leader(ctx context.Context, topic, partition int) (int, []int, error) {
+func (s *testbed) LeaderAndReplicas(ctx context.Context, topic, partition int) (int, []int, error) {
 	return s.leaderAndReplicas(ctx, topic, partition)
 }
 
@@ -351,7 +351,7 @@ func (s *testbed) DropPackets(ctx context.Context, a, b []fault.Endpoint, loss f
 }
 
 func (s *testbed) DelayPackets(ctx context.Context, a, b []fault.Endpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
-	t, err := s.cluster.Delay(ctx, toClusterEndpoints(a), toClusterEndpoints(b), delay, jitter)
+	t, err := s.cluster.InjectDelay(ctx, toClusterEndpoints(a), toClusterEndpoints(b), delay, jitter)
 	return networkFault{t}, err
 }
 
@@ -365,17 +365,17 @@ func toClusterEndpoints(list []fault.Endpoint) (out []cluster.Endpoint) {
 // A networkFault adapts a cluster.NetworkFault to the interface that the fault executor expects.
 type networkFault struct{ *cluster.NetworkFault }
 
-// Since returns the time at which the fault had taken effect on all nodes.
-func (t networkFault) Since() time.Time { return t.EffectiveAt }
+// ActiveSince returns the time at which the fault had taken effect on all nodes.
+func (f networkFault) ActiveSince() time.Time { return f.FullyAppliedAt }
 
 func (s *testbed) AlterTopicConfig(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
 	return s.alterTopicConfig(ctx, topic, values)
 }
 
-func (s *testbed) ClientProcess(name fault.ClientRef) (fault.Process, error) {
-	c, found := s.clients[name]
+func (s *testbed) ClientProcess(ref fault.ClientRef) (fault.Process, error) {
+	c, found := s.clients[ref]
 	if !found {
-		return nil, fmt.Errorf("there is no client %+v", name)
+		return nil, fmt.Errorf("there is no client %+v", ref)
 	}
 	return c, nil
 }

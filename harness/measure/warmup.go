@@ -23,17 +23,20 @@ const (
 	// warmupRecordsPerSecond is the produce rate of the warm-up. It exceeds the rate of most
 	// scenarios because JIT compilation is triggered by call counts.
 	warmupRecordsPerSecond = 1000
-	warmupRecordSize       = 512 // bytes per record
-	// warmupWindow is the length of the intervals whose latencies are compared.
+	warmupRecordBytes      = 512 // bytes per record
+	// warmupWindow is the interval over which the warm-up computes each p95 latency. Consecutive
+	// intervals are compared to detect when latency is stable.
 	warmupWindow = time.Second
 	// minWarmup and maxWarmup bound the duration of the warm-up. The JVM of a broker restarted in
 	// the previous repetition is as cold as that of a new broker.
 	minWarmup = 6 * time.Second
 	maxWarmup = 30 * time.Second
-	// maxStableSpread is the largest difference between the windows' p95 latencies, as a fraction
-	// of the lowest, that still counts as stable.
-	maxStableSpread = 0.5
-	// stableWindowCount is the number of consecutive windows whose latencies must agree.
+	// maxRelativeP95Spread is the limit below which warm-up latency counts as stable. It applies to
+	// the difference between the highest and lowest p95 latency of recent windows, as a fraction of
+	// the lowest.
+	maxRelativeP95Spread = 0.5
+	// stableWindowCount is the number of consecutive warm-up windows that must have similar p95
+	// latencies.
 	stableWindowCount = 3
 	// warmupRetryBackoff is the retry backoff while a new cluster elects leaders and coordinators.
 	// With kgo's default backoff, waiting would take up much of the warm-up.
@@ -42,9 +45,9 @@ const (
 
 // A warmupResult describes how a warm-up ended.
 type warmupResult struct {
-	Duration time.Duration
-	Stable   bool
-	P95      []time.Duration // 95th percentile of the produce latency in each window
+	Duration           time.Duration
+	Stable             bool
+	P95LatencyByWindow []time.Duration // 95th percentile of the produce latency in each window
 }
 
 // newWarmupConsumer returns a consumer of the warm-up topic. It joins a group if the cluster can
@@ -140,26 +143,26 @@ func (a *admin) waitForCoordinators(ctx context.Context) error {
 
 // A latencyWindow collects the produce latencies of one warm-up window.
 type latencyWindow struct {
-	mutex   sync.Mutex
-	samples []time.Duration
+	mutex     sync.Mutex
+	latencies []time.Duration
 }
 
 func (l *latencyWindow) add(d time.Duration) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	l.samples = append(l.samples, d)
+	l.latencies = append(l.latencies, d)
 }
 
 // takeP95 returns the window's 95th percentile, or 0 if it is empty, and clears the window.
 func (l *latencyWindow) takeP95() time.Duration {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	if len(l.samples) == 0 {
+	if len(l.latencies) == 0 {
 		return 0
 	}
-	slices.Sort(l.samples)
-	v := l.samples[len(l.samples)*95/100]
-	l.samples = l.samples[:0]
+	slices.Sort(l.latencies)
+	v := l.latencies[len(l.latencies)*95/100]
+	l.latencies = l.latencies[:0]
 	return v
 }
 
@@ -190,7 +193,7 @@ func runWarmupLoad(ctx context.Context, producers []*kgo.Client, consumer *kgo.C
 		}
 		for _, p := range producers {
 			at := time.Now()
-			p.Produce(ctx, &kgo.Record{Topic: warmupTopic, Value: make([]byte, warmupRecordSize)}, func(_ *kgo.Record, err error) {
+			p.Produce(ctx, &kgo.Record{Topic: warmupTopic, Value: make([]byte, warmupRecordBytes)}, func(_ *kgo.Record, err error) {
 				if err == nil {
 					window.add(time.Since(at))
 				}
@@ -198,8 +201,8 @@ func runWarmupLoad(ctx context.Context, producers []*kgo.Client, consumer *kgo.C
 		}
 		if now := time.Now(); now.After(next) {
 			next = next.Add(warmupWindow)
-			w.P95 = append(w.P95, window.takeP95())
-			w.Duration, w.Stable = now.Sub(begin), consumed.Load() > 0 && isLatencyStable(w.P95)
+			w.P95LatencyByWindow = append(w.P95LatencyByWindow, window.takeP95())
+			w.Duration, w.Stable = now.Sub(begin), consumed.Load() > 0 && isLatencyStable(w.P95LatencyByWindow)
 			if w.Duration >= maxWarmup || w.Duration >= minWarmup && w.Stable {
 				return w
 			}
@@ -207,15 +210,15 @@ func runWarmupLoad(ctx context.Context, producers []*kgo.Client, consumer *kgo.C
 	}
 }
 
-// isLatencyStable reports whether the p95 latencies of the last windows are within maxStableSpread
-// of each other.
+// isLatencyStable reports whether the p95 latencies of the last windows are within
+// maxRelativeP95Spread of each other.
 func isLatencyStable(p95 []time.Duration) bool {
 	if len(p95) < stableWindowCount {
 		return false
 	}
 	last := p95[len(p95)-stableWindowCount:]
 	low, high := slices.Min(last), slices.Max(last)
-	return low > 0 && float64(high-low) <= maxStableSpread*float64(low)
+	return low > 0 && float64(high-low) <= maxRelativeP95Spread*float64(low)
 }
 
 // unsupportedClientReasons describes each producer or consumer feature in the scenario that the
@@ -224,7 +227,7 @@ func unsupportedClientReasons(spec *scenario.Spec) []string {
 	var reasons []string
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		if p.Arrivals != scenario.AfterAck {
+		if p.Arrivals != scenario.SendAfterAck {
 			continue
 		}
 		if p.Client != scenario.FranzGo {

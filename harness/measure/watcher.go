@@ -19,38 +19,38 @@ import (
 
 const (
 	// watermarkPollInterval is how often each broker's high watermarks are requested. Each request
-	// is sent watermarkPollLead before lag is sampled, so that the response has arrived by then but
+	// is sent watermarkPollHeadStart before lag is sampled, so that the response has arrived by then but
 	// is still fresh.
-	watermarkPollInterval = ledger.SampleInterval
-	watermarkPollLead     = 5 * time.Millisecond
+	watermarkPollInterval  = ledger.SampleInterval
+	watermarkPollHeadStart = 5 * time.Millisecond
 	// watermarkPollTimeout limits the wait for one ListOffsets response.
 	watermarkPollTimeout = 300 * time.Millisecond
-	// usageInterval is how often the nodes' resource counters are read.
-	usageInterval = time.Second
-	// clockInterval is how often the wall clock is compared with the monotonic clock.
-	clockInterval = 250 * time.Millisecond
+	// resourceUsagePollInterval is how often the nodes' resource counters are read.
+	resourceUsagePollInterval = time.Second
+	// clockDriftPollInterval is how often the wall clock is compared with the monotonic clock.
+	clockDriftPollInterval = 250 * time.Millisecond
 )
 
-// A watcher samples a running cluster: high watermarks, the nodes' CPU, disk and network counters,
+// A clusterMonitor samples a running cluster: high watermarks, the nodes' CPU, disk and network counters,
 // and the drift of the wall clock.
-type watcher struct {
+type clusterMonitor struct {
 	spec    *scenario.Spec
 	cluster *cluster.Cluster
 
 	mutex            sync.Mutex
-	watermarks       []ledger.Watermark
-	latestWatermarks map[ledger.Partition]ledger.Watermark
-	usage            []ledger.UsageSample
-	clocks           []ledger.ClockSample
+	watermarks       []ledger.HighWatermarkReading
+	latestWatermarks map[ledger.Partition]ledger.HighWatermarkReading
+	usageSamples     []ledger.ResourceUsageSample
+	clockSamples     []ledger.ClockSample
 	goroutines       bug.WaitGroup
 	cancel           context.CancelFunc
 }
 
-// startWatcher starts sampling the cluster until shutdown is called. loadStart is the scenario's
+// startClusterMonitor starts sampling the cluster until shutdown is called. loadStart is the scenario's
 // time 0.
-func startWatcher(ctx context.Context, spec *scenario.Spec, c *cluster.Cluster, loadStart time.Time) (*watcher, error) {
+func startClusterMonitor(ctx context.Context, spec *scenario.Spec, c *cluster.Cluster, loadStart time.Time) (*clusterMonitor, error) {
 	ctx, stop := context.WithCancel(ctx)
-	w := &watcher{spec: spec, cluster: c, cancel: stop, latestWatermarks: map[ledger.Partition]ledger.Watermark{}}
+	m := &clusterMonitor{spec: spec, cluster: c, cancel: stop, latestWatermarks: map[ledger.Partition]ledger.HighWatermarkReading{}}
 	for i, address := range c.BootstrapServers() {
 		client, err := kgo.NewClient(
 			kgo.SeedBrokers(address), kgo.ClientID("kafkasim-watch"),
@@ -61,20 +61,20 @@ func startWatcher(ctx context.Context, spec *scenario.Spec, c *cluster.Cluster, 
 			stop()
 			return nil, err
 		}
-		w.goroutines.Go(func() {
+		m.goroutines.Go(func() {
 			defer client.Close()
-			w.watchBroker(ctx, client, spec.Clusters[0].Brokers[i].ID, loadStart)
+			m.watchBroker(ctx, client, spec.Clusters[0].Brokers[i].ID, loadStart)
 		})
 	}
-	w.goroutines.Go(func() { w.watchUsage(ctx) })
-	w.goroutines.Go(func() { w.watchClock(ctx) })
-	return w, nil
+	m.goroutines.Go(func() { m.watchResourceUsage(ctx) })
+	m.goroutines.Go(func() { m.watchClock(ctx) })
+	return m, nil
 }
 
 // shutdown stops the sampling and waits for its goroutines to exit.
-func (w *watcher) shutdown() {
-	w.cancel()
-	w.goroutines.Wait()
+func (m *clusterMonitor) shutdown() {
+	m.cancel()
+	m.goroutines.Wait()
 }
 
 // The replica ID in a ListOffsets request selects what "latest" means (ReplicaManager.fetchOffset):
@@ -106,10 +106,10 @@ func newLatestOffsetsRequest(spec *scenario.Spec, replicaID int32) (*kmsg.ListOf
 }
 
 // watchBroker polls one broker for the high watermarks of the partitions that it leads.
-func (w *watcher) watchBroker(ctx context.Context, client *kgo.Client, id int, loadStart time.Time) {
-	request, topicIndexes := newLatestOffsetsRequest(w.spec, consumerReplicaID)
+func (m *clusterMonitor) watchBroker(ctx context.Context, client *kgo.Client, id int, loadStart time.Time) {
+	request, topicIndexes := newLatestOffsetsRequest(m.spec, consumerReplicaID)
 	for {
-		since := time.Since(loadStart.Add(-watermarkPollLead))
+		since := time.Since(loadStart.Add(-watermarkPollHeadStart))
 		if !fault.SleepUntil(ctx, time.Now().Add(watermarkPollInterval-(since%watermarkPollInterval+watermarkPollInterval)%watermarkPollInterval)) {
 			return
 		}
@@ -121,22 +121,22 @@ func (w *watcher) watchBroker(ctx context.Context, client *kgo.Client, id int, l
 			continue // the broker is down, paused or unreachable
 		}
 		// Timestamp the sample at the midpoint between request and response.
-		w.recordWatermarks(response.(*kmsg.ListOffsetsResponse), topicIndexes, id, sentAt.Add(time.Since(sentAt)/2))
+		m.recordWatermarks(response.(*kmsg.ListOffsetsResponse), topicIndexes, id, sentAt.Add(time.Since(sentAt)/2))
 	}
 }
 
 // recordWatermarks stores the high watermarks in a ListOffsets response.
-func (w *watcher) recordWatermarks(response *kmsg.ListOffsetsResponse, topicIndexes map[string]uint16, id int, now time.Time) {
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
+func (m *clusterMonitor) recordWatermarks(response *kmsg.ListOffsetsResponse, topicIndexes map[string]uint16, id int, now time.Time) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
 	for _, t := range response.Topics {
 		for _, p := range t.Partitions {
 			if p.ErrorCode == 0 {
-				watermark := ledger.Watermark{
-					At: now, Partition: ledger.Partition{Topic: topicIndexes[t.Topic], Partition: p.Partition}, HW: p.Offset, Leader: id,
+				watermark := ledger.HighWatermarkReading{
+					At: now, Partition: ledger.Partition{Topic: topicIndexes[t.Topic], Partition: p.Partition}, HighWatermark: p.Offset, LeaderID: id,
 				}
-				w.watermarks = append(w.watermarks, watermark)
-				w.latestWatermarks[watermark.Partition] = watermark
+				m.watermarks = append(m.watermarks, watermark)
+				m.latestWatermarks[watermark.Partition] = watermark
 			}
 		}
 	}
@@ -144,29 +144,29 @@ func (w *watcher) recordWatermarks(response *kmsg.ListOffsetsResponse, topicInde
 
 // latestWatermark returns a partition's most recent high watermark and reports whether it is recent
 // enough to show that the leader is serving.
-func (w *watcher) latestWatermark(at ledger.Partition) (hw int64, fresh bool) {
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
-	watermark := w.latestWatermarks[at]
-	return watermark.HW, time.Since(watermark.At) < maxWatermarkAge
+func (m *clusterMonitor) latestWatermark(at ledger.Partition) (hw int64, fresh bool) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	watermark := m.latestWatermarks[at]
+	return watermark.HighWatermark, time.Since(watermark.At) < maxWatermarkAge
 }
 
-// watchUsage reads every node's resource counters once per second.
-func (w *watcher) watchUsage(ctx context.Context) {
-	ticker := time.NewTicker(usageInterval)
+// watchResourceUsage reads every node's resource counters once per second.
+func (m *clusterMonitor) watchResourceUsage(ctx context.Context) {
+	ticker := time.NewTicker(resourceUsagePollInterval)
 	defer ticker.Stop()
 	for {
-		for _, n := range w.cluster.Nodes() {
-			u, err := n.Usage(ctx)
+		for _, n := range m.cluster.Nodes() {
+			u, err := n.ResourceUsage(ctx)
 			if err != nil {
 				continue // the node is down, so it has no usage
 			}
-			w.mutex.Lock()
-			w.usage = append(w.usage, ledger.UsageSample{
-				At: time.Now(), Node: n.ID(), CPU: u.CPU, DiskWritten: u.DiskWritten,
-				ClientIn: u.ClientIn, ClientOut: u.ClientOut, InternalIn: u.InternalIn, InternalOut: u.InternalOut,
+			m.mutex.Lock()
+			m.usageSamples = append(m.usageSamples, ledger.ResourceUsageSample{
+				At: time.Now(), NodeID: n.ID(), CPUTime: u.CPUTime, DiskBytesWritten: u.DiskBytesWritten,
+				ClientBytesIn: u.ClientBytesIn, ClientBytesOut: u.ClientBytesOut, InternalBytesIn: u.InternalBytesIn, InternalBytesOut: u.InternalBytesOut,
 			})
-			w.mutex.Unlock()
+			m.mutex.Unlock()
 		}
 		select {
 		case <-ctx.Done():
@@ -178,9 +178,9 @@ func (w *watcher) watchUsage(ctx context.Context) {
 
 // watchClock samples the wall clock, which timestamps all journal entries, against the monotonic
 // clock. It also samples the host's CPU time.
-func (w *watcher) watchClock(ctx context.Context) {
+func (m *clusterMonitor) watchClock(ctx context.Context) {
 	begin := time.Now()
-	ticker := time.NewTicker(clockInterval)
+	ticker := time.NewTicker(clockDriftPollInterval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -189,20 +189,20 @@ func (w *watcher) watchClock(ctx context.Context) {
 		case <-ticker.C:
 		}
 		now := time.Now()
-		busy, others := readHostCPUTime()
-		w.mutex.Lock()
-		w.clocks = append(w.clocks, ledger.ClockSample{Wall: now.Round(0), Monotonic: now.Sub(begin), TotalCPU: busy, ExternalCPU: others})
-		w.mutex.Unlock()
+		busy, external := readHostCPUTime()
+		m.mutex.Lock()
+		m.clockSamples = append(m.clockSamples, ledger.ClockSample{Wall: now.Round(0), Monotonic: now.Sub(begin), TotalCPU: busy, ExternalCPU: external})
+		m.mutex.Unlock()
 	}
 }
 
-// readHostCPUTime returns the total CPU time used since boot, and the part that is known not to
-// belong to this run: niced processes (the harness has none outside tests) and time stolen by other
-// virtual machines. Both are 0 on systems without /proc/stat.
+// readHostCPUTime returns the machine's total CPU time since boot, and the CPU time that cannot
+// belong to this run. The latter consists of niced processes (the harness has none outside tests)
+// and time stolen by other virtual machines. Both are 0 on systems without /proc/stat.
 //
 // The first line of /proc/stat counts ticks of 10 ms: user, nice, system, idle, iowait, irq,
 // softirq, steal (proc_stat(5)).
-func readHostCPUTime() (busy, others time.Duration) {
+func readHostCPUTime() (busy, external time.Duration) {
 	text, err := os.ReadFile("/proc/stat")
 	if err != nil {
 		return 0, 0

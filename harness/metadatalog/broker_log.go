@@ -23,10 +23,10 @@ const (
 	timestampLayout  = "2006-01-02 15:04:05"
 )
 
-// FetcherStartTimes returns, in order, each time at which a broker's log shows that it started
-// fetching partitions as a follower. The first one after a broker start marks the end of log
-// loading.
-func FetcherStartTimes(log []byte) (found []time.Time) {
+// ReplicaFetcherStartTimes returns, in order, the times at which a broker started fetching
+// partitions as a follower, according to its application log. The first such time after a broker
+// starts marks the end of loading its partitions from disk.
+func ReplicaFetcherStartTimes(log []byte) (found []time.Time) {
 	line := regexp.MustCompile(timestampPattern + `.*Started fetchers as part of become-follower`)
 	for _, m := range matchLines(log, line, "Started fetchers") {
 		found = append(found, parseTimestamp(m))
@@ -44,12 +44,12 @@ func GCPauses(log []byte) (found []GCPause) {
 	return found
 }
 
-// matchLines returns the submatches of every log line that contains phrase and matches the pattern
-// line.
-func matchLines(log []byte, line *regexp.Regexp, phrase string) (found [][][]byte) {
+// matchLines returns the regexp submatches of every log line that contains phrase and matches
+// pattern.
+func matchLines(log []byte, pattern *regexp.Regexp, phrase string) (found [][][]byte) {
 	for text := range bytes.Lines(log) {
 		if bytes.Contains(text, []byte(phrase)) {
-			if m := line.FindSubmatch(text); m != nil {
+			if m := pattern.FindSubmatch(text); m != nil {
 				found = append(found, slices.Clone(m))
 			}
 		}
@@ -67,7 +67,7 @@ func parseTimestamp(m [][]byte) time.Time {
 	return at.Add(time.Duration(parseInt([]byte(fraction[:9]))))
 }
 
-// parseInt parses matched digits. It returns 0 if they overflow an int64.
+// parseInt parses a string of decimal digits. It returns 0 if the number overflows an int64.
 func parseInt(digits []byte) int64 {
 	n, err := strconv.ParseInt(string(digits), 10, 64)
 	if err != nil {

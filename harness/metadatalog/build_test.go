@@ -11,8 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 )
 
-// atMillis returns the time n milliseconds after the start of the test logs.
-func atMillis(n int64) time.Time { return time.UnixMilli(1_700_000_000_000 + n) }
+// testTimeAtMillis returns the time n milliseconds after the start of the test logs.
+func testTimeAtMillis(n int64) time.Time { return time.UnixMilli(1_700_000_000_000 + n) }
 
 // A logBuilder builds the bytes of a metadata log.
 type logBuilder struct {
@@ -29,7 +29,7 @@ func (l *logBuilder) appendRecords(at int64, values ...[]byte) {
 func (l *logBuilder) appendBatch(at int64, attributes int16, key []byte, values ...[]byte) {
 	b := kmsg.RecordBatch{
 		FirstOffset: l.nextOffset, PartitionLeaderEpoch: 1, Magic: 2, Attributes: attributes,
-		LastOffsetDelta: int32(len(values) - 1), FirstTimestamp: atMillis(at).UnixMilli(), MaxTimestamp: atMillis(at).UnixMilli(),
+		LastOffsetDelta: int32(len(values) - 1), FirstTimestamp: testTimeAtMillis(at).UnixMilli(), MaxTimestamp: testTimeAtMillis(at).UnixMilli(),
 		ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1, NumRecords: int32(len(values)),
 	}
 	for i, value := range values {
@@ -48,7 +48,7 @@ func (l *logBuilder) appendBatch(at int64, attributes int16, key []byte, values 
 // A messageBuilder builds the bytes of a metadata record.
 type messageBuilder struct{ data []byte }
 
-func newRecord(key, version uint64) *messageBuilder {
+func newMetadataRecord(key, version uint64) *messageBuilder {
 	m := &messageBuilder{}
 	return m.uvarint(1).uvarint(key).uvarint(version)
 }
@@ -100,7 +100,7 @@ type taggedField struct {
 	value *messageBuilder
 }
 
-func tag(n uint64, value *messageBuilder) taggedField { return taggedField{n, value} }
+func newTaggedField(n uint64, value *messageBuilder) taggedField { return taggedField{n, value} }
 
 func int32ArrayField(ids ...int32) *messageBuilder {
 	return (&messageBuilder{}).compactInt32Array(ids...)
@@ -121,12 +121,12 @@ func (m *messageBuilder) finishWithTags(fields ...taggedField) []byte {
 }
 
 func topicRecord(name string, id metadatalog.TopicID) []byte {
-	return newRecord(2, 0).compactString(name).uuid(id).finishWithTags()
+	return newMetadataRecord(2, 0).compactString(name).uuid(id).finishWithTags()
 }
 
 // partitionRecord returns a version 2 PartitionRecord, as written by Kafka 4.1 and later.
 func partitionRecord(id metadatalog.TopicID, partition, leader int32, replicas ...int32) []byte {
-	m := newRecord(3, 2).int32(partition).uuid(id).compactInt32Array(replicas...).compactInt32Array(replicas...).compactInt32Array().compactInt32Array().int32(leader).int32(0).int32(0)
+	m := newMetadataRecord(3, 2).int32(partition).uuid(id).compactInt32Array(replicas...).compactInt32Array(replicas...).compactInt32Array().compactInt32Array().int32(leader).int32(0).int32(0)
 	m.uvarint(uint64(len(replicas)) + 1)
 	for range replicas {
 		m.uuid(metadatalog.TopicID{9})
@@ -135,12 +135,12 @@ func partitionRecord(id metadatalog.TopicID, partition, leader int32, replicas .
 }
 
 func partitionChangeRecord(id metadatalog.TopicID, partition int32, fields ...taggedField) []byte {
-	return newRecord(5, 2).int32(partition).uuid(id).finishWithTags(fields...)
+	return newMetadataRecord(5, 2).int32(partition).uuid(id).finishWithTags(fields...)
 }
 
 // registerBrokerRecord returns a RegisterBrokerRecord of the given version, from 0 to 4.
 func registerBrokerRecord(version uint64, id int32, epoch int64, fenced bool) []byte {
-	m := newRecord(0, version).int32(id)
+	m := newMetadataRecord(0, version).int32(id)
 	if version >= 2 {
 		m.int8(0)
 	}
@@ -159,7 +159,7 @@ func registerBrokerRecord(version uint64, id int32, epoch int64, fenced bool) []
 	if version < 3 {
 		return m.finishWithTags()
 	}
-	return m.finishWithTags(tag(0, (&messageBuilder{}).uvarint(2).uuid(metadatalog.TopicID{9})))
+	return m.finishWithTags(newTaggedField(0, (&messageBuilder{}).uvarint(2).uuid(metadatalog.TopicID{9})))
 }
 
 func mustDecode(t *testing.T, log []byte) metadatalog.History {

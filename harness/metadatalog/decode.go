@@ -8,29 +8,30 @@ import (
 	"time"
 )
 
-// Byte offsets in a record batch with magic 2 (DefaultRecordBatch.java). The base offset and the
-// length come first, and the length counts the bytes that follow it.
+// Byte positions of the header fields in a Kafka record batch with magic 2
+// (DefaultRecordBatch.java). A batch starts with its base offset and its length, and the length
+// counts only the bytes after those two fields.
 const (
-	lengthOffset      = 8
-	magicOffset       = 16
-	crcOffset         = 17
-	attributesOffset  = 21
-	timestampOffset   = 27
-	recordCountOffset = 57
-	recordsOffset     = 61
-	logOverhead       = 12
+	batchLengthOffset   = 8
+	batchMagicOffset    = 16
+	crcOffset           = 17
+	attributesOffset    = 21
+	baseTimestampOffset = 27
+	recordCountOffset   = 57
+	batchHeaderSize     = 61
+	offsetAndLengthSize = 12
 )
 
 // Bit masks for the attributes field of a record batch.
 const (
 	compressionMask  = 7
 	logAppendTimeBit = 8
-	controlBit       = 32
+	controlBatchBit  = 32
 )
 
-// leaderChangeType is the type of the control record that a newly elected quorum leader writes
+// leaderChangeControlType is the type of the control record that a newly elected quorum leader writes
 // first (ControlRecordType.LEADER_CHANGE).
-const leaderChangeType = 2
+const leaderChangeControlType = 2
 
 // errEndOfLog signals the end of the log, which may be in the middle of a batch.
 var errEndOfLog = errors.New("the log ends")
@@ -72,24 +73,24 @@ type topicState struct {
 
 // decodeBatch decodes one record batch and returns its size in bytes.
 func (d *decoder) decodeBatch(b []byte) (int, error) {
-	if len(b) < recordsOffset {
+	if len(b) < batchHeaderSize {
 		return 0, errEndOfLog
 	}
 	order := binary.BigEndian
-	length := int64(int32(order.Uint32(b[lengthOffset:])))
-	if length == 0 && order.Uint64(b) == 0 && b[magicOffset] == 0 {
+	length := int64(int32(order.Uint32(b[batchLengthOffset:])))
+	if length == 0 && order.Uint64(b) == 0 && b[batchMagicOffset] == 0 {
 		return 0, errEndOfLog // preallocated space that has not been written yet
 	}
-	if length < recordsOffset-logOverhead {
+	if length < batchHeaderSize-offsetAndLengthSize {
 		return 0, fmt.Errorf("a length of %d", length)
 	}
-	if logOverhead+length > int64(len(b)) {
+	if offsetAndLengthSize+length > int64(len(b)) {
 		return 0, errEndOfLog
 	}
-	batchSize := logOverhead + int(length)
+	batchSize := offsetAndLengthSize + int(length)
 	b = b[:batchSize]
-	if b[magicOffset] != 2 {
-		return 0, fmt.Errorf("record format %d, not 2", b[magicOffset])
+	if b[batchMagicOffset] != 2 {
+		return 0, fmt.Errorf("record format %d, not 2", b[batchMagicOffset])
 	}
 	if crc := crc32.Checksum(b[attributesOffset:], crc32.MakeTable(crc32.Castagnoli)); crc != order.Uint32(b[crcOffset:]) {
 		return 0, errors.New("its checksum is wrong")
@@ -99,13 +100,13 @@ func (d *decoder) decodeBatch(b []byte) (int, error) {
 		return 0, fmt.Errorf("compression %d, which a metadata log has not", attributes&compressionMask)
 	}
 	batch := batchHeader{
-		baseOffset: int64(order.Uint64(b)), isControl: attributes&controlBit != 0,
-		timestampMillis: int64(order.Uint64(b[timestampOffset:])), isLogAppendTime: attributes&logAppendTimeBit != 0,
+		baseOffset: int64(order.Uint64(b)), isControl: attributes&controlBatchBit != 0,
+		timestampMillis: int64(order.Uint64(b[baseTimestampOffset:])), isLogAppendTime: attributes&logAppendTimeBit != 0,
 	}
 	if batch.isLogAppendTime {
-		batch.timestampMillis = int64(order.Uint64(b[timestampOffset+8:])) // the max timestamp applies to all records
+		batch.timestampMillis = int64(order.Uint64(b[baseTimestampOffset+8:])) // with LogAppendTime, the batch's max timestamp applies to every record
 	}
-	r := reader{data: b[recordsOffset:]}
+	r := reader{data: b[batchHeaderSize:]}
 	for range int32(order.Uint32(b[recordCountOffset:])) {
 		if err := d.decodeRecord(&r, batch); err != nil {
 			return 0, err
@@ -148,7 +149,7 @@ func (d *decoder) decodeRecord(r *reader, batch batchHeader) error {
 	if batch.isControl {
 		return d.decodeControlRecord(key, value, Change{At: at, Offset: offset})
 	}
-	if err := d.decodeMessage(value, Change{At: at, Offset: offset}); err != nil {
+	if err := d.decodeMetadataRecord(value, Change{At: at, Offset: offset}); err != nil {
 		return fmt.Errorf("record at offset %d: %w", offset, err)
 	}
 	return nil
@@ -158,12 +159,12 @@ func (d *decoder) decodeRecord(r *reader, batch batchHeader) error {
 func (d *decoder) decodeControlRecord(key, value []byte, c Change) error {
 	k := reader{data: key}
 	k.int16() // key version
-	if kind := k.int16(); k.failed || kind != leaderChangeType {
+	if kind := k.int16(); k.failed || kind != leaderChangeControlType {
 		return nil
 	}
 	v := reader{data: value}
-	v.int16() // message version, which is the first field
-	c.Kind, c.Broker = ControllerElected, v.int32()
+	v.int16() // skip the version of the leader change message
+	c.Kind, c.NodeID = ControllerElected, v.int32()
 	if v.failed {
 		return fmt.Errorf("the election at offset %d cannot be read", c.Offset)
 	}

@@ -12,7 +12,7 @@ func (h *History) BrokerAt(at time.Time, id int32) (BrokerState, bool) {
 		if c.At.After(at) {
 			break
 		}
-		if c.Broker != id {
+		if c.NodeID != id {
 			continue
 		}
 		switch c.Kind { //nolint:exhaustive // the others tell nothing of a broker
@@ -24,7 +24,7 @@ func (h *History) BrokerAt(at time.Time, id int32) (BrokerState, bool) {
 			state.Fenced = true
 		case BrokerUnfenced:
 			state.Fenced = false
-		case BrokerStopping:
+		case BrokerInControlledShutdown:
 			state.InControlledShutdown = true
 		}
 	}

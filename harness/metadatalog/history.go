@@ -11,27 +11,27 @@ import (
 // NoLeader is the leader ID of a partition that has no leader.
 const NoLeader int32 = -1
 
-// Kind is the type of a Change.
-type Kind uint8
+// ChangeKind identifies what a record in the KRaft metadata log changed.
+type ChangeKind uint8
 
 // Kinds of changes. The comment beside each kind lists the Change fields that it sets in addition
 // to At, Offset and Kind.
 const (
-	TopicCreated        Kind = iota + 1 // sets Topic and TopicID
-	TopicRemoved                        // sets Topic and TopicID
-	PartitionRegistered                 // sets Topic, TopicID, Partition and PartitionRegistration
-	PartitionChanged                    // sets Topic, TopicID, Partition, PartitionRegistration and Previous
-	BrokerRegistered                    // sets Broker, BrokerEpoch and Fenced
-	BrokerUnregistered                  // sets Broker and BrokerEpoch
-	BrokerFenced                        // sets Broker, BrokerEpoch and InControlledShutdown
-	BrokerUnfenced                      // sets Broker and BrokerEpoch
-	BrokerStopping                      // controlled shutdown began; sets Broker and BrokerEpoch
-	ControllerElected                   // sets Broker to the new active controller
-	FeatureSet                          // sets Feature and FeatureLevel
+	TopicCreated               ChangeKind = iota + 1 // a topic was created; the Change has Topic and TopicID
+	TopicRemoved                                     // a topic was deleted; the Change has Topic and TopicID
+	PartitionRegistered                              // a partition was created; the Change has Topic, TopicID, Partition and PartitionRegistration
+	PartitionChanged                                 // the Change has Topic, TopicID, Partition, PartitionRegistration and PreviousRegistration
+	BrokerRegistered                                 // a broker registered; the Change has NodeID, BrokerEpoch and Fenced
+	BrokerUnregistered                               // a broker was unregistered; the Change has NodeID and BrokerEpoch
+	BrokerFenced                                     // a broker was fenced; the Change has NodeID, BrokerEpoch and InControlledShutdown
+	BrokerUnfenced                                   // a broker was unfenced; the Change has NodeID and BrokerEpoch
+	BrokerInControlledShutdown                       // a broker began to shut down; the Change has NodeID and BrokerEpoch
+	ControllerElected                                // Change.NodeID is the new active controller
+	FeatureLevelSet                                  // a feature level was set; the Change has Feature and FeatureLevel
 )
 
 // String returns a human-readable name for the kind.
-func (k Kind) String() string {
+func (k ChangeKind) String() string {
 	switch k {
 	case TopicCreated:
 		return "topic created"
@@ -49,11 +49,11 @@ func (k Kind) String() string {
 		return "broker fenced"
 	case BrokerUnfenced:
 		return "broker unfenced"
-	case BrokerStopping:
+	case BrokerInControlledShutdown:
 		return "broker stopping"
 	case ControllerElected:
 		return "controller elected"
-	case FeatureSet:
+	case FeatureLevelSet:
 		return "feature set"
 	}
 	return "unknown"
@@ -65,16 +65,16 @@ type TopicID [16]byte
 // A PartitionRegistration is the controller's state of a partition. Its slices hold broker IDs and
 // must not be modified.
 type PartitionRegistration struct {
-	Leader           int32 // broker ID, or NoLeader
-	LeaderEpoch      int32
-	PartitionEpoch   int32
-	Replicas         []int32 // in leader preference order
-	ISR              []int32
-	ELR              []int32 // eligible leader replicas (KIP-966)
-	LastKnownELR     []int32
-	RemovingReplicas []int32
-	AddingReplicas   []int32
-	Recovering       bool // the leader is recovering from an unclean election
+	Leader             int32 // broker ID, or NoLeader
+	LeaderEpoch        int32
+	PartitionEpoch     int32
+	Replicas           []int32 // in leader preference order
+	ISR                []int32
+	ELR                []int32 // eligible leader replicas (KIP-966)
+	LastKnownELR       []int32
+	RemovingReplicas   []int32
+	AddingReplicas     []int32
+	IsLeaderRecovering bool // the leader is recovering from an unclean election
 }
 
 // A Change is one record of the metadata log.
@@ -85,15 +85,15 @@ type Change struct {
 	// maybeResetLinger: controller.quorum.append.linger.ms, 25 ms).
 	At     time.Time
 	Offset int64 // offset in the metadata log
-	Kind   Kind
+	Kind   ChangeKind
 
 	Topic     string
 	TopicID   TopicID
 	Partition int32
 	PartitionRegistration
-	Previous PartitionRegistration
+	PreviousRegistration PartitionRegistration
 
-	Broker               int32
+	NodeID               int32
 	BrokerEpoch          int64
 	Fenced               bool
 	InControlledShutdown bool
@@ -102,31 +102,32 @@ type Change struct {
 	FeatureLevel int16
 }
 
-// Election reports whether the change elected a new partition leader, and whether the election was
-// unclean, meaning that the leader came from outside the ISR and the ELR
-// (PartitionRegistration.electionWasClean). Keeping the same leader is not an election, even with a
-// new epoch. A newly added replica may join the ISR and become leader in the same record
-// (KAFKA-19212).
-func (c *Change) Election() (elected, unclean bool) {
-	if c.Kind != PartitionChanged || c.Leader == NoLeader || c.Leader == c.Previous.Leader {
+// IsElection reports whether the change elected a new partition leader, and whether the election
+// was unclean, meaning that the leader came from outside the ISR and the ELR (Kafka's
+// PartitionRegistration.electionWasClean). Keeping the same leader is not an election, even with a
+// new epoch. Electing a replica that a reassignment is adding counts as clean, because it may join
+// the ISR and become leader in the same record (KAFKA-19212).
+func (c *Change) IsElection() (elected, unclean bool) {
+	if c.Kind != PartitionChanged || c.Leader == NoLeader || c.Leader == c.PreviousRegistration.Leader {
 		return false, false
 	}
-	return true, !slices.Contains(c.Previous.ISR, c.Leader) && !slices.Contains(c.Previous.ELR, c.Leader) &&
-		(c.Recovering || !slices.Contains(c.Previous.AddingReplicas, c.Leader))
+	return true, !slices.Contains(c.PreviousRegistration.ISR, c.Leader) && !slices.Contains(c.PreviousRegistration.ELR, c.Leader) &&
+		(c.IsLeaderRecovering || !slices.Contains(c.PreviousRegistration.AddingReplicas, c.Leader))
 }
 
 // ShrinksISR reports whether a replica left the ISR.
 func (c *Change) ShrinksISR() bool {
-	return c.Kind == PartitionChanged && lacksAny(c.ISR, c.Previous.ISR)
+	return c.Kind == PartitionChanged && isMissingAnyOf(c.ISR, c.PreviousRegistration.ISR)
 }
 
 // ExpandsISR reports whether a replica joined the ISR.
 func (c *Change) ExpandsISR() bool {
-	return c.Kind == PartitionChanged && lacksAny(c.Previous.ISR, c.ISR)
+	return c.Kind == PartitionChanged && isMissingAnyOf(c.PreviousRegistration.ISR, c.ISR)
 }
 
-// lacksAny reports whether list lacks at least one element of others.
-func lacksAny(list, others []int32) bool {
+// isMissingAnyOf reports whether at least one broker ID in the second slice is missing from the
+// first.
+func isMissingAnyOf(list, others []int32) bool {
 	for _, b := range others {
 		if !slices.Contains(list, b) {
 			return true
@@ -179,7 +180,7 @@ func (h *History) ActiveControllerAt(at time.Time) (int32, bool) {
 			break
 		}
 		if h.Changes[i].Kind == ControllerElected {
-			node, known = h.Changes[i].Broker, true
+			node, known = h.Changes[i].NodeID, true
 		}
 	}
 	return node, known

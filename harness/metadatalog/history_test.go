@@ -13,33 +13,33 @@ import (
 
 func topicID(n byte) metadatalog.TopicID { return metadatalog.TopicID{n} }
 
-// failoverLog returns the metadata log of a cluster in which broker 1, the leader of events-0,
+// leaderFailoverMetadataLog returns the metadata log of a cluster in which broker 1, the leader of events-0,
 // fails.
-func failoverLog() *logBuilder {
+func leaderFailoverMetadataLog() *logBuilder {
 	l := &logBuilder{}
 	l.appendBatch(0, 1<<5, (&messageBuilder{}).int16(0).int16(2).data, (&messageBuilder{}).int16(0).int32(101).compactInt32Array().compactInt32Array().finishWithTags())
-	l.appendRecords(1, newRecord(12, 0).compactString("metadata.version").int16(30).finishWithTags(), newRecord(20, 0).finishWithTags())
+	l.appendRecords(1, newMetadataRecord(12, 0).compactString("metadata.version").int16(30).finishWithTags(), newMetadataRecord(20, 0).finishWithTags())
 	for b := int32(1); b <= 3; b++ {
 		l.appendRecords(10*int64(b), registerBrokerRecord(4, b, int64(100+b), true))
-		l.appendRecords(10*int64(b)+1, newRecord(17, 3).int32(b).int64(int64(100+b)).finishWithTags(tag(0, int8Field(-1))))
+		l.appendRecords(10*int64(b)+1, newMetadataRecord(17, 3).int32(b).int64(int64(100+b)).finishWithTags(newTaggedField(0, int8Field(-1))))
 	}
 	l.appendRecords(100, topicRecord("events", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2, 3), partitionRecord(topicID(1), 1, 2, 2, 3, 1))
 	l.appendRecords(9000,
-		partitionChangeRecord(topicID(1), 0, tag(0, int32ArrayField(2, 3)), tag(1, int32Field(2))),
-		partitionChangeRecord(topicID(1), 1, tag(0, int32ArrayField(2, 3))),
-		newRecord(17, 3).int32(1).int64(101).finishWithTags(tag(0, int8Field(1))))
+		partitionChangeRecord(topicID(1), 0, newTaggedField(0, int32ArrayField(2, 3)), newTaggedField(1, int32Field(2))),
+		partitionChangeRecord(topicID(1), 1, newTaggedField(0, int32ArrayField(2, 3))),
+		newMetadataRecord(17, 3).int32(1).int64(101).finishWithTags(newTaggedField(0, int8Field(1))))
 	return l
 }
 
 func TestDecodeLeaderFailover(t *testing.T) {
 	t.Parallel()
-	h := mustDecode(t, failoverLog().data)
-	kinds := make([]metadatalog.Kind, 0, len(h.Changes))
+	h := mustDecode(t, leaderFailoverMetadataLog().data)
+	kinds := make([]metadatalog.ChangeKind, 0, len(h.Changes))
 	for i := range h.Changes {
 		kinds = append(kinds, h.Changes[i].Kind)
 	}
-	want := []metadatalog.Kind{
-		metadatalog.ControllerElected, metadatalog.FeatureSet,
+	want := []metadatalog.ChangeKind{
+		metadatalog.ControllerElected, metadatalog.FeatureLevelSet,
 		metadatalog.BrokerRegistered, metadatalog.BrokerUnfenced, metadatalog.BrokerRegistered, metadatalog.BrokerUnfenced,
 		metadatalog.BrokerRegistered, metadatalog.BrokerUnfenced,
 		metadatalog.TopicCreated, metadatalog.PartitionRegistered, metadatalog.PartitionRegistered,
@@ -49,7 +49,7 @@ func TestDecodeLeaderFailover(t *testing.T) {
 		t.Fatal(diff)
 	}
 	change := h.Changes[11]
-	if elected, unclean := change.Election(); !elected || unclean {
+	if elected, unclean := change.IsElection(); !elected || unclean {
 		t.Errorf("the change to leader 2 is an election %v, unclean %v", elected, unclean)
 	}
 	wanted := metadatalog.PartitionRegistration{
@@ -58,83 +58,83 @@ func TestDecodeLeaderFailover(t *testing.T) {
 	if diff := cmp.Diff(wanted, change.PartitionRegistration); diff != "" {
 		t.Errorf("events-0 after its failover:\n%s", diff)
 	}
-	if !change.At.Equal(atMillis(9000)) || change.Topic != "events" || !change.ShrinksISR() || change.ExpandsISR() || change.Previous.Leader != 1 {
+	if !change.At.Equal(testTimeAtMillis(9000)) || change.Topic != "events" || !change.ShrinksISR() || change.ExpandsISR() || change.PreviousRegistration.Leader != 1 {
 		t.Errorf("%+v", change)
 	}
 	other := h.Changes[12]
-	if elected, _ := other.Election(); elected || other.LeaderEpoch != 0 || other.PartitionEpoch != 1 {
+	if elected, _ := other.IsElection(); elected || other.LeaderEpoch != 0 || other.PartitionEpoch != 1 {
 		t.Errorf("a follower that left an ISR: %+v", other)
 	}
 	if h.Changes[1].Feature != "metadata.version" || h.Changes[1].FeatureLevel != 30 {
 		t.Errorf("%+v", h.Changes[1])
 	}
-	if fenced := h.Changes[13]; fenced.InControlledShutdown || fenced.Broker != 1 || fenced.BrokerEpoch != 101 {
+	if fenced := h.Changes[13]; fenced.InControlledShutdown || fenced.NodeID != 1 || fenced.BrokerEpoch != 101 {
 		t.Errorf("%+v", fenced)
 	}
 }
 
 func TestHistoryReturnsStateAtGivenTime(t *testing.T) {
 	t.Parallel()
-	h := mustDecode(t, failoverLog().data)
-	if _, known := h.PartitionAt(atMillis(99), "events", 0); known {
+	h := mustDecode(t, leaderFailoverMetadataLog().data)
+	if _, known := h.PartitionAt(testTimeAtMillis(99), "events", 0); known {
 		t.Error("events-0 is known before it was made")
 	}
 	for at, leader := range map[int64]int32{100: 1, 8999: 1, 9000: 2, 20000: 2} {
-		if s, known := h.PartitionAt(atMillis(at), "events", 0); !known || s.Leader != leader {
+		if s, known := h.PartitionAt(testTimeAtMillis(at), "events", 0); !known || s.Leader != leader {
 			t.Errorf("at %d ms events-0 has leader %d, want %d", at, s.Leader, leader)
 		}
 	}
 	for at, fenced := range map[int64]bool{10: true, 11: false, 9000: true} {
-		if b, known := h.BrokerAt(atMillis(at), 1); !known || b.Fenced != fenced || b.Epoch != 101 {
+		if b, known := h.BrokerAt(testTimeAtMillis(at), 1); !known || b.Fenced != fenced || b.Epoch != 101 {
 			t.Errorf("at %d ms broker 1 is %+v", at, b)
 		}
 	}
-	if _, known := h.ActiveControllerAt(atMillis(-1)); known {
+	if _, known := h.ActiveControllerAt(testTimeAtMillis(-1)); known {
 		t.Error("a controller was active before the log began")
 	}
-	if node, _ := h.ActiveControllerAt(atMillis(50)); node != 101 {
+	if node, _ := h.ActiveControllerAt(testTimeAtMillis(50)); node != 101 {
 		t.Errorf("active controller %d", node)
 	}
 }
 
-func TestPartitionChangesAreMerged(t *testing.T) {
+func TestPartitionChangeRecordUpdatesOnlyItsPresentFields(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		fields []taggedField
-		want   func(r *metadatalog.PartitionRegistration)
+		fields             []taggedField
+		applyWantedChanges func(r *metadatalog.PartitionRegistration)
 	}{
 		"no leader left": {
-			[]taggedField{tag(0, int32ArrayField()), tag(1, int32Field(-1)), tag(6, int32ArrayField(2, 3)), tag(7, int32ArrayField(1))},
+			[]taggedField{newTaggedField(0, int32ArrayField()), newTaggedField(1, int32Field(-1)), newTaggedField(6, int32ArrayField(2, 3)), newTaggedField(7, int32ArrayField(1))},
 			func(r *metadatalog.PartitionRegistration) {
 				r.Leader, r.LeaderEpoch, r.ISR, r.ELR, r.LastKnownELR = -1, 1, []int32{}, []int32{2, 3}, []int32{1}
 			},
 		},
 		"the leader stays by number": {
-			[]taggedField{tag(1, int32Field(-2)), tag(0, int32ArrayField(1))},
+			[]taggedField{newTaggedField(1, int32Field(-2)), newTaggedField(0, int32ArrayField(1))},
 			func(r *metadatalog.PartitionRegistration) { r.ISR = []int32{1} },
 		},
 		"the leader stays in a new epoch": {
-			[]taggedField{tag(1, int32Field(1))},
+			[]taggedField{newTaggedField(1, int32Field(1))},
 			func(r *metadatalog.PartitionRegistration) { r.LeaderEpoch = 1 },
 		},
 		"an unclean election": {
-			[]taggedField{tag(0, int32ArrayField(3)), tag(1, int32Field(3)), tag(5, int8Field(1))},
+			[]taggedField{newTaggedField(0, int32ArrayField(3)), newTaggedField(1, int32Field(3)), newTaggedField(5, int8Field(1))},
 			func(r *metadatalog.PartitionRegistration) {
-				r.ISR, r.Leader, r.LeaderEpoch, r.Recovering = []int32{3}, 3, 1, true
+				r.ISR, r.Leader, r.LeaderEpoch, r.IsLeaderRecovering = []int32{3}, 3, 1, true
 			},
 		},
 		"recovered, and nothing else": {
-			[]taggedField{tag(5, int8Field(0))},
+			[]taggedField{newTaggedField(5, int8Field(0))},
 			func(*metadatalog.PartitionRegistration) {},
 		},
 		"a null ISR": {
-			[]taggedField{tag(0, (&messageBuilder{}).uvarint(0))},
+			[]taggedField{newTaggedField(0, (&messageBuilder{}).uvarint(0))},
 			func(*metadatalog.PartitionRegistration) {},
 		},
 		"another assignment, directories and a field of the future": {
 			[]taggedField{
-				tag(2, int32ArrayField(4, 1)), tag(3, int32ArrayField(2)), tag(4, int32ArrayField(4)), tag(8, (&messageBuilder{}).uvarint(2).uuid(topicID(3))),
-				tag(99, (&messageBuilder{}).compactString("what the future brings")),
+				newTaggedField(2, int32ArrayField(4, 1)), newTaggedField(3, int32ArrayField(2)), newTaggedField(4, int32ArrayField(4)), newTaggedField(8, (&messageBuilder{}).uvarint(2).uuid(topicID(3))),
+				newTaggedField(99, (&messageBuilder{}).compactString("what the future brings")),
 			},
 			func(r *metadatalog.PartitionRegistration) {
 				r.Replicas, r.RemovingReplicas, r.AddingReplicas = []int32{4, 1}, []int32{2}, []int32{4}
@@ -147,18 +147,18 @@ func TestPartitionChangesAreMerged(t *testing.T) {
 			l.appendRecords(0, topicRecord("events", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2, 3))
 			l.appendRecords(5, partitionChangeRecord(topicID(1), 0, c.fields...))
 			h := mustDecode(t, l.data)
-			want := metadatalog.PartitionRegistration{
+			applyWantedChanges := metadatalog.PartitionRegistration{
 				Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}, RemovingReplicas: []int32{}, AddingReplicas: []int32{}, PartitionEpoch: 1,
 			}
-			c.want(&want)
-			if diff := cmp.Diff(want, h.Changes[2].PartitionRegistration); diff != "" {
+			c.applyWantedChanges(&applyWantedChanges)
+			if diff := cmp.Diff(applyWantedChanges, h.Changes[2].PartitionRegistration); diff != "" {
 				t.Error(diff)
 			}
 		})
 	}
 }
 
-func TestElectionDetectsCleanAndUnclean(t *testing.T) {
+func TestCleanAndUncleanElectionsAreDistinguished(t *testing.T) {
 	t.Parallel()
 	before := metadatalog.PartitionRegistration{Leader: 1, ISR: []int32{1, 2}, ELR: []int32{3}}
 	for _, c := range []struct {
@@ -173,8 +173,8 @@ func TestElectionDetectsCleanAndUnclean(t *testing.T) {
 	} {
 		b := before
 		b.Leader = c.previousLeader
-		change := metadatalog.Change{Kind: metadatalog.PartitionChanged, PartitionRegistration: metadatalog.PartitionRegistration{Leader: c.leader}, Previous: b}
-		if elected, unclean := change.Election(); elected != c.elected || unclean != c.unclean {
+		change := metadatalog.Change{Kind: metadatalog.PartitionChanged, PartitionRegistration: metadatalog.PartitionRegistration{Leader: c.leader}, PreviousRegistration: b}
+		if elected, unclean := change.IsElection(); elected != c.elected || unclean != c.unclean {
 			t.Errorf("from %d to %d: elected %v, unclean %v", c.previousLeader, c.leader, elected, unclean)
 		}
 	}
@@ -185,8 +185,8 @@ func TestDecodeOlderRecordVersions(t *testing.T) {
 	for version := uint64(0); version <= 4; version++ {
 		l := &logBuilder{}
 		l.appendRecords(0, registerBrokerRecord(version, 5, 77, true))
-		l.appendRecords(1, newRecord(8, 0).int32(5).int64(77).finishWithTags()) // UnfenceBrokerRecord
-		l.appendRecords(2, newRecord(7, 0).int32(5).int64(77).finishWithTags()) // FenceBrokerRecord
+		l.appendRecords(1, newMetadataRecord(8, 0).int32(5).int64(77).finishWithTags()) // UnfenceBrokerRecord
+		l.appendRecords(2, newMetadataRecord(7, 0).int32(5).int64(77).finishWithTags()) // FenceBrokerRecord
 		h := mustDecode(t, l.data)
 		if len(h.Changes) != 3 || h.Changes[0].BrokerEpoch != 77 || !h.Changes[0].Fenced ||
 			h.Changes[1].Kind != metadatalog.BrokerUnfenced || h.Changes[2].Kind != metadatalog.BrokerFenced {
@@ -196,29 +196,29 @@ func TestDecodeOlderRecordVersions(t *testing.T) {
 	// A version 0 PartitionRecord has no log directories and no ELR.
 	l := &logBuilder{}
 	l.appendRecords(0, topicRecord("old", topicID(2)),
-		newRecord(3, 0).int32(0).uuid(topicID(2)).compactInt32Array(1, 2).compactInt32Array(1).compactInt32Array().compactInt32Array().int32(1).int32(4).int32(9).finishWithTags(tag(0, int8Field(1))))
+		newMetadataRecord(3, 0).int32(0).uuid(topicID(2)).compactInt32Array(1, 2).compactInt32Array(1).compactInt32Array().compactInt32Array().int32(1).int32(4).int32(9).finishWithTags(newTaggedField(0, int8Field(1))))
 	old := mustDecode(t, l.data)
-	if s, _ := old.PartitionAt(atMillis(0), "old", 0); s.LeaderEpoch != 4 || s.PartitionEpoch != 9 || !s.Recovering {
+	if s, _ := old.PartitionAt(testTimeAtMillis(0), "old", 0); s.LeaderEpoch != 4 || s.PartitionEpoch != 9 || !s.IsLeaderRecovering {
 		t.Errorf("%+v", s)
 	}
 }
 
 func TestDecodeControlledShutdown(t *testing.T) {
 	t.Parallel()
-	l := failoverLog()
-	l.appendRecords(9100, newRecord(17, 3).int32(2).int64(102).finishWithTags(tag(1, int8Field(1))))
-	l.appendRecords(9200, newRecord(17, 3).int32(2).int64(102).finishWithTags(tag(1, int8Field(1)))) // a repeated heartbeat changes nothing
-	l.appendRecords(9300, newRecord(17, 3).int32(2).int64(102).finishWithTags(tag(0, int8Field(1))))
-	l.appendRecords(9400, newRecord(1, 0).int32(3).int64(103).finishWithTags()) // UnregisterBrokerRecord
+	l := leaderFailoverMetadataLog()
+	l.appendRecords(9100, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(1, int8Field(1))))
+	l.appendRecords(9200, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(1, int8Field(1)))) // a second controlled shutdown record changes nothing
+	l.appendRecords(9300, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(0, int8Field(1))))
+	l.appendRecords(9400, newMetadataRecord(1, 0).int32(3).int64(103).finishWithTags()) // UnregisterBrokerRecord
 	h := mustDecode(t, l.data)
 	last := h.Changes[len(h.Changes)-3:]
-	if last[0].Kind != metadatalog.BrokerStopping || last[1].Kind != metadatalog.BrokerFenced || !last[1].InControlledShutdown || last[2].Kind != metadatalog.BrokerUnregistered {
+	if last[0].Kind != metadatalog.BrokerInControlledShutdown || last[1].Kind != metadatalog.BrokerFenced || !last[1].InControlledShutdown || last[2].Kind != metadatalog.BrokerUnregistered {
 		t.Errorf("%+v", last)
 	}
-	if b, _ := h.BrokerAt(atMillis(9150), 2); !b.InControlledShutdown || b.Fenced {
+	if b, _ := h.BrokerAt(testTimeAtMillis(9150), 2); !b.InControlledShutdown || b.Fenced {
 		t.Errorf("broker 2 while it stops: %+v", b)
 	}
-	if _, known := h.BrokerAt(atMillis(9400), 3); known {
+	if _, known := h.BrokerAt(testTimeAtMillis(9400), 3); known {
 		t.Error("broker 3 is still registered")
 	}
 }
@@ -228,30 +228,30 @@ func TestDecodeTopicRemovalAndClearELR(t *testing.T) {
 	l := &logBuilder{}
 	l.appendRecords(0, topicRecord("a", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2), topicRecord("b", topicID(2)), partitionRecord(topicID(2), 0, 1, 1, 2))
 	for _, topic := range []byte{1, 2} {
-		l.appendRecords(1, partitionChangeRecord(topicID(topic), 0, tag(6, int32ArrayField(2)), tag(0, int32ArrayField(1))))
+		l.appendRecords(1, partitionChangeRecord(topicID(topic), 0, newTaggedField(6, int32ArrayField(2)), newTaggedField(0, int32ArrayField(1))))
 	}
-	l.appendRecords(2, newRecord(28, 0).compactString("b").finishWithTags())
-	l.appendRecords(3, newRecord(9, 0).uuid(topicID(2)).finishWithTags())
+	l.appendRecords(2, newMetadataRecord(28, 0).compactString("b").finishWithTags())
+	l.appendRecords(3, newMetadataRecord(9, 0).uuid(topicID(2)).finishWithTags())
 	h := mustDecode(t, l.data)
-	if s, _ := h.PartitionAt(atMillis(2), "a", 0); !slices.Equal(s.ELR, []int32{2}) {
+	if s, _ := h.PartitionAt(testTimeAtMillis(2), "a", 0); !slices.Equal(s.ELR, []int32{2}) {
 		t.Errorf("the ELR of a is %v", s.ELR)
 	}
-	if s, _ := h.PartitionAt(atMillis(2), "b", 0); len(s.ELR) > 0 || s.PartitionEpoch != 2 {
+	if s, _ := h.PartitionAt(testTimeAtMillis(2), "b", 0); len(s.ELR) > 0 || s.PartitionEpoch != 2 {
 		t.Errorf("b after its ELR was cleared: %+v", s)
 	}
-	if _, known := h.PartitionAt(atMillis(3), "b", 0); known {
+	if _, known := h.PartitionAt(testTimeAtMillis(3), "b", 0); known {
 		t.Error("topic b is still there")
 	}
-	l.appendRecords(4, newRecord(28, 0).compactString("").finishWithTags())
+	l.appendRecords(4, newMetadataRecord(28, 0).compactString("").finishWithTags())
 	h = mustDecode(t, l.data)
-	if s, _ := h.PartitionAt(atMillis(4), "a", 0); len(s.ELR) > 0 {
+	if s, _ := h.PartitionAt(testTimeAtMillis(4), "a", 0); len(s.ELR) > 0 {
 		t.Errorf("the ELR of a is %v after all were cleared", s.ELR)
 	}
 }
 
 func TestDecodeIgnoresIncompleteLastBatch(t *testing.T) {
 	t.Parallel()
-	whole := failoverLog().data
+	whole := leaderFailoverMetadataLog().data
 	all := len(mustDecode(t, whole).Changes)
 	for cut := 1; cut < len(whole); cut++ {
 		h, err := metadatalog.Decode(whole[:len(whole)-cut])
@@ -271,20 +271,20 @@ func TestDecodeIgnoresIncompleteLastBatch(t *testing.T) {
 func TestDecodeReportsCorruption(t *testing.T) {
 	t.Parallel()
 	change := &logBuilder{}
-	change.appendRecords(0, partitionChangeRecord(topicID(1), 0, tag(1, int32Field(2))))
+	change.appendRecords(0, partitionChangeRecord(topicID(1), 0, newTaggedField(1, int32Field(2))))
 	fence := &logBuilder{}
-	fence.appendRecords(0, newRecord(17, 3).int32(1).int64(1).finishWithTags(tag(0, int8Field(1))))
+	fence.appendRecords(0, newMetadataRecord(17, 3).int32(1).int64(1).finishWithTags(newTaggedField(0, int8Field(1))))
 	short := &logBuilder{}
-	short.appendRecords(0, newRecord(2, 0).compactString("x").data)
+	short.appendRecords(0, newMetadataRecord(2, 0).compactString("x").data)
 	frame := &logBuilder{}
 	frame.appendRecords(0, []byte{2, 2, 0})
 	compressed := &logBuilder{}
 	compressed.appendBatch(0, 1, nil, topicRecord("x", topicID(1)))
-	flipped := failoverLog().data
+	flipped := leaderFailoverMetadataLog().data
 	flipped[len(flipped)-1] ^= 1
-	magic := failoverLog().data
+	magic := leaderFailoverMetadataLog().data
 	magic[16] = 1
-	tiny := failoverLog().data
+	tiny := leaderFailoverMetadataLog().data
 	binary.BigEndian.PutUint32(tiny[8:], 3)
 	for want, log := range map[string][]byte{
 		"not introduced: 01":             change.data,
@@ -312,14 +312,15 @@ func TestChangeTimestampsAreMonotonic(t *testing.T) {
 	}
 }
 
-// FuzzDecode appends arbitrary bytes to a valid log that defines a topic and brokers, either raw or
-// as a record in a batch with a correct checksum.
+// FuzzDecode fuzzes Decode by appending arbitrary bytes to a valid metadata log that defines a
+// topic and brokers. The bytes are appended either raw or as a record in a batch with a correct
+// checksum.
 func FuzzDecode(f *testing.F) {
-	f.Add(partitionChangeRecord(topicID(1), 0, tag(0, int32ArrayField(2, 3)), tag(1, int32Field(2))), true)
+	f.Add(partitionChangeRecord(topicID(1), 0, newTaggedField(0, int32ArrayField(2, 3)), newTaggedField(1, int32Field(2))), true)
 	f.Add(registerBrokerRecord(4, 1, 5, true), true)
 	f.Add(topicRecord("x", topicID(2)), false)
 	f.Fuzz(func(t *testing.T, content []byte, asRecord bool) {
-		log := failoverLog()
+		log := leaderFailoverMetadataLog()
 		if asRecord {
 			log.appendRecords(9500, content)
 		} else {

@@ -8,21 +8,22 @@ import (
 	"slices"
 )
 
-// API keys of the metadata records that are decoded, up to the newest version that Kafka 4.3 writes
-// (metadata/src/main/resources/common/metadata/*.json; 4.0 to 4.2 write the same or older
-// versions). Other records are skipped.
+// API keys of the metadata record types that this package decodes; other types are skipped. Each
+// type is supported up to the newest version that Kafka 4.3 writes
+// (metadata/src/main/resources/common/metadata/*.json). Kafka 4.0 to 4.2 write the same or older
+// versions.
 const (
-	keyRegisterBroker     = 0
-	keyUnregisterBroker   = 1
-	keyTopic              = 2
-	keyPartition          = 3
-	keyPartitionChange    = 5
-	keyFenceBroker        = 7
-	keyUnfenceBroker      = 8
-	keyRemoveTopic        = 9
-	keyFeatureLevel       = 12
-	keyRegistrationChange = 17
-	keyClearELR           = 28
+	apiKeyRegisterBroker           = 0
+	apiKeyUnregisterBroker         = 1
+	apiKeyTopicRecord              = 2
+	apiKeyPartitionRecord          = 3
+	apiKeyPartitionChange          = 5
+	apiKeyFenceBroker              = 7
+	apiKeyUnfenceBroker            = 8
+	apiKeyRemoveTopic              = 9
+	apiKeyFeatureLevel             = 12
+	apiKeyBrokerRegistrationChange = 17
+	apiKeyClearELR                 = 28
 )
 
 // frameVersion is the version of the envelope around every metadata record
@@ -33,8 +34,8 @@ const frameVersion = 1
 // (LeaderConstants.NO_LEADER_CHANGE).
 const noLeaderChange int32 = -2
 
-// decodeMessage decodes and applies one metadata record. The caller has set c.At and c.Offset.
-func (d *decoder) decodeMessage(value []byte, c Change) error {
+// decodeMetadataRecord decodes and applies one metadata record. The caller has set c.At and c.Offset.
+func (d *decoder) decodeMetadataRecord(value []byte, c Change) error {
 	r := &reader{data: value}
 	frame, key, version := r.uvarint(), r.uvarint(), r.uvarint()
 	if r.failed {
@@ -45,22 +46,22 @@ func (d *decoder) decodeMessage(value []byte, c Change) error {
 	}
 	var err error
 	switch key {
-	case keyTopic:
+	case apiKeyTopicRecord:
 		c.Kind, c.Topic, c.TopicID = TopicCreated, r.compactString(), r.uuid()
 		d.topics[c.TopicID] = &topicState{name: c.Topic, partitions: map[int32]*PartitionRegistration{}}
 		d.addChange(c)
-	case keyRemoveTopic:
+	case apiKeyRemoveTopic:
 		err = d.applyRemoveTopic(r, c)
-	case keyPartition:
+	case apiKeyPartitionRecord:
 		err = d.applyPartitionRecord(r, version, c)
-	case keyPartitionChange:
+	case apiKeyPartitionChange:
 		err = d.applyPartitionChange(r, c)
-	case keyFeatureLevel:
-		c.Kind, c.Feature, c.FeatureLevel = FeatureSet, r.compactString(), r.int16()
+	case apiKeyFeatureLevel:
+		c.Kind, c.Feature, c.FeatureLevel = FeatureLevelSet, r.compactString(), r.int16()
 		d.addChange(c)
-	case keyRegisterBroker:
+	case apiKeyRegisterBroker:
 		d.applyRegisterBroker(r, version, c)
-	case keyClearELR:
+	case apiKeyClearELR:
 		d.clearELR(r.compactString(), c)
 	default:
 		err = d.applyBrokerChange(key, r, c)
@@ -91,13 +92,13 @@ func (d *decoder) applyPartitionRecord(r *reader, version uint64, c Change) erro
 	s.LeaderEpoch, s.PartitionEpoch = r.int32(), r.int32()
 	if version >= 1 {
 		for range max(0, r.compactLength()) {
-			r.uuid() // the log directory of each replica
+			r.uuid() // skip the log directory ID of each replica
 		}
 	}
 	r.readTaggedFields(func(tag uint64, field *reader) {
 		switch tag {
 		case recoveringTag:
-			s.Recovering = field.int8() == 1
+			s.IsLeaderRecovering = field.int8() == 1
 		case elrTag:
 			s.ELR = field.compactInt32Array()
 		case lastKnownTag:
@@ -129,16 +130,16 @@ func (d *decoder) applyPartitionChange(r *reader, c Change) error {
 		return fmt.Errorf("it changes a partition that the log has not introduced: %s-%d", t.name, c.Partition)
 	}
 	before := *s
-	r.readTaggedFields(func(tag uint64, field *reader) { mergeField(s, tag, field) })
+	r.readTaggedFields(func(tag uint64, field *reader) { applyPartitionChangeField(s, tag, field) })
 	s.PartitionEpoch++
-	c.Topic, c.Previous, c.PartitionRegistration = t.name, before, *s
+	c.Topic, c.PreviousRegistration, c.PartitionRegistration = t.name, before, *s
 	d.addChange(c)
 	return nil
 }
 
-// mergeField applies one tagged field of a PartitionChangeRecord to s. Tag 8, the log directories,
+// applyPartitionChangeField applies one tagged field of a PartitionChangeRecord to s. Tag 8, the log directories,
 // is ignored.
-func mergeField(s *PartitionRegistration, tag uint64, field *reader) {
+func applyPartitionChangeField(s *PartitionRegistration, tag uint64, field *reader) {
 	switch tag {
 	case 0:
 		replaceUnlessNull(&s.ISR, field)
@@ -155,7 +156,7 @@ func mergeField(s *PartitionRegistration, tag uint64, field *reader) {
 		replaceUnlessNull(&s.AddingReplicas, field)
 	case 5:
 		if state := field.int8(); state >= 0 {
-			s.Recovering = state == 1
+			s.IsLeaderRecovering = state == 1
 		}
 	case 6:
 		replaceUnlessNull(&s.ELR, field)
@@ -186,7 +187,7 @@ func (d *decoder) clearELR(name string, c Change) {
 			if len(s.ELR) == 0 && len(s.LastKnownELR) == 0 {
 				continue
 			}
-			c.Topic, c.TopicID, c.Partition, c.Previous = t.name, id, p, *s
+			c.Topic, c.TopicID, c.Partition, c.PreviousRegistration = t.name, id, p, *s
 			s.ELR, s.LastKnownELR = nil, nil
 			s.PartitionEpoch++
 			c.PartitionRegistration = *s
@@ -197,18 +198,18 @@ func (d *decoder) clearELR(name string, c Change) {
 
 // applyRegisterBroker decodes a RegisterBrokerRecord and registers the broker.
 func (d *decoder) applyRegisterBroker(r *reader, version uint64, c Change) {
-	c.Kind, c.Broker = BrokerRegistered, r.int32()
+	c.Kind, c.NodeID = BrokerRegistered, r.int32()
 	if version >= 2 {
-		r.int8() // IsMigratingZkBroker flag
+		r.int8() // skip the IsMigratingZkBroker flag
 	}
-	r.uuid() // incarnation ID
+	r.uuid() // skip the broker's incarnation ID
 	c.BrokerEpoch = r.int64()
 	skip := func(uint64, *reader) {}
 	for range max(0, r.compactLength()) { // skip the endpoints
-		r.compactString() // listener name
-		r.compactString() // host
-		r.int16()         // port
-		r.int16()         // security protocol
+		r.compactString() // skip the listener name
+		r.compactString() // skip the listener's host
+		r.int16()         // skip the listener's port
+		r.int16()         // skip the listener's security protocol
 		r.readTaggedFields(skip)
 	}
 	for range max(0, r.compactLength()) { // skip the supported features
@@ -217,12 +218,12 @@ func (d *decoder) applyRegisterBroker(r *reader, version uint64, c Change) {
 		r.int16()
 		r.readTaggedFields(skip)
 	}
-	r.compactString() // rack
+	r.compactString() // skip the broker's rack
 	c.Fenced = r.int8() != 0
 	if version >= 1 {
 		c.InControlledShutdown = r.int8() != 0
 	}
-	d.brokers[c.Broker] = &BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown}
+	d.brokers[c.NodeID] = &BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown}
 	d.addChange(c)
 }
 
@@ -232,26 +233,26 @@ func (d *decoder) applyBrokerChange(key uint64, r *reader, c Change) error {
 	const fencedTag, stoppingTag = 0, 1
 	fenced, stopping := int8(0), int8(0)
 	switch key {
-	case keyUnregisterBroker, keyFenceBroker, keyUnfenceBroker, keyRegistrationChange:
-		c.Broker, c.BrokerEpoch = r.int32(), r.int64()
+	case apiKeyUnregisterBroker, apiKeyFenceBroker, apiKeyUnfenceBroker, apiKeyBrokerRegistrationChange:
+		c.NodeID, c.BrokerEpoch = r.int32(), r.int64()
 	default:
 		return nil
 	}
-	b, known := d.brokers[c.Broker]
+	b, known := d.brokers[c.NodeID]
 	if !known {
-		return fmt.Errorf("it changes a broker that the log has not introduced: %d", c.Broker)
+		return fmt.Errorf("it changes a broker that the log has not introduced: %d", c.NodeID)
 	}
 	switch key {
-	case keyUnregisterBroker:
-		delete(d.brokers, c.Broker)
+	case apiKeyUnregisterBroker:
+		delete(d.brokers, c.NodeID)
 		c.Kind = BrokerUnregistered
 		d.addChange(c)
 		return nil
-	case keyFenceBroker:
+	case apiKeyFenceBroker:
 		fenced = 1
-	case keyUnfenceBroker:
+	case apiKeyUnfenceBroker:
 		fenced = -1
-	case keyRegistrationChange:
+	case apiKeyBrokerRegistrationChange:
 		r.readTaggedFields(func(tag uint64, field *reader) {
 			switch tag {
 			case fencedTag:
@@ -264,7 +265,7 @@ func (d *decoder) applyBrokerChange(key uint64, r *reader, c Change) error {
 	if stopping == 1 && !b.InControlledShutdown {
 		b.InControlledShutdown = true
 		stop := c
-		stop.Kind = BrokerStopping
+		stop.Kind = BrokerInControlledShutdown
 		d.addChange(stop)
 	}
 	// The value 1 means fence and -1 means unfence (BrokerRegistrationFencingChange).

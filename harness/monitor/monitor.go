@@ -17,34 +17,34 @@ import (
 
 // A HistoryRequest selects the time range and the cluster whose metrics are fetched.
 type HistoryRequest struct {
-	Until       time.Time
-	Duration    time.Duration // length of the time range, which ends at Until
-	Topics      []string      // names of the cluster's topics
-	Groups      []string      // names of the cluster's consumer groups
-	BrokerCount int           // number of brokers in the cluster
-	Labels      string        // label matchers for the cluster's series, such as cluster="orders"; "" matches all
+	Until         time.Time
+	Duration      time.Duration // length of the time range, which ends at Until
+	Topics        []string      // names of the cluster's topics
+	Groups        []string      // names of the cluster's consumer groups
+	BrokerCount   int           // number of brokers in the cluster
+	LabelMatchers string        // label matchers for the cluster's series, such as cluster="orders"; "" matches all
 }
 
 // A History holds a cluster's metrics from Prometheus. Missing values are NaN.
 type History struct {
-	Start       time.Time
-	Step        time.Duration        // interval between values in Traffic and Members
-	Traffic     map[string][]float64 // records per second, by topic
-	Members     map[string][]float64 // member count, by consumer group
-	Lag         map[string][]float64 // lag in records, by consumer group; lagSamplesPerStep values per Step
-	MissingData []string             // descriptions of the metrics that Prometheus does not have
-	Warnings    []string             // signs that the data is incomplete
+	Start              time.Time
+	Step               time.Duration        // interval between record rate and member count values
+	RecordRateByTopic  map[string][]float64 // records per second, by topic
+	MemberCountByGroup map[string][]float64 // member count, by consumer group
+	LagByGroup         map[string][]float64 // lag in records, by consumer group; lagSamplesPerStep values per Step
+	MissingData        []string             // descriptions of the metrics that Prometheus does not have
+	Warnings           []string             // signs that the data is incomplete
 }
 
 const (
-	// historySteps is the number of intervals in a History. For one day, each is 5 minutes long.
-	historySteps = 288
-	// lagSamplesPerStep is the number of lag values per traffic value. Lag needs a finer resolution
-	// because a group may lag for only a few minutes.
+	// historyIntervalCount is the number of intervals in a History. For one day, each is 5 minutes long.
+	historyIntervalCount = 288
+	// lagSamplesPerStep is the number of consumer lag values fetched per value of a topic's record
+	// rate. Lag needs a finer resolution because a consumer group may lag for only a few minutes.
 	lagSamplesPerStep = 5
-	// minCoverage is the fraction of the requested times at which a metric must have samples to
+	// minSampleCoverage is the fraction of the requested times at which a metric must have samples to
 	// count as complete. It allows for exporter restarts and for 1 h of downtime in a day.
-	minCoverage = 0.95
+	minSampleCoverage = 0.95
 )
 
 // A timeRange is the start, end and step of a range query.
@@ -55,9 +55,9 @@ type timeRange struct {
 
 // FetchHistory queries Prometheus for the traffic, group sizes and lag of a cluster.
 func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*History, error) {
-	step := max(lagSamplesPerStep*time.Second, (q.Duration / historySteps).Truncate(lagSamplesPerStep*time.Second))
+	step := max(lagSamplesPerStep*time.Second, (q.Duration / historyIntervalCount).Truncate(lagSamplesPerStep*time.Second))
 	to := q.Until.Truncate(step)
-	coarse := timeRange{to.Add(-historySteps * step), to, step}
+	coarse := timeRange{to.Add(-historyIntervalCount * step), to, step}
 	fine := timeRange{coarse.from, coarse.to, step / lagSamplesPerStep}
 	history := &History{Start: coarse.from, Step: step}
 	p.warnings = nil
@@ -66,35 +66,35 @@ func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*Histor
 	rateQuery := "rate(%s[" + strconv.Itoa(int(max(step, 5*time.Minute).Seconds())) + "s])"
 	for _, item := range []struct {
 		description string
-		metrics     []metric
-		maxSeries   int // series allowed per topic or group
+		metrics     []exporterMetric
+		maxSeries   int // maximum number of time series per topic or group
 		queryFormat string
 		times       timeRange
 		knownNames  []string
 		to          *map[string][]float64
 	}{
-		{"the traffic of topics", trafficMetrics(), q.BrokerCount, rateQuery, coarse, q.Topics, &history.Traffic},
-		{"the members of groups", memberCountMetrics(), 1, "%s", coarse, q.Groups, &history.Members},
-		{"the lag of groups", lagMetrics(), 1, "%s", fine, q.Groups, &history.Lag},
+		{"the traffic of topics", trafficMetrics(), q.BrokerCount, rateQuery, coarse, q.Topics, &history.RecordRateByTopic},
+		{"the members of groups", memberCountMetrics(), 1, "%s", coarse, q.Groups, &history.MemberCountByGroup},
+		{"the lag of groups", lagMetrics(), 1, "%s", fine, q.Groups, &history.LagByGroup},
 	} {
-		best, found, err := mostComplete(item.metrics, func(m metric) (map[string][]float64, error) {
-			return p.queryMetric(ctx, item.times, m, item.queryFormat, q.Labels, item.knownNames)
+		best, found, err := mostCompleteMetric(item.metrics, func(m exporterMetric) (map[string][]float64, error) {
+			return p.queryMetric(ctx, item.times, m, item.queryFormat, q.LabelMatchers, item.knownNames)
 		})
 		if err != nil {
 			return nil, err
 		}
 		*item.to = found
-		covered := coverage(found)
+		covered := sampleCoverage(found)
 		if covered == 0 {
 			if len(item.knownNames) > 0 {
 				history.MissingData = append(history.MissingData, item.description+": Prometheus has none of this cluster under a name of the usual exporters")
 			}
 			continue
 		}
-		if err := p.rejectDuplicates(ctx, coarse, best, q.Labels, item.knownNames, item.maxSeries); err != nil {
+		if err := p.checkNoDuplicateSeries(ctx, coarse, best, q.LabelMatchers, item.knownNames, item.maxSeries); err != nil {
 			return nil, err
 		}
-		if covered < minCoverage {
+		if covered < minSampleCoverage {
 			history.Warnings = append(history.Warnings, fmt.Sprintf("Prometheus has samples of %s for only %.0f%% of the requested time", best.name, math.Ceil(100*covered)))
 		}
 	}
@@ -102,19 +102,19 @@ func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*Histor
 	return history, nil
 }
 
-// mostComplete returns the first metric that reaches minCoverage, or else the one with the highest
-// coverage.
-func mostComplete(metrics []metric, query func(metric) (map[string][]float64, error)) (best metric, values map[string][]float64, err error) {
+// mostCompleteMetric returns the first metric that has samples for at least minSampleCoverage of
+// the time range. If there is none, it returns the metric that covers the most time.
+func mostCompleteMetric(metrics []exporterMetric, query func(exporterMetric) (map[string][]float64, error)) (best exporterMetric, values map[string][]float64, err error) {
 	covered := 0.0
 	for _, m := range metrics {
 		found, err := query(m)
 		if err != nil {
 			return best, nil, err
 		}
-		if c := coverage(found); c > covered {
+		if c := sampleCoverage(found); c > covered {
 			best, values, covered = m, found, c
 		}
-		if covered >= minCoverage {
+		if covered >= minSampleCoverage {
 			break
 		}
 	}
@@ -122,19 +122,20 @@ func mostComplete(metrics []metric, query func(metric) (map[string][]float64, er
 }
 
 // queryMetric returns the values of a metric for the known topics or groups.
-func (p *Prometheus) queryMetric(ctx context.Context, at timeRange, m metric, queryFormat, labels string, known []string) (map[string][]float64, error) {
-	all, err := p.queryRange(ctx, at, fmt.Sprintf("sum by (%s) (%s)", m.entityLabel, fmt.Sprintf(queryFormat, m.selector(labels))))
+func (p *Prometheus) queryMetric(ctx context.Context, at timeRange, m exporterMetric, queryFormat, labels string, known []string) (map[string][]float64, error) {
+	all, err := p.queryRange(ctx, at, fmt.Sprintf("sum by (%s) (%s)", m.topicOrGroupLabel, fmt.Sprintf(queryFormat, m.selector(labels))))
 	found := map[string][]float64{}
 	for i := range all {
-		if name := all[i].Metric[m.entityLabel]; slices.Contains(known, name) {
+		if name := all[i].Metric[m.topicOrGroupLabel]; slices.Contains(known, name) {
 			found[name] = at.alignSamples(all[i].Values)
 		}
 	}
 	return found, err
 }
 
-// coverage returns the fraction of the times at which at least one of the series has a value.
-func coverage(series map[string][]float64) float64 {
+// sampleCoverage returns the fraction of the queried timestamps at which at least one time series
+// has a value.
+func sampleCoverage(series map[string][]float64) float64 {
 	seen, times := map[int]bool{}, 1
 	for _, name := range slices.Sorted(maps.Keys(series)) {
 		times = len(series[name])
@@ -147,21 +148,21 @@ func coverage(series map[string][]float64) float64 {
 	return float64(len(seen)) / float64(times)
 }
 
-// rejectDuplicates returns an error if a known topic or group has more series than one cluster
-// exports. This happens when two clusters have a topic of the same name or two exporters watch one
-// cluster, and it would make the sum too high.
-func (p *Prometheus) rejectDuplicates(ctx context.Context, over timeRange, m metric, labels string, known []string, maxSeries int) error {
-	by, quantile := m.entityLabel, 0.99 // two exporters overlap briefly when one replaces the other
+// checkNoDuplicateSeries returns an error if a known topic or group has more time series than one
+// cluster exports, which would inflate their sum. Duplicates occur when two clusters have a topic
+// of the same name, or when two exporters monitor one cluster.
+func (p *Prometheus) checkNoDuplicateSeries(ctx context.Context, over timeRange, m exporterMetric, labels string, known []string, maxSeries int) error {
+	by, quantile := m.topicOrGroupLabel, 0.99 // two exporters overlap briefly when one replaces the other
 	if m.partitionLabels != "" {
 		by, maxSeries = by+", "+m.partitionLabels, 1
 	} else if maxSeries > 1 {
 		quantile = 0.5 // the cluster may temporarily have had more brokers
 	}
 	query := fmt.Sprintf("max by (%s) (quantile_over_time(%g, count by (%s) (%s)[%.0fs:%.0fs]))",
-		m.entityLabel, quantile, by, m.selector(labels), over.to.Sub(over.from).Seconds(), over.step.Seconds())
+		m.topicOrGroupLabel, quantile, by, m.selector(labels), over.to.Sub(over.from).Seconds(), over.step.Seconds())
 	counts, err := p.queryRange(ctx, timeRange{over.to, over.to, over.step}, query)
 	for i := range counts {
-		name := counts[i].Metric[m.entityLabel]
+		name := counts[i].Metric[m.topicOrGroupLabel]
 		if slices.Contains(known, name) && len(counts[i].Values) > 0 && math.Floor(parseSampleValue(counts[i].Values[0])) > float64(maxSeries) {
 			return fmt.Errorf("Prometheus has %s of %s several times, as where two clusters have it or two exporters watch one; say whose counts, as in --prometheus-labels 'cluster=\"a\"'", m.name, name)
 		}
@@ -170,9 +171,9 @@ func (p *Prometheus) rejectDuplicates(ctx context.Context, over timeRange, m met
 }
 
 // selector returns the PromQL selector for the metric with additional label matchers.
-func (m metric) selector(labels string) string {
+func (m exporterMetric) selector(labels string) string {
 	name, metricLabels, _ := strings.Cut(strings.TrimSuffix(m.name, "}"), "{")
-	all := []string{m.entityLabel + `!=""`}
+	all := []string{m.topicOrGroupLabel + `!=""`}
 	for _, l := range []string{metricLabels, labels} {
 		if l != "" {
 			all = append(all, l)
@@ -182,13 +183,13 @@ func (m metric) selector(labels string) string {
 }
 
 // alignSamples returns one value per step of the range, with NaN where there is no sample.
-func (s timeRange) alignSamples(samples []timeseries.Sample) []float64 {
-	all := make([]float64, s.to.Sub(s.from)/s.step+1)
+func (r timeRange) alignSamples(samples []timeseries.Sample) []float64 {
+	all := make([]float64, r.to.Sub(r.from)/r.step+1)
 	for i := range all {
 		all[i] = math.NaN()
 	}
 	for _, sample := range samples {
-		if at := int(math.Round((sample.At - float64(s.from.Unix())) / s.step.Seconds())); at >= 0 && at < len(all) {
+		if at := int(math.Round((sample.At - float64(r.from.Unix())) / r.step.Seconds())); at >= 0 && at < len(all) {
 			all[at] = parseSampleValue(sample)
 		}
 	}
@@ -203,17 +204,17 @@ func parseSampleValue(s timeseries.Sample) float64 {
 	return value
 }
 
-// Len returns the number of values in each Traffic and Members series.
-func (p *History) Len() int { return historySteps + 1 }
+// Len returns the number of values in each series of RecordRateByTopic and MemberCountByGroup.
+func (h *History) Len() int { return historyIntervalCount + 1 }
 
 // Duration returns the time from the first value to the last.
-func (p *History) Duration() time.Duration { return historySteps * p.Step }
+func (h *History) Duration() time.Duration { return historyIntervalCount * h.Step }
 
-// LagPerStep returns each group's lag at the resolution of the traffic series.
-func (p *History) LagPerStep() map[string][]float64 {
+// LagPerStep returns each consumer group's lag, downsampled to one value per History.Step.
+func (h *History) LagPerStep() map[string][]float64 {
 	all := map[string][]float64{}
-	for group, fine := range p.Lag {
-		for i := range p.Len() {
+	for group, fine := range h.LagByGroup {
+		for i := range h.Len() {
 			all[group] = append(all[group], valueAt(fine, i*lagSamplesPerStep))
 		}
 	}

@@ -18,16 +18,16 @@ import (
 	"github.com/kafkasim/kafkasim/harness/login/logintest"
 )
 
-// exporterDataForDay returns a day of exporter samples, one per minute. They describe one topic
+// exporterSamplesFor24Hours returns a day of exporter samples, one per minute. They describe one topic
 // with sinusoidal traffic and a group of four consumers that need 2 ms per record and were all down
 // for half an hour.
-func exporterDataForDay(until time.Time, cluster string) string {
+func exporterSamplesFor24Hours(until time.Time, cluster string) string {
 	var out strings.Builder
 	written, read := 0.0, 0.0
 	const minutes, members, capacity = 24*60 + 10, 4, 4 / 0.002 * 60
 	for i := range minutes {
 		at := until.Add(time.Duration(i-minutes+1) * time.Minute)
-		written += 60 * trafficAt(at)
+		written += 60 * recordRateAt(at)
 		if isDown := i > 600 && i <= 630; !isDown {
 			read = min(written, read+capacity)
 		}
@@ -42,8 +42,8 @@ func exporterDataForDay(until time.Time, cluster string) string {
 	return out.String()
 }
 
-// trafficAt returns the incoming records per second at the given time.
-func trafficAt(at time.Time) float64 {
+// recordRateAt returns the incoming records per second at the given time.
+func recordRateAt(at time.Time) float64 {
 	return 1000 + 500*math.Sin(2*math.Pi*at.Sub(at.Truncate(24*time.Hour)).Hours()/24)
 }
 
@@ -62,8 +62,8 @@ func startRealPrometheus(t *testing.T, text string) (address string) {
 	}
 	exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, text) }))
 	t.Cleanup(exporter.Close)
-	// One scrape delivers a whole day, so each series starts long before the previous one ends.
-	// Allow out-of-order samples.
+	// A single scrape delivers 24 hours of samples, one series after another, so the timestamps
+	// jump back at each new series. Configure Prometheus to accept out-of-order samples.
 	config := logintest.WriteTempFile(t, "prometheus.yml", []byte(`
 global: {scrape_interval: 1s}
 storage: {tsdb: {out_of_order_time_window: 48h}}
@@ -94,12 +94,12 @@ scrape_configs: [{job_name: kafka, static_configs: [{targets: ["`+exporter.Liste
 // recovered from samples scraped by a real Prometheus.
 func TestRealPrometheus(t *testing.T) {
 	now := time.Now().Truncate(time.Minute)
-	address := startRealPrometheus(t, exporterDataForDay(now, "a")+exporterDataForDay(now, "b"))
+	address := startRealPrometheus(t, exporterSamplesFor24Hours(now, "a")+exporterSamplesFor24Hours(now, "b"))
 	p, err := NewPrometheus(address, "", "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	q := HistoryRequest{Until: now, Duration: 24 * time.Hour, Topics: []string{"events", "other"}, Groups: []string{"billing"}, BrokerCount: 3, Labels: `cluster="a"`}
+	q := HistoryRequest{Until: now, Duration: 24 * time.Hour, Topics: []string{"events", "other"}, Groups: []string{"billing"}, BrokerCount: 3, LabelMatchers: `cluster="a"`}
 	var history *History
 	for history == nil || len(history.MissingData) > 0 { // poll until the first scrape is done
 		if history, err = FetchHistory(t.Context(), p, q); err != nil {
@@ -112,21 +112,21 @@ func TestRealPrometheus(t *testing.T) {
 		case <-time.After(300 * time.Millisecond):
 		}
 	}
-	for i := 2; i < history.Len(); i++ { // the first counter samples have no predecessor
+	for i := 2; i < history.Len(); i++ { // a rate needs earlier samples, so skip the first two
 		// A five-minute rate equals the instantaneous rate at the middle of the window.
 		at := history.Start.Add(time.Duration(i)*history.Step - history.Step/2)
-		if got, want := history.Traffic["events"][i], trafficAt(at); math.Abs(got/want-1) > 0.01 {
+		if got, want := history.RecordRateByTopic["events"][i], recordRateAt(at); math.Abs(got/want-1) > 0.01 {
 			t.Errorf("%v: %.0f records a second, want %.0f", at, got, want)
 		}
 	}
-	if history.Step != 5*time.Minute || len(history.Traffic) != 1 || history.Members["billing"][100] != 4 {
-		t.Errorf("every %v, %d topics, members %v", history.Step, len(history.Traffic), history.Members)
+	if history.Step != 5*time.Minute || len(history.RecordRateByTopic) != 1 || history.MemberCountByGroup["billing"][100] != 4 {
+		t.Errorf("every %v, %d topics, members %v", history.Step, len(history.RecordRateByTopic), history.MemberCountByGroup)
 	}
 	work, known := history.EstimateProcessingTime("billing", []string{"events"}, 9, 12)
 	if !known || math.Abs(work.Median.Seconds()/0.002-1) > 0.002 || work.P5 > work.Median || work.P95 < work.Median {
 		t.Errorf("a record takes %+v, want 2 ms", work)
 	}
-	q.Labels = ""
+	q.LabelMatchers = ""
 	if _, err := FetchHistory(t.Context(), p, q); err == nil || !strings.Contains(err.Error(), "kafka_topic_partition_current_offset of events several times") {
 		t.Errorf("of two clusters: %v", err)
 	}

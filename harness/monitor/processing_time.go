@@ -9,8 +9,8 @@ import (
 // A ProcessingTime is the time that a group's consumers need per record, estimated from the group's
 // lag.
 type ProcessingTime struct {
-	Median      time.Duration // median of the estimates
-	P5, P95     time.Duration // 5th and 95th percentiles of the estimates
+	Median      time.Duration // median of the estimated processing times per record
+	P5, P95     time.Duration // 5th and 95th percentiles of the estimated times per record
 	ObservedFor time.Duration // total time during which the lag was falling
 }
 
@@ -19,24 +19,25 @@ type ProcessingTime struct {
 // plus the rate at which the lag falls. The members argument is used where the history has no
 // member count, and the number of busy members is capped at partitions. It returns false if the lag
 // never fell for long enough.
-func (p *History) EstimateProcessingTime(group string, topics []string, members, partitions int) (w ProcessingTime, ok bool) {
-	lag, step := p.Lag[group], p.Step/lagSamplesPerStep
+func (h *History) EstimateProcessingTime(group string, topics []string, members, partitions int) (w ProcessingTime, ok bool) {
+	lag, step := h.LagByGroup[group], h.Step/lagSamplesPerStep
 	var estimates []float64 // consumer seconds per record
 	for i := 2; i < len(lag)-1; i++ {
-		// Skip the steps in which the lag started to fall and those in which some members may have
-		// caught up.
+		// Use only intervals in the middle of a decline in lag. Skip the interval in which the lag
+		// starts to fall, and intervals in which some members may already have caught up and be
+		// idle.
 		lagDrop := lag[i-1] - lag[i]
 		if !(lagDrop > 0 && lag[i-2] > lag[i-1] && lag[i+1] < lag[i] && lag[i] > lagDrop) {
 			continue
 		}
-		consumeRate, stepIndex := lagDrop/step.Seconds(), (i+lagSamplesPerStep-1)/lagSamplesPerStep // a rate sample covers the preceding step
+		consumeRate, stepIndex := lagDrop/step.Seconds(), (i+lagSamplesPerStep-1)/lagSamplesPerStep // a rate describes the interval that ends at its timestamp
 		for _, t := range topics {
-			if rate := valueAt(p.Traffic[t], stepIndex); rate > 0 {
+			if rate := valueAt(h.RecordRateByTopic[t], stepIndex); rate > 0 {
 				consumeRate += rate
 			}
 		}
 		busy := float64(members)
-		if seen := valueAt(p.Members[group], stepIndex); seen > 0 {
+		if seen := valueAt(h.MemberCountByGroup[group], stepIndex); seen > 0 {
 			busy = seen
 		}
 		estimates = append(estimates, min(busy, float64(partitions))/consumeRate)

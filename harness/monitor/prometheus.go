@@ -23,11 +23,11 @@ const queryPath = "api/v1/query_range"
 
 // A Prometheus is a client for the HTTP API of Prometheus or a compatible server.
 type Prometheus struct {
-	baseURL *url.URL
-	login   string // bearer token or NAME:PASSWORD; "" for no authentication
-	tenant  string // sent as X-Scope-OrgID; "" for none
+	baseURL     *url.URL
+	credentials string // bearer token or NAME:PASSWORD; "" for no authentication
+	tenant      string // sent as X-Scope-OrgID; "" for none
 
-	warnings []string // from all responses so far, deduplicated
+	warnings []string // distinct warnings from all responses so far
 }
 
 // NewPrometheus returns a client for the server at the given URL. The login is a bearer token or
@@ -42,7 +42,7 @@ func NewPrometheus(address, login, tenant string) (*Prometheus, error) {
 	case strings.ContainsFunc(tenant, func(r rune) bool { return r <= ' ' || r > '~' }):
 		return nil, errors.New("--prometheus-tenant takes an ID of printable ASCII characters without spaces, such as team-a")
 	}
-	return &Prometheus{baseURL: baseURL, login: strings.TrimSpace(login), tenant: tenant}, nil
+	return &Prometheus{baseURL: baseURL, credentials: strings.TrimSpace(login), tenant: tenant}, nil
 }
 
 // queryRange evaluates a PromQL query over a time range.
@@ -56,10 +56,10 @@ func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) 
 		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	if name, password, isBasicAuth := strings.Cut(p.login, ":"); isBasicAuth {
+	if name, password, isBasicAuth := strings.Cut(p.credentials, ":"); isBasicAuth {
 		request.SetBasicAuth(name, password)
-	} else if p.login != "" {
-		request.Header.Set("Authorization", "Bearer "+p.login)
+	} else if p.credentials != "" {
+		request.Header.Set("Authorization", "Bearer "+p.credentials)
 	}
 	if p.tenant != "" {
 		request.Header.Set("X-Scope-OrgID", p.tenant)
@@ -85,10 +85,10 @@ func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) 
 	}
 	all, warnings, err := timeseries.ReadSeries(string(text))
 	if err != nil {
-		return nil, fmt.Errorf("Prometheus at %s: %s", p.baseURL.Host, p.sanitize(err.Error()))
+		return nil, fmt.Errorf("Prometheus at %s: %s", p.baseURL.Host, p.sanitizeServerText(err.Error()))
 	}
 	for _, w := range warnings {
-		if w = p.sanitize(w); !slices.Contains(p.warnings, w) {
+		if w = p.sanitizeServerText(w); !slices.Contains(p.warnings, w) {
 			p.warnings = append(p.warnings, w)
 		}
 	}

@@ -21,14 +21,14 @@ func followPOSTRedirects(next *http.Request, earlier []*http.Request) error {
 
 // statusError describes a response whose status is not 2xx.
 func (p *Prometheus) statusError(response *http.Response, body []byte) error {
-	code, reason := response.StatusCode, p.sanitize(errorTextIn(body))
+	code, reason := response.StatusCode, p.sanitizeServerText(errorTextFromBody(body))
 	status := strings.TrimSpace(fmt.Sprintf("Prometheus at %s returned HTTP %d %s", p.baseURL.Host, code, http.StatusText(code)))
 	if target, err := response.Location(); err == nil && code/100 == 3 {
-		shown := url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path} // other parts of the URL may contain credentials
+		shown := url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path} // omit user info and query, which may contain credentials
 		if base, isAPI := strings.CutSuffix(shown.String(), "/"+queryPath); isAPI {
-			return fmt.Errorf("%s, a redirect to %s; use --prometheus %s", status, p.sanitize(shown.String()), p.sanitize(base))
+			return fmt.Errorf("%s, a redirect to %s; use --prometheus %s", status, p.sanitizeServerText(shown.String()), p.sanitizeServerText(base))
 		}
-		return fmt.Errorf("%s, a redirect to %s; check the URL, and use --prometheus-login if this is a login page", status, p.sanitize(shown.String()))
+		return fmt.Errorf("%s, a redirect to %s; check the URL, and use --prometheus-login if this is a login page", status, p.sanitizeServerText(shown.String()))
 	}
 	if reason != "" {
 		status += ": " + reason
@@ -49,8 +49,8 @@ func (p *Prometheus) statusError(response *http.Response, body []byte) error {
 	return fmt.Errorf("%s", status)
 }
 
-// errorTextIn returns the error text in a response body, or "" for an HTML page.
-func errorTextIn(body []byte) string {
+// errorTextFromBody returns the error text in a response body, or "" for an HTML page.
+func errorTextFromBody(body []byte) string {
 	var api struct{ Error string }
 	if json.Unmarshal(body, &api) == nil && api.Error != "" {
 		return api.Error
@@ -61,13 +61,13 @@ func errorTextIn(body []byte) string {
 	return ""
 }
 
-// sanitize prepares text from the server for use in a message. It returns one line of bounded
+// sanitizeServerText prepares text from the server for use in a message. It returns one line of bounded
 // length and redacts the credentials, which a proxy may echo.
-func (p *Prometheus) sanitize(text string) string {
+func (p *Prometheus) sanitizeServerText(text string) string {
 	const maxLength = 300
-	secrets := []string{p.login}
-	if _, password, isBasicAuth := strings.Cut(p.login, ":"); isBasicAuth {
-		secrets = append(secrets, base64.StdEncoding.EncodeToString([]byte(p.login)), password)
+	secrets := []string{p.credentials}
+	if _, password, isBasicAuth := strings.Cut(p.credentials, ":"); isBasicAuth {
+		secrets = append(secrets, base64.StdEncoding.EncodeToString([]byte(p.credentials)), password)
 	}
 	for _, secret := range secrets {
 		if secret != "" {

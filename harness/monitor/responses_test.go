@@ -29,11 +29,11 @@ const mockEndUnixTime = 1_798_281_000
 
 // A mockMetric has the value 100 throughout the day, except for optional gaps at the start and end.
 type mockMetric struct {
-	name, selector      string // selector is a label matcher that queries must contain
-	label, value        string
-	missingFirstSeconds int
-	missingLastSeconds  int
-	duplicates          int // number of extra copies of each series
+	name, selector        string // selector is a label matcher that queries must contain
+	labelName, labelValue string
+	missingFirstSeconds   int
+	missingLastSeconds    int
+	duplicateSeriesCount  int // number of extra copies of each series
 }
 
 // mockHandler returns a handler that responds to range queries for the given metrics.
@@ -44,19 +44,19 @@ func mockHandler(metrics ...mockMetric) http.HandlerFunc {
 		to, _ := strconv.Atoi(r.PostFormValue("end"))
 		step, _ := strconv.Atoi(r.PostFormValue("step"))
 		for _, m := range metrics {
-			if !strings.Contains(query, m.name+"{") || !strings.Contains(query, m.selector) || !strings.Contains(query, "by ("+m.label+")") {
+			if !strings.Contains(query, m.name+"{") || !strings.Contains(query, m.selector) || !strings.Contains(query, "by ("+m.labelName+")") {
 				continue
 			}
 			var values [][2]any
 			for at := from; at <= to; at += step {
 				if strings.Contains(query, "_over_time(") {
-					values = append(values, [2]any{at, strconv.Itoa(1 + m.duplicates)})
+					values = append(values, [2]any{at, strconv.Itoa(1 + m.duplicateSeriesCount)})
 				} else if at >= mockEndUnixTime-24*3600+m.missingFirstSeconds && at <= mockEndUnixTime-m.missingLastSeconds {
 					values = append(values, [2]any{at, "100"})
 				}
 			}
 			if len(values) > 0 {
-				result = append(result, map[string]any{"metric": map[string]string{m.label: m.value}, "values": values})
+				result = append(result, map[string]any{"metric": map[string]string{m.labelName: m.labelValue}, "values": values})
 			}
 		}
 		_ = json.NewEncoder(w).Encode(map[string]any{"status": "success", "data": map[string]any{"resultType": "matrix", "result": result}})
@@ -64,44 +64,45 @@ func mockHandler(metrics ...mockMetric) http.HandlerFunc {
 }
 
 func mockTrafficMetric(name string) mockMetric {
-	return mockMetric{name: name, label: "topic", value: "orders"}
+	return mockMetric{name: name, labelName: "topic", labelValue: "orders"}
 }
 
 func TestMetricNamesOfEachExporterAreRecognized(t *testing.T) {
 	t.Parallel()
 	const mskLag = "kafka_consumer_group_ConsumerLagMetrics_Value"
 	for _, c := range [][2]mockMetric{
-		{mockTrafficMetric("kafka_burrow_topic_partition_offset"), {name: "kafka_burrow_partition_lag", label: "group"}},
-		{mockTrafficMetric("kafka_partition_current_offset_ratio"), {name: "kafka_consumer_group_lag_ratio", label: "group"}},
-		{mockTrafficMetric("kafka_server_brokertopicmetrics_messagesinpersec_total"), {name: mskLag, selector: `name="OffsetLag"`, label: "groupId"}},
-		{mockTrafficMetric("kafka_server_BrokerTopicMetrics_MessagesIn_total"), {name: mskLag, selector: `name="SumOffsetLag"`, label: "groupId"}},
+		{mockTrafficMetric("kafka_burrow_topic_partition_offset"), {name: "kafka_burrow_partition_lag", labelName: "group"}},
+		{mockTrafficMetric("kafka_partition_current_offset_ratio"), {name: "kafka_consumer_group_lag_ratio", labelName: "group"}},
+		{mockTrafficMetric("kafka_server_brokertopicmetrics_messagesinpersec_total"), {name: mskLag, selector: `name="OffsetLag"`, labelName: "groupId"}},
+		{mockTrafficMetric("kafka_server_BrokerTopicMetrics_MessagesIn_total"), {name: mskLag, selector: `name="SumOffsetLag"`, labelName: "groupId"}},
 	} {
-		c[1].value = "billing"
+		c[1].labelValue = "billing"
 		history, err := fetchFromMock(t, "", "", mockHandler(c[:]...))
-		if err != nil || valueAt(history.Traffic["orders"], 0) != 100 || valueAt(history.Lag["billing"], 0) != 100 || len(history.Warnings) > 0 {
+		if err != nil || valueAt(history.RecordRateByTopic["orders"], 0) != 100 || valueAt(history.LagByGroup["billing"], 0) != 100 || len(history.Warnings) > 0 {
 			t.Errorf("%s and %s: %+v, %v", c[0].name, c[1].name, history, err)
 		}
 	}
 }
 
-func TestIncompleteMetricsAreAvoidedOrReported(t *testing.T) {
+func TestMostCompleteMetricIsChosenAndGapsAreReported(t *testing.T) {
 	t.Parallel()
 	late, recent := mockTrafficMetric("kafka_topic_partition_current_offset"), mockTrafficMetric("kafka_server_brokertopicmetrics_messagesin_total")
 	late.missingLastSeconds, recent.missingFirstSeconds = 1, 22*3600
 
-	// The second metric name is preferred, but it covers only two hours.
+	// The broker's messagesin_total metric is normally preferred, but here it has only two hours of
+	// samples, so the partition offset metric must be used.
 	history, err := fetchFromMock(t, "", "", mockHandler(late, recent))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := history.Traffic["orders"]; valueAt(got, 0) != 100 || !math.IsNaN(got[historySteps]) || len(history.Warnings) > 0 {
+	if got := history.RecordRateByTopic["orders"]; valueAt(got, 0) != 100 || !math.IsNaN(got[historyIntervalCount]) || len(history.Warnings) > 0 {
 		t.Errorf("without the last sample: %v, warnings %q", got, history.Warnings)
 	}
 	history, err = fetchFromMock(t, "", "", mockHandler(recent))
 	if err != nil || len(history.Warnings) != 1 || !strings.Contains(history.Warnings[0], "only 9% of the requested time") {
 		t.Errorf("with two hours of a day: %+v, %v", history, err)
 	}
-	late.duplicates = 1
+	late.duplicateSeriesCount = 1
 	if _, err := fetchFromMock(t, "", "", mockHandler(late)); err == nil || !strings.Contains(err.Error(), "several times") {
 		t.Errorf("with duplicate series and without the last sample: %v", err)
 	}
@@ -152,7 +153,8 @@ func TestHTTPErrorMessages(t *testing.T) {
 	}
 }
 
-// TestTenantHeader also checks that a 308 redirect repeats the query with its headers.
+// TestTenantHeader checks that queries carry the tenant ID in X-Scope-OrgID, even after a 308
+// redirect.
 func TestTenantHeader(t *testing.T) {
 	t.Parallel()
 	history, err := fetchFromMock(t, "", "team-a|team-b", func(w http.ResponseWriter, r *http.Request) {
@@ -165,7 +167,7 @@ func TestTenantHeader(t *testing.T) {
 			mockHandler(mockTrafficMetric("kafka_topic_partition_current_offset"))(w, r)
 		}
 	})
-	if err != nil || len(history.Traffic) != 1 {
+	if err != nil || len(history.RecordRateByTopic) != 1 {
 		t.Errorf("got %+v, %v", history, err)
 	}
 	if _, err := NewPrometheus("http://127.0.0.1", "", "a\r\nX-Other: b"); err == nil {

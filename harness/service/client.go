@@ -20,13 +20,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// An Origin identifies the external request that caused a call.
-type Origin struct {
-	Caller        int   // index into Spec.Requests; -1 if a consumed record caused the call
-	StartUnixNano int64 // time of the request's first attempt
+// An RequestOrigin identifies the external request that caused a call.
+type RequestOrigin struct {
+	RequestGeneratorIndex int   // index into Spec.Requests; -1 if a consumed record caused the call
+	StartUnixNano         int64 // time of the request's first attempt
 }
 
-// originHeader is the HTTP header that propagates an Origin through nested calls.
+// originHeader is the HTTP header that propagates a RequestOrigin through nested calls.
 const originHeader = "Kafkasim-Origin"
 
 // maxIdleConnsPerInstance is the number of idle connections that a process keeps to one instance.
@@ -42,9 +42,9 @@ func instanceName(service, instance int) string {
 // A Client calls the services of a run, choosing instances round-robin. It is safe for concurrent
 // use.
 type Client struct {
-	services     []scenario.Service
-	http         *http.Client
-	nextInstance []atomic.Uint64 // round-robin counter for each service
+	services           []scenario.Service
+	http               *http.Client
+	roundRobinCounters []atomic.Uint64 // round-robin counter for each service
 }
 
 // NewClient returns a client for the sockets in socketDir. Clients with different numbers start
@@ -55,11 +55,11 @@ func NewClient(services []scenario.Service, socketDir string, number int) *Clien
 		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(socketDir, name))
 	}
 	c := &Client{
-		services: services, nextInstance: make([]atomic.Uint64, len(services)),
+		services: services, roundRobinCounters: make([]atomic.Uint64, len(services)),
 		http: &http.Client{Transport: &http.Transport{DialContext: dial, MaxIdleConnsPerHost: maxIdleConnsPerInstance}},
 	}
-	for i := range c.nextInstance {
-		c.nextInstance[i].Store(uint64(number))
+	for i := range c.roundRobinCounters {
+		c.roundRobinCounters[i].Store(uint64(number))
 	}
 	return c
 }
@@ -69,7 +69,7 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 // A RetryPolicy holds a caller's timeout and retry settings.
 type RetryPolicy struct {
-	Timeout time.Duration // per attempt; may be scenarios.Forever
+	Timeout time.Duration // timeout per attempt; may be scenario.Forever
 	Retries int
 	// WaitBeforeRetry waits before the next attempt and reports whether to make it.
 	WaitBeforeRetry func() bool
@@ -82,8 +82,8 @@ func Backoff(ctx context.Context, d time.Duration) func() bool {
 
 // Call calls a service until an attempt succeeds or the retries are exhausted. It reports whether
 // the call succeeded.
-func (c *Client) Call(ctx context.Context, service int, origin Origin, p RetryPolicy) bool {
-	for retries := 0; !c.attempt(ctx, service, origin, p.Timeout); retries++ {
+func (c *Client) Call(ctx context.Context, service int, origin RequestOrigin, p RetryPolicy) bool {
+	for retries := 0; !c.tryCall(ctx, service, origin, p.Timeout); retries++ {
 		if retries >= p.Retries || !p.WaitBeforeRetry() {
 			return false
 		}
@@ -91,20 +91,20 @@ func (c *Client) Call(ctx context.Context, service int, origin Origin, p RetryPo
 	return true
 }
 
-// attempt sends one request and reports whether it succeeded. It uses POST because Go's HTTP client
+// tryCall sends one request and reports whether it succeeded. It uses POST because Go's HTTP client
 // automatically retries a GET if the instance dies during the request.
-func (c *Client) attempt(ctx context.Context, service int, origin Origin, timeout time.Duration) bool {
+func (c *Client) tryCall(ctx context.Context, service int, origin RequestOrigin, timeout time.Duration) bool {
 	if timeout != scenario.Forever {
 		limited, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		ctx = limited
 	}
-	instance := (c.nextInstance[service].Add(1) - 1) % uint64(c.services[service].Instances)
+	instance := (c.roundRobinCounters[service].Add(1) - 1) % uint64(c.services[service].Instances)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+instanceName(service, int(instance)), http.NoBody)
 	if err != nil {
 		panic(fmt.Sprintf("service: %v", err))
 	}
-	request.Header.Set(originHeader, fmt.Sprint(origin.Caller, origin.StartUnixNano))
+	request.Header.Set(originHeader, fmt.Sprint(origin.RequestGeneratorIndex, origin.StartUnixNano))
 	response, err := c.http.Do(request)
 	if err != nil {
 		return false

@@ -17,42 +17,43 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Degradation is the effect of faults on a running instance. The zero value means that the
-// instance is healthy.
+// A Degradation is the effect of injected faults on a running service instance. The zero value
+// means that the instance is healthy.
 type Degradation struct {
 	Slow   float64 `json:",omitempty"` // multiplier for the instance's own processing time; 0 means unchanged
 	Errors float64 `json:",omitempty"` // fraction of calls that fail
 }
 
 // Combine returns the joint effect of two simultaneous degradations.
-func (t Degradation) Combine(o Degradation) Degradation {
-	return Degradation{Slow: max(1, t.Slow) * max(1, o.Slow), Errors: 1 - (1-t.Errors)*(1-o.Errors)}
+func (d Degradation) Combine(o Degradation) Degradation {
+	return Degradation{Slow: max(1, d.Slow) * max(1, o.Slow), Errors: 1 - (1-d.Errors)*(1-o.Errors)}
 }
 
 // An Instance is one server of a service. All exported fields must be set before Listen is called.
 type Instance struct {
-	Services  []scenario.Service
-	Service   int
-	Number    int // index among the service's instances, starting at 0
-	SocketDir string
-	Rand      rng.Stream
-	// CurrentDegradation returns the faults currently in effect. It is invoked for every call.
+	Services      []scenario.Service
+	ServiceIndex  int
+	InstanceIndex int // index among the service's instances, starting at 0
+	SocketDir     string
+	Rand          rng.Stream
+	// CurrentDegradation returns the slowdown and error rate that injected faults currently cause.
+	// It is invoked for every call to the service.
 	CurrentDegradation func() Degradation
-	// OnThreadChange is invoked when a call acquires a thread and when it releases the thread.
-	OnThreadChange func(taken bool)
-	// Publish produces a record and reports whether it succeeded. Only services that publish need
-	// it.
-	Publish func(origin Origin) bool
+	// OnThreadAcquireOrRelease is invoked when a call acquires a thread and when it releases the thread.
+	OnThreadAcquireOrRelease func(taken bool)
+	// Publish produces a Kafka record and reports whether it succeeded. It may be nil if the
+	// service does not publish records.
+	Publish func(origin RequestOrigin) bool
 
-	mutex   sync.Mutex    // guards Rand
-	threads chan struct{} // semaphore with one entry per busy thread; waiters are served in FIFO order
-	client  *Client
+	mutex           sync.Mutex    // guards Rand
+	threadSemaphore chan struct{} // semaphore with one entry per busy thread; waiters are served in FIFO order
+	client          *Client
 }
 
 // Listen starts serving until ctx is canceled or stop is called. The stop function returns once all
 // threads are free.
 func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
-	path := filepath.Join(in.SocketDir, instanceName(in.Service, in.Number))
+	path := filepath.Join(in.SocketDir, instanceName(in.ServiceIndex, in.InstanceIndex))
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // a killed instance leaves its socket behind
 		return nil, fmt.Errorf("service: %w", err)
 	}
@@ -60,7 +61,7 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 	if err != nil {
 		return nil, fmt.Errorf("service: %w", err)
 	}
-	in.threads, in.client = make(chan struct{}, in.Services[in.Service].Threads), NewClient(in.Services, in.SocketDir, in.Number)
+	in.threadSemaphore, in.client = make(chan struct{}, in.Services[in.ServiceIndex].Threads), NewClient(in.Services, in.SocketDir, in.InstanceIndex)
 	ctx, cancel := context.WithCancel(ctx)
 	// Calls run in the instance's context, not the request's, so work continues after a caller
 	// times out.
@@ -69,8 +70,8 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 	return func() {
 		_ = server.Close() // waiting callers get a connection error
 		cancel()
-		for range cap(in.threads) {
-			in.threads <- struct{}{}
+		for range cap(in.threadSemaphore) {
+			in.threadSemaphore <- struct{}{}
 		}
 		in.client.Close()
 	}, nil
@@ -79,22 +80,22 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 // handleCall serves one call, including the network delay in both directions and the wait for a
 // thread. It returns the HTTP status.
 func (in *Instance) handleCall(ctx context.Context, r *http.Request) (status int) {
-	var origin Origin
-	if _, err := fmt.Sscan(r.Header.Get(originHeader), &origin.Caller, &origin.StartUnixNano); err != nil {
+	var origin RequestOrigin
+	if _, err := fmt.Sscan(r.Header.Get(originHeader), &origin.RequestGeneratorIndex, &origin.StartUnixNano); err != nil {
 		return http.StatusBadRequest
 	}
-	network := in.Services[in.Service].Network
+	network := in.Services[in.ServiceIndex].Network
 	Sleep(ctx, network)
 	defer Sleep(ctx, network)
 	select {
-	case in.threads <- struct{}{}:
+	case in.threadSemaphore <- struct{}{}:
 	case <-ctx.Done():
 		return http.StatusServiceUnavailable
 	}
-	in.OnThreadChange(true)
+	in.OnThreadAcquireOrRelease(true)
 	ok := in.process(ctx, origin)
-	in.OnThreadChange(false)
-	<-in.threads
+	in.OnThreadAcquireOrRelease(false)
+	<-in.threadSemaphore
 	if !ok {
 		return http.StatusInternalServerError
 	}
@@ -103,9 +104,9 @@ func (in *Instance) handleCall(ctx context.Context, r *http.Request) (status int
 
 // process does the work of one call while holding a thread: the service's own processing, its
 // downstream calls and publishing. It reports whether all of them succeeded.
-func (in *Instance) process(ctx context.Context, origin Origin) bool {
-	s := &in.Services[in.Service]
-	nanos, errorDraw := in.sampleCall(&s.Time)
+func (in *Instance) process(ctx context.Context, origin RequestOrigin) bool {
+	s := &in.Services[in.ServiceIndex]
+	nanos, errorDraw := in.drawProcessingTimeAndError(&s.Time)
 	if !Sleep(ctx, time.Duration(nanos*max(1, in.CurrentDegradation().Slow))) || errorDraw < in.CurrentDegradation().Errors {
 		return false
 	}
@@ -117,18 +118,18 @@ func (in *Instance) process(ctx context.Context, origin Origin) bool {
 	return s.Publishes == nil || in.Publish(origin)
 }
 
-// sampleCall draws a call's own processing time in nanoseconds, and a uniform number between 0 and
+// drawProcessingTimeAndError draws a call's own processing time in nanoseconds, and a uniform number between 0 and
 // 1 that decides whether the call fails.
-func (in *Instance) sampleCall(dist *scenario.ServiceTime) (nanos, errorDraw float64) {
+func (in *Instance) drawProcessingTimeAndError(dist *scenario.ServiceTime) (nanos, errorDraw float64) {
 	in.mutex.Lock()
 	defer in.mutex.Unlock()
 	nanos = float64(dist.Time)
 	switch dist.Distribution {
-	case scenario.ExponentialTime:
+	case scenario.ExponentialDistribution:
 		nanos = float64(in.Rand.ExpDuration(dist.Time))
-	case scenario.LognormalTime: // z = 0 gives the median, and z = rng.Z99 gives the p99
-		nanos *= math.Pow(float64(dist.P99)/nanos, in.Rand.Norm()/rng.Z99)
-	case scenario.FixedTime:
+	case scenario.LognormalDistribution: // a normal draw of 0 gives the median, and rng.StdNormalP99 gives the p99
+		nanos *= math.Pow(float64(dist.P99)/nanos, in.Rand.Norm()/rng.StdNormalP99)
+	case scenario.FixedDistribution:
 	}
 	return nanos, in.Rand.Float64()
 }

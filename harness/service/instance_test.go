@@ -11,17 +11,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A fixture is a service with two single-threaded instances. Only the first listens, and each call
-// holds its thread until release is closed.
-type fixture struct {
+// A serviceFixture is a service with two single-threaded instances. Only the first instance
+// listens, and each call holds its thread until unblockCalls is closed.
+type serviceFixture struct {
 	client                      *Client
 	busyThreads, maxBusyThreads atomic.Int32
-	startedCalls                chan Origin
-	release                     chan struct{}
+	startedCalls                chan RequestOrigin
+	unblockCalls                chan struct{}
 	stop                        func()
 }
 
-func newFixture(t *testing.T) *fixture {
+func newServiceFixture(t *testing.T) *serviceFixture {
 	t.Helper()
 	folder, err := os.MkdirTemp("", "s") //nolint:usetesting // a test's own is too long a path for a socket
 	if err != nil {
@@ -29,19 +29,19 @@ func newFixture(t *testing.T) *fixture {
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(folder) })
 	all := []scenario.Service{{Instances: 2, Threads: 1, Publishes: new(0)}}
-	b := &fixture{client: NewClient(all, folder, 0), startedCalls: make(chan Origin, 8), release: make(chan struct{})}
+	b := &serviceFixture{client: NewClient(all, folder, 0), startedCalls: make(chan RequestOrigin, 8), unblockCalls: make(chan struct{})}
 	in := &Instance{
 		Services: all, SocketDir: folder, Rand: rng.New(1, "test", "times"), CurrentDegradation: func() Degradation { return Degradation{} },
-		OnThreadChange: func(taken bool) {
+		OnThreadAcquireOrRelease: func(taken bool) {
 			if !taken {
 				b.busyThreads.Add(-1)
 				return
 			}
 			b.maxBusyThreads.Store(max(b.maxBusyThreads.Load(), b.busyThreads.Add(1)))
 		},
-		Publish: func(from Origin) bool {
+		Publish: func(from RequestOrigin) bool {
 			b.startedCalls <- from
-			<-b.release
+			<-b.unblockCalls
 			return true
 		},
 	}
@@ -53,26 +53,26 @@ func newFixture(t *testing.T) *fixture {
 
 func TestWorkContinuesAfterCallerTimesOut(t *testing.T) {
 	t.Parallel()
-	b := newFixture(t)
+	b := newServiceFixture(t)
 	defer b.stop()
 	always := func() bool { return true }
 	var first sync.WaitGroup
 	first.Go(func() {
-		if !b.client.Call(t.Context(), 0, Origin{Caller: 3, StartUnixNano: 7}, RetryPolicy{Timeout: scenario.Forever}) {
+		if !b.client.Call(t.Context(), 0, RequestOrigin{RequestGeneratorIndex: 3, StartUnixNano: 7}, RetryPolicy{Timeout: scenario.Forever}) {
 			t.Error("who waited had no answer")
 		}
 	})
-	if from := <-b.startedCalls; from != (Origin{3, 7}) {
+	if from := <-b.startedCalls; from != (RequestOrigin{3, 7}) {
 		t.Errorf("the call came from %+v", from)
 	}
 	// The first attempt goes to the instance that is not listening, and the retry waits for the
 	// busy thread.
-	if b.client.Call(t.Context(), 0, Origin{Caller: 4}, RetryPolicy{Timeout: time.Second, Retries: 1, WaitBeforeRetry: always}) {
+	if b.client.Call(t.Context(), 0, RequestOrigin{RequestGeneratorIndex: 4}, RetryPolicy{Timeout: time.Second, Retries: 1, WaitBeforeRetry: always}) {
 		t.Error("a call was answered while the only thread was taken")
 	}
-	close(b.release)
+	close(b.unblockCalls)
 	first.Wait()
-	if from := <-b.startedCalls; from.Caller != 4 || b.maxBusyThreads.Load() != 1 {
+	if from := <-b.startedCalls; from.RequestGeneratorIndex != 4 || b.maxBusyThreads.Load() != 1 {
 		t.Errorf("the thread went on with %+v, and %d were taken at a time", from, b.maxBusyThreads.Load())
 	}
 }
@@ -81,10 +81,10 @@ func TestServiceTimesFollowLognormalDistribution(t *testing.T) {
 	t.Parallel()
 	const draws = 100_000
 	in := Instance{Rand: rng.New(1, "test", "times")}
-	dist := scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
+	dist := scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
 	median, tail := 0, 0
 	for range draws {
-		nanos, _ := in.sampleCall(&dist)
+		nanos, _ := in.drawProcessingTimeAndError(&dist)
 		if nanos > float64(dist.Time) {
 			median++
 		}

@@ -12,8 +12,8 @@ import (
 // An Alarm is a one-shot timer with a precision of about 0.1 ms. Go's own timers fire up to 1 ms
 // late in a mostly idle process.
 type Alarm struct {
-	file *os.File // a timerfd, which the Go runtime polls like a socket
-	raw  syscall.RawConn
+	file    *os.File // a timerfd, which the Go runtime polls like a socket
+	rawConn syscall.RawConn
 }
 
 // New returns an alarm that is not set.
@@ -33,7 +33,7 @@ func (a *Alarm) Set(at time.Time) {
 	if !at.IsZero() {
 		when.Value = unix.NsecToTimespec(max(1, time.Until(at).Nanoseconds())) // a value of 0 would disarm the timerfd
 	}
-	_ = a.raw.Control(func(fd uintptr) { // fails only after Close, when there is no waiter left
+	_ = a.rawConn.Control(func(fd uintptr) { // Control fails only after Close, when no goroutine is waiting
 		_ = unix.TimerfdSettime(int(fd), 0, &when, nil)
 	})
 }

@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// ByTestMode returns short under -short, long if KAFKASIM_LONG=1 (make long), and normal otherwise.
-// The normal value must be enough to catch the bugs in internal/mutation.
+// ByTestMode returns short under go test -short, long if KAFKASIM_LONG=1 (make long), and normal
+// otherwise. The normal value must be large enough for the test to catch the bugs that
+// internal/mutation injects.
 func ByTestMode[T any](short, normal, long T) T {
 	switch {
 	case testing.Short():
@@ -28,8 +29,8 @@ func SkipIfShort(tb testing.TB) {
 	}
 }
 
-// SkipUnlessLong skips a test except under make long. Use it for tests that take many seconds and
-// whose subject cheaperTest also covers.
+// SkipUnlessLong skips a test unless KAFKASIM_LONG=1 (make long). Use it for tests that take many
+// seconds. cheaperTest names a faster test that covers the same behaviour.
 func SkipUnlessLong(t *testing.T, cheaperTest string) {
 	t.Helper()
 	if !ByTestMode(false, false, true) {

@@ -16,70 +16,74 @@ import (
 )
 
 //go:embed features.yaml
-var featuresFile []byte
+var featuresYAML []byte
 
-// An object is a YAML mapping. Objects are shared between scenarios and never modified.
-type object = map[string]any
+// A yamlMapping is a decoded YAML mapping. Mappings are shared between generated scenarios and must
+// not be modified.
+type yamlMapping = map[string]any
 
-// A feature is a named part of a scenario.
-type feature struct {
+// A scenarioFeature is a named YAML patch that enables one feature or fault when it is merged into
+// the base scenario.
+type scenarioFeature struct {
 	name  string
-	patch object
+	patch yamlMapping
 }
 
-// An enumTemplate generates one feature for each value of an enum.
-type enumTemplate struct {
-	Each      object
-	With      map[string]object
-	Variables map[string]map[string]string // keyed by variable name, then by enum value
+// An enumFeatureTemplate generates one scenario feature for each value of an enum in the scenario
+// schema.
+type enumFeatureTemplate struct {
+	Each      yamlMapping
+	With      map[string]yamlMapping
+	Variables map[string]map[string]string // template substitutions, keyed by variable name and then by enum value
 }
 
-// A Catalog holds the features that scenarios are combined from. It is safe for concurrent use.
-type Catalog struct {
+// A FeatureCatalog holds the features from which test scenarios are generated. It is safe for
+// concurrent use.
+type FeatureCatalog struct {
 	// Files are the files that generated scenarios refer to.
 	Files []scenario.File
 
-	base        object
-	variables   map[string]map[string][]any // keyed by model or "all", then by variable name
-	features    []feature
-	conflicting map[[2]int]bool // pairs of indexes into features
-	vocabulary  vocabulary
+	baseScenario           yamlMapping
+	variableChoicesByModel map[string]map[string][]any // possible values of each $variable, keyed by model (or "all") and then by variable name
+	features               []scenarioFeature
+	conflictsByFeaturePair map[[2]int]bool // whether two features set a key to different values, keyed by their indexes
+	vocabulary             schemaVocabulary
 }
 
-// NewCatalog reads features.yaml and expands it with the schema of the scenario language.
-func NewCatalog() (*Catalog, error) {
-	var root schema
+// NewFeatureCatalog reads features.yaml and expands it with the schema of the scenario language.
+func NewFeatureCatalog() (*FeatureCatalog, error) {
+	var root jsonSchema
 	if err := json.Unmarshal(scenarios.Schema(), &root); err != nil {
 		return nil, fmt.Errorf("schema: %w", err)
 	}
 	var file struct {
-		Base      object
+		Base      yamlMapping
 		Variables map[string]map[string][]any
-		Features  map[string]object
-		Enums     map[string]enumTemplate
+		Features  map[string]yamlMapping
+		Enums     map[string]enumFeatureTemplate
 		Files     map[string]string
 	}
-	var document any // decoded in two steps, because aliases cross the fields of the struct
-	if err := yaml.Unmarshal(featuresFile, &document); err != nil {
+	var document any // decode into a generic value first, because YAML aliases refer to anchors in other top-level keys
+	if err := yaml.Unmarshal(featuresYAML, &document); err != nil {
 		return nil, fmt.Errorf("features.yaml: %w", err)
 	}
-	if err := json.Unmarshal([]byte(encode(document)), &file); err != nil {
+	if err := json.Unmarshal([]byte(encodeJSONLine(document)), &file); err != nil {
 		return nil, fmt.Errorf("features.yaml: %w", err)
 	}
-	c := &Catalog{
-		base: file.Base, variables: file.Variables,
-		vocabulary: vocabulary{keys: map[string]bool{}, enums: map[string][]string{}, aliases: map[string][]string{}},
+	c := &FeatureCatalog{
+		baseScenario: file.Base, variableChoicesByModel: file.Variables,
+		vocabulary: schemaVocabulary{keyPaths: map[string]bool{}, enumValuesByPath: map[string][]string{}, keyAliasesByPath: map[string][]string{}},
 	}
-	c.vocabulary.add("", &root)
+	c.vocabulary.addFromSchema("", &root)
 	for _, name := range slices.Sorted(maps.Keys(file.Files)) {
 		c.Files = append(c.Files, scenario.File{Name: name, Text: file.Files[name]})
 	}
 	for _, name := range slices.Sorted(maps.Keys(file.Features)) {
-		c.features = append(c.features, feature{name, file.Features[name]})
+		c.features = append(c.features, scenarioFeature{name, file.Features[name]})
 	}
 	for _, path := range slices.Sorted(maps.Keys(file.Enums)) {
-		for _, value := range c.vocabulary.enums[path] {
-			c.features = append(c.features, feature{path + "=" + value, file.Enums[path].expand(value)})
+		for _, value := range c.vocabulary.enumValuesByPath[path] {
+			c.features = append(c.features, scenarioFeature{path + "=" + value, file.Enums[path].patchForValue(value)})
 		}
 	}
 	c.setFeatures(c.features)
@@ -87,51 +91,52 @@ func NewCatalog() (*Catalog, error) {
 }
 
 // setFeatures replaces the features and finds the pairs that conflict.
-func (c *Catalog) setFeatures(features []feature) {
-	c.features, c.conflicting = features, map[[2]int]bool{}
+func (c *FeatureCatalog) setFeatures(features []scenarioFeature) {
+	c.features, c.conflictsByFeaturePair = features, map[[2]int]bool{}
 	for i, a := range features {
 		for j, b := range features[:i] {
-			c.conflicting[pairOf(i, j)] = conflicts(a.patch, b.patch)
+			c.conflictsByFeaturePair[sortedPair(i, j)] = patchesConflict(a.patch, b.patch)
 		}
 	}
 }
 
-// expand returns the patch for one value of the enum.
-func (e enumTemplate) expand(value string) object {
+// patchForValue returns the patch for one value of the enum.
+func (e enumFeatureTemplate) patchForValue(value string) yamlMapping {
 	replacements := []string{"$value", value}
 	for name, byValue := range e.Variables {
 		replacements = append(replacements, "$"+name, byValue[value])
 	}
-	var patch object
-	text := strings.NewReplacer(replacements...).Replace(encode(merge(e.Each, e.With[value])))
+	var patch yamlMapping
+	text := strings.NewReplacer(replacements...).Replace(encodeJSONLine(mergeMappings(e.Each, e.With[value])))
 	if err := json.Unmarshal([]byte(text), &patch); err != nil {
 		panic(err) // unreachable: encode writes valid JSON
 	}
 	return patch
 }
 
-// merge returns base with the values of patch in place of its own.
-func merge(base, patch object) object {
-	merged := object{}
+// mergeMappings returns a copy of base with patch merged in recursively. The values of patch take
+// precedence.
+func mergeMappings(base, patch yamlMapping) yamlMapping {
+	merged := yamlMapping{}
 	maps.Copy(merged, base)
 	for key, value := range patch {
-		below, wasObject := merged[key].(object)
-		if nested, isObject := value.(object); wasObject && isObject {
-			value = merge(below, nested)
+		below, wasObject := merged[key].(yamlMapping)
+		if nested, isObject := value.(yamlMapping); wasObject && isObject {
+			value = mergeMappings(below, nested)
 		}
 		merged[key] = value
 	}
 	return merged
 }
 
-// conflicts reports whether two patches give some key different values.
-func conflicts(a, b object) bool {
+// patchesConflict reports whether two patches give some key different values.
+func patchesConflict(a, b yamlMapping) bool {
 	for key, first := range a {
 		second, inBoth := b[key]
-		x, firstIsObject := first.(object)
-		y, secondIsObject := second.(object)
+		x, firstIsObject := first.(yamlMapping)
+		y, secondIsObject := second.(yamlMapping)
 		if firstIsObject && secondIsObject {
-			if conflicts(x, y) {
+			if patchesConflict(x, y) {
 				return true
 			}
 		} else if inBoth && !reflect.DeepEqual(first, second) {
@@ -141,8 +146,8 @@ func conflicts(a, b object) bool {
 	return false
 }
 
-// encode writes a value as one line of JSON, which is also YAML.
-func encode(value any) string {
+// encodeJSONLine writes a value as one line of JSON, which is also YAML.
+func encodeJSONLine(value any) string {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)

@@ -14,17 +14,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-func newCatalog(t *testing.T) *Catalog {
+func newCatalog(t *testing.T) *FeatureCatalog {
 	t.Helper()
-	c, err := NewCatalog()
+	c, err := NewFeatureCatalog()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return c
 }
 
-func targetFor(model string) Target {
-	return Target{model, func(spec *scenario.Spec) error {
+func targetForModel(model string) TestTarget {
+	return TestTarget{model, func(spec *scenario.Spec) error {
 		_, err := models.ChooseModel(spec, model)
 		return err
 	}}
@@ -34,10 +34,10 @@ func targetFor(model string) Target {
 // "path=value".
 func collectKeysAndValues(seen map[string]bool, path string, value any) {
 	switch value := value.(type) {
-	case object:
+	case yamlMapping:
 		for key, nested := range value {
 			seen[joinPath(path, key)] = true
-			if entries, byName := nested.(object); byName && path == "" && key == "services" {
+			if entries, byName := nested.(yamlMapping); byName && path == "" && key == "services" {
 				nested = slices.Collect(maps.Values(entries))
 			}
 			collectKeysAndValues(seen, joinPath(path, key), nested)
@@ -57,8 +57,8 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 	c := newCatalog(t)
 	seen := map[string]bool{}
 	for i, f := range c.features {
-		for seed := range uint64(3) { // no key has more than three names
-			s := c.combine(targetFor("batch"), seed, []int{i})
+		for seed := range uint64(3) { // three seeds try every spelling of a key, because no key has more than three
+			s := c.scenarioWithFeatures(targetForModel("batch"), seed, []int{i})
 			if _, problems := parse.Scenario(f.name, []byte(s.Text), parse.Options{ReadFile: parse.ReadFiles(c.Files)}); len(problems) > 0 {
 				t.Errorf("the feature %q is not valid: %s", f.name, problems[0].Message)
 				break
@@ -66,8 +66,8 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 			collectKeysAndValues(seen, "", s.document)
 		}
 	}
-	wanted := slices.Collect(maps.Keys(c.vocabulary.keys))
-	for path, values := range c.vocabulary.enums {
+	wanted := slices.Collect(maps.Keys(c.vocabulary.keyPaths))
+	for path, values := range c.vocabulary.enumValuesByPath {
 		for _, value := range values {
 			wanted = append(wanted, path+"="+value)
 		}
@@ -82,13 +82,14 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 	}
 }
 
-// Users forget keys and remove entries that others refer to. The parser must report that.
+// Users forget keys, or remove entries that other entries refer to. The parser must handle such
+// files without panicking.
 func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
 	for i := 0; i < len(c.features); i += effort.ByTestMode(20, 20, 1) {
-		shrink.YAML(c.combine(targetFor("batch"), 0, []int{i}).Text, func(text string) bool { // tries each removal once
+		shrink.MinimizeYAML(c.scenarioWithFeatures(targetForModel("batch"), 0, []int{i}).Text, func(text string) bool { // the callback always returns false, so shrink.MinimizeYAML tries removing each key once
 			if err := bug.Catch(func() error {
 				parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
 				return nil
@@ -100,12 +101,12 @@ func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
 	}
 }
 
-func TestPairwiseCoversEveryPair(t *testing.T) {
+func TestPairwiseScenariosCoverEveryFeaturePair(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
 	if every := effort.ByTestMode(6, 6, 1); every > 1 { // testing a subset of the features is much faster
-		var kept []feature
+		var kept []scenarioFeature
 		for i := 0; i < len(c.features); i += every {
 			kept = append(kept, c.features[i])
 		}
@@ -114,22 +115,22 @@ func TestPairwiseCoversEveryPair(t *testing.T) {
 	for _, model := range []string{"batch", "flow", "years"} {
 		together, rejectedAlone := map[[2]string]bool{}, map[string]bool{}
 		accepted, rejected := 0, 0
-		for s := range c.Pairwise(targetFor(model)) {
-			if s.Rejection == nil {
+		for s := range c.PairwiseScenarios(targetForModel(model)) {
+			if s.RejectionError == nil {
 				accepted++
-			} else if rejected++; len(s.Features) > 2 {
-				t.Errorf("%s: a rejected scenario hides other pairs: %v", model, s.Features)
+			} else if rejected++; len(s.FeatureNames) > 2 {
+				t.Errorf("%s: a rejected scenario hides other pairs: %v", model, s.FeatureNames)
 			}
-			rejectedAlone[s.Features[0]] = rejectedAlone[s.Features[0]] || len(s.Features) == 1
-			for _, a := range s.Features {
-				for _, b := range s.Features {
+			rejectedAlone[s.FeatureNames[0]] = rejectedAlone[s.FeatureNames[0]] || len(s.FeatureNames) == 1
+			for _, a := range s.FeatureNames {
+				for _, b := range s.FeatureNames {
 					together[[2]string{a, b}] = true
 				}
 			}
 		}
 		for i, a := range c.features {
 			for _, b := range c.features[:i] {
-				if !together[[2]string{a.name, b.name}] && !rejectedAlone[a.name] && !rejectedAlone[b.name] && !conflicts(a.patch, b.patch) {
+				if !together[[2]string{a.name, b.name}] && !rejectedAlone[a.name] && !rejectedAlone[b.name] && !patchesConflict(a.patch, b.patch) {
 					t.Errorf("%s: %q and %q are never combined", model, a.name, b.name)
 				}
 			}

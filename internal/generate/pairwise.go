@@ -8,41 +8,44 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// maxFeatures limits the features of a scenario. More features cover more pairs per run, but one of
-// them then hides the others more often, as when no broker is left for a later fault to hit.
-const maxFeatures = 24
+// maxFeaturesPerScenario limits the number of features in a generated scenario. More features cover
+// more pairs per run, but they also mask each other more often. For example, an early fault may
+// leave no broker running for a later fault to affect.
+const maxFeaturesPerScenario = 24
 
-// maxFaults limits the faults of a scenario. The yearly model simulates each pair of faults.
-func maxFaults(model string) int {
+// maxFaultsPerScenario returns the maximum number of faults in a generated scenario. It is lower
+// for the yearly model, which simulates every pair of faults.
+func maxFaultsPerScenario(model string) int {
 	if model == "years" {
 		return 2
 	}
 	return 5
 }
 
-// Pairwise yields a covering array for a target. Each pair of features that do not set the same key
-// is either part of a scenario that the target accepts, or yielded by itself with its rejection. A
-// feature that the target rejects by itself is yielded once, with its rejection, and not paired.
+// PairwiseScenarios yields scenarios that together cover every pair of non-conflicting features (a
+// covering array). Each pair is either part of a scenario that the target accepts, or is yielded
+// alone with its Rejection set. A single feature that the target rejects is yielded once, with its
+// Rejection set, and is not paired.
 //
-// Rows are built greedily, as in AETG (Cohen, Dalal, Fredman and Patton, 1997): start from an
+// Scenarios are built greedily, as in AETG (Cohen, Dalal, Fredman and Patton, 1997): start from an
 // uncovered pair, then keep adding the feature that covers the most new pairs.
-func (c *Catalog) Pairwise(target Target) iter.Seq[Scenario] {
+func (c *FeatureCatalog) PairwiseScenarios(target TestTarget) iter.Seq[Scenario] {
 	return func(yield func(Scenario) bool) {
 		var usable []int
 		for i := range c.features {
-			if s := c.combine(target, 0, []int{i}); s.Rejection == nil {
+			if s := c.scenarioWithFeatures(target, 0, []int{i}); s.RejectionError == nil {
 				usable = append(usable, i)
 			} else if !yield(s) {
 				return
 			}
 		}
 		covered := pairCoverage{}
-		for seed, pair := range c.shuffledPairs(target.Model, usable) {
+		for seed, pair := range c.shuffledCompatiblePairs(target.Model, usable) {
 			if covered[pair] {
 				continue
 			}
-			row, s := c.extendRow(target, uint64(seed), pair[:], usable, maxFeatures, covered.countNewPairs)
-			covered.add(row)
+			row, s := c.addFeaturesGreedily(target, uint64(seed), pair[:], usable, maxFeaturesPerScenario, covered.countNewPairs)
+			covered.markPairsCovered(row)
 			if !yield(s) {
 				return
 			}
@@ -50,52 +53,54 @@ func (c *Catalog) Pairwise(target Target) iter.Seq[Scenario] {
 	}
 }
 
-// A pairCoverage is the set of feature pairs that earlier rows of the covering array contain.
+// A pairCoverage is the set of feature pairs that the scenarios generated so far contain.
 type pairCoverage map[[2]int]bool
 
-// countNewPairs returns how many uncovered pairs a candidate feature would add to a row.
+// countNewPairs returns how many uncovered feature pairs would be covered by adding the candidate
+// to the features in row.
 func (c pairCoverage) countNewPairs(row []int, candidate int) (pairs int) {
 	for _, i := range row {
-		if !c[pairOf(i, candidate)] {
+		if !c[sortedPair(i, candidate)] {
 			pairs++
 		}
 	}
 	return pairs
 }
 
-func (c pairCoverage) add(row []int) {
+func (c pairCoverage) markPairsCovered(row []int) {
 	for _, i := range row {
 		for _, j := range row {
-			c[pairOf(i, j)] = true
+			c[sortedPair(i, j)] = true
 		}
 	}
 }
 
-// Random returns a scenario with 1 to 10 random features that the target accepts. Unlike the rows of
-// Pairwise, it leaves most keys at their defaults.
-func (c *Catalog) Random(target Target, seed uint64) Scenario {
+// RandomScenario returns a scenario with 1 to 10 random features that the target accepts. Unlike
+// the pairwise scenarios, it leaves most keys at their defaults.
+func (c *FeatureCatalog) RandomScenario(target TestTarget, seed uint64) Scenario {
 	random := rng.New(seed, target.Model, "features")
 	order, priority := make([]int, len(c.features)), make([]int, len(c.features))
 	for i := range order {
 		order[i], priority[i] = i, 1+random.IntN(1<<30)
-		if c.features[i].patch["faults"] != nil { // faults are a sixth of the features; make them a third of the picks
+		if c.features[i].patch["faults"] != nil { // favour faults: they are a sixth of all features but should be a third of those chosen
 			priority[i] = max(priority[i], 1+random.IntN(1<<30))
 		}
 	}
-	_, s := c.extendRow(target, seed, nil, order, 1+random.IntN(10), func(_ []int, candidate int) int { return priority[candidate] })
+	_, s := c.addFeaturesGreedily(target, seed, nil, order, 1+random.IntN(10), func(_ []int, candidate int) int { return priority[candidate] })
 	return s
 }
 
-func pairOf(i, j int) [2]int { return [2]int{min(i, j), max(i, j)} }
+func sortedPair(i, j int) [2]int { return [2]int{min(i, j), max(i, j)} }
 
-// shuffledPairs lists the pairs of features that do not conflict.
-func (c *Catalog) shuffledPairs(model string, features []int) [][2]int {
+// shuffledCompatiblePairs returns all pairs of the given features that do not conflict, in a
+// reproducible random order.
+func (c *FeatureCatalog) shuffledCompatiblePairs(model string, features []int) [][2]int {
 	var pairs [][2]int
 	random := rng.New(1, model, "pairs")
 	for n, i := range features {
 		for _, j := range features[:n] {
-			if !c.conflicting[pairOf(i, j)] {
-				pairs = append(pairs, pairOf(i, j))
+			if !c.conflictsByFeaturePair[sortedPair(i, j)] {
+				pairs = append(pairs, sortedPair(i, j))
 				other := random.IntN(len(pairs))
 				pairs[other], pairs[len(pairs)-1] = pairs[len(pairs)-1], pairs[other]
 			}
@@ -104,12 +109,13 @@ func (c *Catalog) shuffledPairs(model string, features []int) [][2]int {
 	return pairs
 }
 
-// extendRow adds candidate features to a row, highest gain first, for as long as the target accepts
-// the result. A row that is rejected from the start is returned unchanged.
-func (c *Catalog) extendRow(target Target, seed uint64, row, candidates []int, limit int, gain func(row []int, candidate int) int) ([]int, Scenario) {
-	best := c.combine(target, seed, row)
+// addFeaturesGreedily adds candidates to row, the list of a scenario's features, in order of
+// decreasing gain. It skips candidates that would make the target reject the scenario, and stops at
+// limit features. If the target rejects the initial row, the row is returned unchanged.
+func (c *FeatureCatalog) addFeaturesGreedily(target TestTarget, seed uint64, row, candidates []int, limit int, gain func(row []int, candidate int) int) ([]int, Scenario) {
+	best := c.scenarioWithFeatures(target, seed, row)
 	candidates = slices.Clone(candidates)
-	for best.Rejection == nil && len(row) < limit {
+	for best.RejectionError == nil && len(row) < limit {
 		candidates = slices.DeleteFunc(candidates, func(i int) bool { return !c.canAddFeature(target.Model, row, i) })
 		if len(candidates) == 0 {
 			break
@@ -119,7 +125,7 @@ func (c *Catalog) extendRow(target Target, seed uint64, row, candidates []int, l
 			break
 		}
 		longer := append(slices.Clone(row), next)
-		if s := c.combine(target, seed, longer); s.Rejection == nil {
+		if s := c.scenarioWithFeatures(target, seed, longer); s.RejectionError == nil {
 			row, best = longer, s
 		}
 		candidates = slices.DeleteFunc(candidates, func(i int) bool { return i == next })
@@ -127,17 +133,17 @@ func (c *Catalog) extendRow(target Target, seed uint64, row, candidates []int, l
 	return row, best
 }
 
-// canAddFeature reports whether a feature can be added to a row without a conflict or too many
-// faults.
-func (c *Catalog) canAddFeature(model string, row []int, candidate int) bool {
+// canAddFeature reports whether the candidate can join the features in row without conflicting with
+// one of them or exceeding the limit on faults.
+func (c *FeatureCatalog) canAddFeature(model string, row []int, candidate int) bool {
 	faults := 0
 	for _, i := range row {
-		if i == candidate || c.conflicting[pairOf(i, candidate)] {
+		if i == candidate || c.conflictsByFeaturePair[sortedPair(i, candidate)] {
 			return false
 		}
 		if c.features[i].patch["faults"] != nil {
 			faults++
 		}
 	}
-	return faults < maxFaults(model) || c.features[candidate].patch["faults"] == nil
+	return faults < maxFaultsPerScenario(model) || c.features[candidate].patch["faults"] == nil
 }

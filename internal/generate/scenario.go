@@ -12,66 +12,69 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Target is what scenarios are generated for, such as a model or a command.
-type Target struct {
+// A TestTarget is the simulation model or command for which test scenarios are generated.
+type TestTarget struct {
 	Model string // "batch", "flow" or "years": selects the sizes and times in features.yaml
-	// Accepts returns nil if the target accepts a valid scenario, and otherwise the reason for the
-	// rejection.
-	Accepts func(*scenario.Spec) error
+	// CheckSupported returns nil if the model or command can run a valid scenario, and otherwise
+	// the reason why it cannot.
+	CheckSupported func(*scenario.Spec) error
 }
 
 // A Scenario is a generated scenario file.
 type Scenario struct {
-	Features []string
-	Text     string
-	// Rejection is why the parser or the target does not accept the scenario; nil if they do.
-	Rejection error
+	FeatureNames []string
+	Text         string
+	// RejectionError explains why the parser or the tested model rejects the scenario. It is nil if
+	// both accept it.
+	RejectionError error
 
-	document object
+	document yamlMapping
 }
 
-// combine generates the scenario that has the features with the given indexes.
-func (c *Catalog) combine(target Target, seed uint64, features []int) Scenario {
+// scenarioWithFeatures generates the scenario that has the features with the given indexes.
+func (c *FeatureCatalog) scenarioWithFeatures(target TestTarget, seed uint64, features []int) Scenario {
 	var s Scenario
-	patch := object{}
+	patch := yamlMapping{}
 	for _, i := range features {
-		s.Features = append(s.Features, c.features[i].name)
-		patch = merge(patch, c.features[i].patch)
+		s.FeatureNames = append(s.FeatureNames, c.features[i].name)
+		patch = mergeMappings(patch, c.features[i].patch)
 	}
-	document := merge(c.base, patch)
+	document := mergeMappings(c.baseScenario, patch)
 	if target.Model == "years" && document["faults"] == nil { // the yearly model needs random faults
-		document["faults"] = object{"crashes": object{"process": "exponential", "mtbf": "$mtbf", "each": "broker", "kind": "broker_crash", "duration": "$outage"}}
+		document["faults"] = yamlMapping{"crashes": yamlMapping{"process": "exponential", "mtbf": "$mtbf", "each": "broker", "kind": "broker_crash", "duration": "$outage"}}
 	}
-	r := resolver{c, target.Model, seed}
-	s.document, _ = r.resolve("", "", toLists(document)).(object)
-	if clusters, several := s.document["clusters"].(object); several {
+	r := templateResolver{c, target.Model, seed}
+	s.document, _ = r.resolve("", "", convertNamedMapsToLists(document)).(yamlMapping)
+	if clusters, several := s.document["clusters"].(yamlMapping); several {
 		clusters["main"] = s.document["cluster"]
 		delete(s.document, "cluster")
 	}
-	s.Text = "# " + strings.Join(s.Features, "; ") + "\n" + format(s.document)
-	s.Rejection = c.Check(target, s.Text)
+	s.Text = "# " + strings.Join(s.FeatureNames, "; ") + "\n" + formatScenarioYAML(s.document)
+	s.RejectionError = c.CheckScenario(target, s.Text)
 	return s
 }
 
-// Check returns why the parser or the target does not accept a scenario, or nil.
-func (c *Catalog) Check(target Target, text string) (rejection error) {
-	defer func() { _ = recover() }() // a crash is not a rejection: the test that runs the scenario reports it
+// CheckScenario returns why the parser or the target does not accept a scenario, or nil.
+func (c *FeatureCatalog) CheckScenario(target TestTarget, text string) (rejection error) {
+	defer func() { _ = recover() }() // ignore panics here; the test that later runs the scenario reports them
 	spec, problems := parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
 	if len(problems) > 0 {
 		return errors.New(problems[0].Message)
 	}
-	return target.Accepts(spec)
+	return target.CheckSupported(spec)
 }
 
-// toLists turns the maps by name of features.yaml into the lists of the scenario language.
-func toLists(document object) object {
+// convertNamedMapsToLists converts topics, producers, faults and similar sections to lists.
+// features.yaml writes them as maps keyed by name so that patches can be merged, but a scenario
+// file needs lists.
+func convertNamedMapsToLists(document yamlMapping) yamlMapping {
 	listed := maps.Clone(document)
 	for key, nameKey := range map[string]string{"topics": "name", "producers": "name", "consumers": "group", "requests": "name", "users": "name", "faults": ""} {
-		entries, _ := document[key].(object)
+		entries, _ := document[key].(yamlMapping)
 		var list []any
 		for _, name := range slices.Sorted(maps.Keys(entries)) {
-			entry, _ := entries[name].(object)
-			defaults := object{}
+			entry, _ := entries[name].(yamlMapping)
+			defaults := yamlMapping{}
 			if nameKey != "" && !strings.HasPrefix(name, "_") {
 				defaults[nameKey] = name
 			}
@@ -81,7 +84,7 @@ func toLists(document object) object {
 			if document["clusters"] != nil && key != "requests" && key != "users" {
 				defaults["cluster"] = "main"
 			}
-			list = append(list, merge(defaults, entry))
+			list = append(list, mergeMappings(defaults, entry))
 		}
 		if list != nil {
 			listed[key] = list
@@ -90,22 +93,24 @@ func toLists(document object) object {
 	return listed
 }
 
-// A resolver replaces variables, drops nulls, and chooses among the names of each key.
-type resolver struct {
-	*Catalog
+// A templateResolver turns a merged feature template into a concrete scenario. It substitutes
+// $variables, drops null values, and picks one spelling for each key that has aliases.
+type templateResolver struct {
+	*FeatureCatalog
 	model string
 	seed  uint64
 }
 
-// resolve returns a copy of the value at a path. Choices depend on the seed, the path and the list
-// entry that contains the value, so adding a feature does not change those of the others.
-func (r resolver) resolve(path, entry string, value any) any {
+// resolve returns a copy of the value at path with its $variables and key aliases resolved. Each
+// random choice depends only on the seed, the path and the enclosing list entry. Adding a feature
+// therefore does not change the choices made for other features.
+func (r templateResolver) resolve(path, entry string, value any) any {
 	switch value := value.(type) {
-	case object:
-		resolved := object{}
+	case yamlMapping:
+		resolved := yamlMapping{}
 		for key, nested := range value {
 			name, below := key, joinPath(path, key)
-			if names := r.vocabulary.aliases[below]; names != nil {
+			if names := r.vocabulary.keyAliasesByPath[below]; names != nil {
 				name = names[r.seed%uint64(len(names))]
 			}
 			if nested != nil {
@@ -116,12 +121,12 @@ func (r resolver) resolve(path, entry string, value any) any {
 	case []any:
 		resolved := make([]any, len(value))
 		for i, item := range value {
-			resolved[i] = r.resolve(path, encode(item), item)
+			resolved[i] = r.resolve(path, encodeJSONLine(item), item)
 		}
 		return resolved
 	case string:
 		if name, isVariable := strings.CutPrefix(value, "$"); isVariable {
-			choices := slices.Concat(r.variables["all"][name], r.variables[r.model][name])
+			choices := slices.Concat(r.variableChoicesByModel["all"][name], r.variableChoicesByModel[r.model][name])
 			random := rng.New(r.seed, path+entry, "variable")
 			return choices[random.IntN(len(choices))]
 		}
@@ -129,18 +134,18 @@ func (r resolver) resolve(path, entry string, value any) any {
 	return value
 }
 
-// format writes a document with one line for each key and each list item.
-func format(document object) string {
+// formatScenarioYAML writes a document with one line for each key and each list item.
+func formatScenarioYAML(document yamlMapping) string {
 	var text strings.Builder
 	for _, key := range slices.Sorted(maps.Keys(document)) {
 		items, isList := document[key].([]any)
 		if !isList {
-			fmt.Fprintf(&text, "%s: %s\n", key, encode(document[key]))
+			fmt.Fprintf(&text, "%s: %s\n", key, encodeJSONLine(document[key]))
 			continue
 		}
 		fmt.Fprintf(&text, "%s:\n", key)
 		for _, item := range items {
-			fmt.Fprintf(&text, "  - %s\n", encode(item))
+			fmt.Fprintf(&text, "  - %s\n", encodeJSONLine(item))
 		}
 	}
 	return text.String()

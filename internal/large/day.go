@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// NetflixDay returns a 24-hour scenario modelled on the Netflix talk, with a peak of scale million
-// records per second. It has the given number of partitions, three broker crashes and the given
-// number of consumer restarts.
-func NetflixDay(scale float64, partitions, restarts int) string {
+// NetflixDayScenario returns a 24-hour scenario based on the workload that Netflix described in a
+// conference talk. The peak load is scale × 1,000,000 records per second. The scenario has the
+// given number of partitions, three broker crashes and the given number of consumer restarts.
+func NetflixDayScenario(scale float64, partitions, restarts int) string {
 	var faults strings.Builder
 	for i, at := range []string{"7 h", "12 h", "20 h"} {
 		fmt.Fprintf(&faults, "  - {at: %s, kind: broker_crash, target: broker %d, duration: 10 min}\n", at, 3+7*i)

@@ -15,8 +15,8 @@ replications: 1
 cluster: {kafka: "4.3", brokers: 6, controllers: 3, racks: 3, hardware: container}
 `
 
-// ManyMembers returns a scenario with one consumer group of n members on 4·n partitions.
-func ManyMembers(n int) string {
+// ManyConsumersScenario returns a scenario with one consumer group of n members on 4·n partitions.
+func ManyConsumersScenario(n int) string {
 	return scenarioHeader + fmt.Sprintf(`topics:
   - {name: events, partitions: %d, replication_factor: 3, config: {min.insync.replicas: 2}}
 producers:
@@ -26,9 +26,9 @@ consumers:
 `, 4*n, n)
 }
 
-// ManyTopics returns a scenario with n topics, each with its own producer and consumer group. The
+// ManyTopicsScenario returns a scenario with n topics, each with its own producer and consumer group. The
 // total load is 100 records per second.
-func ManyTopics(n int) string {
+func ManyTopicsScenario(n int) string {
 	var topics, producers, groups strings.Builder
 	for i := range n {
 		fmt.Fprintf(&topics, "  - {name: t%d, partitions: 1, replication_factor: 3}\n", i)

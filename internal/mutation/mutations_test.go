@@ -53,7 +53,7 @@ func mutations() []mutation {
 		{
 			description: "a follower joins the ISR before it reaches the start offset of the leader epoch",
 			file:        "models/kafka/replication/replication.go",
-			old:         " && f.LogEnd >= l.HW && f.LogEnd >= l.EpochStart",
+			old:         " && f.LogEnd >= l.HW && f.LogEnd >= l.EpochStartOffset",
 			new:         " && f.LogEnd >= l.HW",
 			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 43,
 		},
@@ -95,8 +95,8 @@ func mutations() []mutation {
 		{
 			description: "a diverging follower does not truncate its log",
 			file:        "models/batch/broker_follower_fetch.go",
-			old:         "			s.truncateReplica(p.replica, truncateTo, p.position)\n",
-			new:         "			_ = truncateTo\n			s.backOffReplica(now, p.replica)\n			rep.log.epochs.Assign(p.leaderEpoch, rep.log.end)\n",
+			old:         "\t\t\ts.truncateReplica(p.replica, truncateTo, p.logPosition)\n",
+			new:         "\t\t\t_ = truncateTo\n\t\t\ts.backOffReplica(now, p.replica)\n\t\t\trep.log.epochs.Assign(p.leaderEpoch, rep.log.endOffset)\n",
 			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 5,
 		},
 		{
@@ -186,7 +186,7 @@ func mutations() []mutation {
 		{
 			description: "the ledger counts a record twice",
 			file:        "models/batch/ledger.go",
-			old:         "	if b.finalLogCount > 0 {\n		return\n	}\n",
+			old:         "\tif b.occurrencesInFinalLog > 0 {\n\t\treturn\n\t}\n",
 			new:         "",
 			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "0.2",
 		},
@@ -202,7 +202,7 @@ func mutations() []mutation {
 			file:        "reports/verify/margin.go",
 			old:         "		size = min(size, math.Abs(1-bound))\n",
 			new:         "",
-			pkg:         "./reports/verify", testPattern: "TestMissWithinMarginDoesNotFail",
+			pkg:         "./reports/verify", testPattern: "TestValueSlightlyOutsidePredictionIntervalPasses",
 		},
 		{
 			description: "a comparison does not adjust p-values for multiple testing",
@@ -263,15 +263,15 @@ func mutations() []mutation {
 		{
 			description: "the flow model does not redeliver the uncommitted records of a paused consumer",
 			file:        "models/flow/ownership.go",
-			old:         "again := done * share; again > epsilon {",
-			new:         "again := done * share; again > epsilon && v.Commit != sim.Never {",
+			old:         "redelivered := done * share; redelivered > recordCountEpsilon {",
+			new:         "redelivered := done * share; redelivered > recordCountEpsilon && v.Commit != sim.Never {",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "member-frozen$",
 		},
 		{
 			description: "the flow model keeps combined-mode controllers running when their brokers fail",
 			file:        "models/flow/broker_fault.go",
-			old:         "b.voters = voters\n",
-			new:         "b.voters = voters[:0]\n",
+			old:         "b.failedControllerIDs = voters\n",
+			new:         "b.failedControllerIDs = voters[:0]\n",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "all-brokers-die$",
 		},
 		{

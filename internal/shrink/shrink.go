@@ -7,11 +7,11 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// YAML removes keys and list items from a document for as long as fails stays true, and returns
-// what is left. Removing any one more key or item from the result makes fails false. The caller's
-// fails must be false for a document that is no longer a valid scenario. Text that is not a YAML
-// mapping, or from which nothing can be removed, is returned unchanged.
-func YAML(text string, fails func(text string) bool) string {
+// MinimizeYAML removes keys and list items from a YAML document as long as the fails callback still
+// returns true, and returns the remainder. The result is minimal: after removing any further key or
+// item, fails would return false. The callback must return false for an invalid scenario. Text that
+// is not a YAML mapping, or from which nothing can be removed, is returned unchanged.
+func MinimizeYAML(text string, fails func(text string) bool) string {
 	var root yaml.MapSlice
 	if yaml.UnmarshalWithOptions([]byte(text), &root, yaml.UseOrderedMap()) != nil {
 		return text
@@ -19,7 +19,7 @@ func YAML(text string, fails func(text string) bool) string {
 	var document any = root
 	for changed := true; changed; {
 		changed = false
-		document = reduce(document, func(candidate any) bool {
+		document = minimizeNode(document, func(candidate any) bool {
 			smaller, err := yaml.Marshal(candidate)
 			if err != nil || !fails(string(smaller)) {
 				return false
@@ -31,20 +31,21 @@ func YAML(text string, fails func(text string) bool) string {
 	return text
 }
 
-// reduce returns node without the parts that accept allows it to drop.
-func reduce(node any, accept func(any) bool) any {
+// minimizeNode returns node with as many keys and list items removed as possible. It keeps a
+// removal only if accept returns true for the smaller node.
+func minimizeNode(node any, accept func(any) bool) any {
 	switch node := node.(type) {
 	case yaml.MapSlice:
-		return reduceItems(node, func(item *yaml.MapItem) *any { return &item.Value }, accept)
+		return minimizeItems(node, func(item *yaml.MapItem) *any { return &item.Value }, accept)
 	case []any:
-		return reduceItems(node, func(item *any) *any { return item }, accept)
+		return minimizeItems(node, func(item *any) *any { return item }, accept)
 	}
 	return node
 }
 
-// reduceItems first drops whole items, then reduces the value of each remaining one. It starts at
+// minimizeItems first drops whole items, then reduces the value of each remaining one. It starts at
 // the end, because later parts of a scenario refer to earlier ones.
-func reduceItems[S ~[]E, E any](items S, value func(*E) *any, accept func(any) bool) S {
+func minimizeItems[S ~[]E, E any](items S, value func(*E) *any, accept func(any) bool) S {
 	for i := len(items) - 1; i >= 0; i-- {
 		if without := slices.Delete(slices.Clone(items), i, i+1); accept(without) {
 			items = without
@@ -52,7 +53,7 @@ func reduceItems[S ~[]E, E any](items S, value func(*E) *any, accept func(any) b
 	}
 	items = slices.Clone(items)
 	for i := len(items) - 1; i >= 0; i-- {
-		*value(&items[i]) = reduce(*value(&items[i]), func(child any) bool {
+		*value(&items[i]) = minimizeNode(*value(&items[i]), func(child any) bool {
 			candidate := slices.Clone(items)
 			*value(&candidate[i]) = child
 			return accept(candidate)

@@ -14,7 +14,7 @@ faults:
 `
 
 func TestShrinkingKeepsOnlyTheFailureCause(t *testing.T) {
-	got := YAML(testScenario, func(text string) bool {
+	got := MinimizeYAML(testScenario, func(text string) bool {
 		return strings.Contains(text, "add_brokers") && strings.Contains(text, "group: b") && strings.Contains(text, "4.0")
 	})
 	const want = "cluster:\n  kafka: \"4.0\"\nconsumers:\n- group: b\nfaults:\n- kind: add_brokers\n"
@@ -23,9 +23,10 @@ func TestShrinkingKeepsOnlyTheFailureCause(t *testing.T) {
 	}
 }
 
-// The fault can be removed only after the group, which comes earlier in the file, has been removed.
+// In this test, the broker_crash fault can be removed only after the consumer groups are gone.
+// Shrinking works from the end of the file, so it needs a second pass.
 func TestShrinkingRepeatsUntilNothingChanges(t *testing.T) {
-	got := YAML(testScenario, func(text string) bool {
+	got := MinimizeYAML(testScenario, func(text string) bool {
 		return strings.Contains(text, "large") && (strings.Contains(text, "broker_crash") || !strings.Contains(text, "group"))
 	})
 	if want := "scenario: large\n"; got != want {
@@ -34,7 +35,7 @@ func TestShrinkingRepeatsUntilNothingChanges(t *testing.T) {
 }
 
 func TestADocumentThatCannotShrinkIsUnchanged(t *testing.T) {
-	if got := YAML(testScenario, func(string) bool { return false }); got != testScenario {
+	if got := MinimizeYAML(testScenario, func(string) bool { return false }); got != testScenario {
 		t.Errorf("got\n%s", got)
 	}
 }

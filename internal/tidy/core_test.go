@@ -7,17 +7,17 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-const module = "github.com/kafkasim/kafkasim"
+const modulePath = "github.com/kafkasim/kafkasim"
 
-// isCore reports whether a package must be free of the wall clock, the network, processes and map
-// iteration order. That is the root package and every layer below it, except for the two packages
-// that link net/http through Prometheus' rule engine.
-func isCore(pkg string) bool {
-	if pkg == module+"/reports/alerts" || pkg == module+"/reports/alerts/drill" {
+// isDeterministicCorePackage reports whether a package must not depend on the wall clock, the
+// network, subprocesses or map iteration order. The core consists of the root package and all lower
+// layers. The two alert packages are exempt, because Prometheus' rule engine links net/http.
+func isDeterministicCorePackage(pkg string) bool {
+	if pkg == modulePath+"/reports/alerts" || pkg == modulePath+"/reports/alerts/drill" {
 		return false
 	}
-	layer := layerOf(pkg)
-	return layer >= 0 && layer <= layerOf(module)
+	layer := layerIndexOf(pkg)
+	return layer >= 0 && layer <= layerIndexOf(modulePath)
 }
 
 // forbiddenCoreImports returns the packages that would give the core access to the network or to
@@ -31,7 +31,7 @@ func TestCoreImportsNoNetworkOrProcessPackages(t *testing.T) {
 	t.Parallel()
 	packages := listDeps(t)
 	for _, p := range listModulePackages(t) {
-		if !isCore(p.ImportPath) {
+		if !isDeterministicCorePackage(p.ImportPath) {
 			continue
 		}
 		for _, target := range forbiddenCoreImports() {

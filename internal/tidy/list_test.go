@@ -24,13 +24,13 @@ type listedPackage struct {
 func listModulePackages(t *testing.T) []listedPackage {
 	t.Helper()
 	var own []listedPackage
-	for _, p := range goList(t, "-json=ImportPath,Dir,GoFiles,Imports", module+"/...") {
-		if !strings.HasPrefix(p.ImportPath, module+"/.") {
+	for _, p := range goList(t, "-json=ImportPath,Dir,GoFiles,Imports", modulePath+"/...") {
+		if !strings.HasPrefix(p.ImportPath, modulePath+"/.") {
 			own = append(own, p)
 		}
 	}
 	if len(own) < 5 {
-		t.Fatalf("go list finds only %d packages of %s", len(own), module)
+		t.Fatalf("go list finds only %d packages of %s", len(own), modulePath)
 	}
 	return own
 }
@@ -38,14 +38,14 @@ func listModulePackages(t *testing.T) []listedPackage {
 // listDeps returns this module's packages and all their dependencies, keyed by import path.
 func listDeps(t *testing.T) map[string]listedPackage {
 	t.Helper()
-	return indexByImportPath(goList(t, "-deps", "-json=ImportPath,Imports,Standard", module+"/..."))
+	return indexByImportPath(goList(t, "-deps", "-json=ImportPath,Imports,Standard", modulePath+"/..."))
 }
 
 // listDepsWithExportData compiles this module's packages and their dependencies and returns them
 // with their export data files, keyed by import path.
 func listDepsWithExportData(t *testing.T) map[string]listedPackage {
 	t.Helper()
-	return indexByImportPath(goList(t, "-deps", "-export", "-json=ImportPath,Export", module+"/..."))
+	return indexByImportPath(goList(t, "-deps", "-export", "-json=ImportPath,Export", modulePath+"/..."))
 }
 
 func indexByImportPath(packages []listedPackage) map[string]listedPackage {

@@ -33,7 +33,7 @@ func TestCoreHasNoMapIterationOrGoroutines(t *testing.T) {
 	fset := token.NewFileSet()
 	types := importer.ForCompiler(fset, "gc", lookup)
 	for _, p := range listModulePackages(t) {
-		if !isCore(p.ImportPath) {
+		if !isDeterministicCorePackage(p.ImportPath) {
 			continue
 		}
 		var files []*ast.File
@@ -84,9 +84,9 @@ func g[M ~map[string]int](m M) (n int) {
 	}
 }
 
-// findNondeterminism returns a "FILE:LINE:COL: message" finding for each goroutine in a package and
-// each range over a map that has no justifying comment. The packages that run replications in
-// parallel may start goroutines.
+// findNondeterminism returns a "FILE:LINE:COL: message" finding for each go statement in a package,
+// and for each range over a map that lacks an "order:" comment. The packages models and
+// models/impact may start goroutines, because they execute simulation runs in parallel.
 func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importer, path string, files []*ast.File) []string {
 	t.Helper()
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
@@ -96,7 +96,7 @@ func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importe
 	}
 	var findings []string
 	for _, file := range files {
-		exempt := exemptLines(fset, file)
+		exempt := linesExemptFromMapOrderCheck(fset, file)
 		report := func(node ast.Node, what string) {
 			findings = append(findings, fmt.Sprintf("%s: %s", fset.Position(node.Pos()), what))
 		}
@@ -107,7 +107,7 @@ func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importe
 					report(node, "range over a map, whose order is random: sort the keys, or end the line in // order: and the reason")
 				}
 			case *ast.GoStmt:
-				if path != module+"/models" && path != module+"/models/impact" {
+				if path != modulePath+"/models" && path != modulePath+"/models/impact" {
 					report(node, "a goroutine in the core: only the packages models and models/impact run replications in parallel")
 				}
 			}
@@ -117,8 +117,9 @@ func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importe
 	return findings
 }
 
-// exemptLines returns the lines that end in an "order:" comment with a reason.
-func exemptLines(fset *token.FileSet, file *ast.File) map[int]bool {
+// linesExemptFromMapOrderCheck returns the numbers of the lines that end in an "order:" comment.
+// Such a comment explains why map iteration order does not matter on that line.
+func linesExemptFromMapOrderCheck(fset *token.FileSet, file *ast.File) map[int]bool {
 	exemption := regexp.MustCompile(`^// ?order: \S`)
 	lines := map[int]bool{}
 	for _, group := range file.Comments {

@@ -18,8 +18,9 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-// The command must type-check on each operating system that `make dist` builds for. The test does
-// not compile it, which would take minutes, and it checks only the declarations of other modules.
+// The kafkasim command must type-check on each operating system that `make dist` builds for.
+// Compiling would take minutes, so the test only runs the type checker, and it skips the function
+// bodies of dependencies.
 func TestCommandTypeChecksOnOtherPlatforms(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// maxLines is the maximum length of a Go file. A longer file usually covers more than one subject.
-const maxLines = 600
+// maxLinesPerGoFile is the maximum length of a Go file. A longer file usually covers more than one subject.
+const maxLinesPerGoFile = 600
 
 func TestGoFilesStayWithinLineLimit(t *testing.T) {
 	t.Parallel()
@@ -31,8 +31,8 @@ func TestGoFilesStayWithinLineLimit(t *testing.T) {
 			return err
 		}
 		seen++
-		if lines := bytes.Count(source, []byte("\n")); lines > maxLines {
-			t.Errorf("%s has %d lines, more than %d: split it by subject", path, lines, maxLines)
+		if lines := bytes.Count(source, []byte("\n")); lines > maxLinesPerGoFile {
+			t.Errorf("%s has %d lines, more than %d: split it by subject", path, lines, maxLinesPerGoFile)
 		}
 		return nil
 	})

@@ -12,7 +12,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-func readRootFile(t *testing.T, name string) string {
+func readRepositoryFile(t *testing.T, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("..", "..", name))
 	if err != nil {
@@ -21,13 +21,13 @@ func readRootFile(t *testing.T, name string) string {
 	return string(text)
 }
 
-// The source lists in action.yml and the Makefile must include every folder of the binary.
-// Otherwise users get a stale binary.
-func TestSourceListsCoverTheBinary(t *testing.T) {
+// action.yml and the Makefile list the source folders whose changes trigger a rebuild. Both lists
+// must include every folder that the kafkasim binary is built from, or users get a stale binary.
+func TestActionAndMakefileListAllSourceFolders(t *testing.T) {
 	t.Parallel()
 	needed := []string{"go.mod", "go.sum"}
-	for _, p := range goList(t, "-deps", "-json=ImportPath", module+"/cmd/kafkasim") {
-		if path, own := strings.CutPrefix(p.ImportPath, module+"/"); own {
+	for _, p := range goList(t, "-deps", "-json=ImportPath", modulePath+"/cmd/kafkasim") {
+		if path, own := strings.CutPrefix(p.ImportPath, modulePath+"/"); own {
 			folder, _, _ := strings.Cut(path, "/")
 			needed = append(needed, folder)
 		}
@@ -39,7 +39,7 @@ func TestSourceListsCoverTheBinary(t *testing.T) {
 		{"action.yml", `key=.* find (.*) -type f`},
 		{"Makefile", `(?m)^bin/kafkasim: (.*) -name testdata`},
 	} {
-		found := regexp.MustCompile(c.pattern).FindStringSubmatch(readRootFile(t, c.file))
+		found := regexp.MustCompile(c.pattern).FindStringSubmatch(readRepositoryFile(t, c.file))
 		if found == nil {
 			t.Fatalf("%s has no list of sources", c.file)
 		}
@@ -54,7 +54,7 @@ func TestSourceListsCoverTheBinary(t *testing.T) {
 // gitLabTemplate returns the inputs and the job of the GitLab template.
 func gitLabTemplate(t *testing.T) (inputs map[string]struct{ Default string }, job map[string]any) {
 	t.Helper()
-	head, body, _ := strings.Cut(readRootFile(t, "templates/check.yml"), "\n---\n")
+	head, body, _ := strings.Cut(readRepositoryFile(t, "templates/check.yml"), "\n---\n")
 	var header struct {
 		Spec struct {
 			Inputs map[string]struct{ Default string }
@@ -70,10 +70,12 @@ func gitLabTemplate(t *testing.T) (inputs map[string]struct{ Default string }, j
 	return header.Spec.Inputs, jobs["kafkasim"]
 }
 
-// A job without rules runs in branch pipelines, or wherever workflow:rules allow. With a rule for
-// merge requests it gets a pipeline of its own, and only that one would have to succeed.
+// The GitLab job must have no rules, so that it joins the project's existing pipeline (a branch
+// pipeline, or whatever workflow:rules allows). A rule for merge requests would create a separate
+// pipeline, and GitLab would then require only that pipeline to succeed before a merge.
 //
-// Source: GitLab's lib/gitlab/ci/config/entry/processable.rb and doc/user/project/merge_requests/auto_merge.md.
+// Source: GitLab's lib/gitlab/ci/config/entry/processable.rb and
+// doc/user/project/merge_requests/auto_merge.md.
 func TestGitLabJobJoinsTheExistingPipeline(t *testing.T) {
 	t.Parallel()
 	inputs, job := gitLabTemplate(t)
@@ -87,7 +89,8 @@ func TestGitLabJobJoinsTheExistingPipeline(t *testing.T) {
 	}
 }
 
-// The job's build step runs against a local repository, with a function in place of the compiler.
+// The test runs the GitLab job's build script against a local git repository, with a shell function
+// in place of the go command.
 func TestGitLabJobRebuildsWhenTheSourceChanges(t *testing.T) {
 	t.Parallel()
 	_, job := gitLabTemplate(t)

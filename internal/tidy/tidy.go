@@ -1,6 +1,9 @@
-// Package tidy tests project rules that no linter checks: the direction of imports between
-// packages, what the core packages reach through third-party modules, that no result depends on map
-// iteration order, that no replication starts a goroutine, and the maximum file length.
+// Package tidy tests the project rules that no linter checks:
+//   - A package imports only from its own layer and lower layers.
+//   - Core packages do not import network or process packages, even through third-party modules.
+//   - No result depends on map iteration order.
+//   - A single simulation run starts no goroutine.
+//   - No Go file exceeds the line limit.
 //
-// It contains only tests. ARCHITECTURE.md gives the reasons.
+// The package contains only tests. ARCHITECTURE.md gives the reasons for the rules.
 package tidy

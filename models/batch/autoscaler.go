@@ -10,21 +10,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A groupScaler holds a group's desired size and the autoscaler that sets it. The topology has a
-// slot for every potential member, and those with the lowest numbers run. The newest members are
-// therefore removed first, just as Kubernetes first removes pods that are not ready and then those
-// that have been ready for the shortest time (pkg/controller/controller_utils.go,
-// ActivePodsWithRanks).
+// A groupScaler holds a consumer group's desired size and the autoscaler that sets it. The topology
+// numbers every member that the group could ever have, and the members with the lowest numbers run.
+// The newest members are therefore removed first. Kubernetes likewise first removes pods that are
+// not ready, and then those that have been ready for the shortest time
+// (pkg/controller/controller_utils.go, ActivePodsWithRanks).
 type groupScaler struct {
-	group          int
-	scaler         autoscale.Scaler // nil if the group has no autoscaler
-	desiredMembers int              // always a whole number of pods
-	startedAt      []sim.Time       // per member: when its process has finished starting
-	history        autoscale.History
+	group              int
+	scaler             autoscale.Scaler // nil if the group has no autoscaler
+	desiredMemberCount int              // target number of consumers; always a multiple of the consumers per pod
+	startedAt          []sim.Time       // per member: when its process has finished starting
+	history            autoscale.History
 
-	view           autoscale.GroupState
-	lastPollAt     sim.Time
-	workAtLastPoll processingTotals // the group's processing totals at lastPollAt
+	autoscalerInput  autoscale.GroupState
+	lastPollAt       sim.Time
+	totalsAtLastPoll processingTotals // the group's processing totals at lastPollAt
 }
 
 // processingTotals holds the records processed and the time spent processing since the run began.
@@ -35,7 +35,7 @@ type processingTotals struct {
 
 // newGroupScaler returns the scaling state of a group at its initial size.
 func newGroupScaler(spec *scenario.Group, group int, seed uint64) groupScaler {
-	s := groupScaler{group: group, desiredMembers: spec.Members, startedAt: make([]sim.Time, spec.MaxMembers()), lastPollAt: sim.Time(prologueDuration)}
+	s := groupScaler{group: group, desiredMemberCount: spec.Members, startedAt: make([]sim.Time, spec.MaxMembers()), lastPollAt: sim.Time(prologueDuration)}
 	if a := spec.Autoscaler; a != nil {
 		s.scaler = autoscale.NewForGroup(spec.Name, a, seed)
 	}
@@ -45,15 +45,15 @@ func newGroupScaler(spec *scenario.Group, group int, seed uint64) groupScaler {
 // schedulePoll schedules the autoscaler's next evaluation.
 func (s *groupScaler) schedulePoll(w *world) {
 	if s.scaler != nil {
-		w.engine.Schedule(sim.Time(prologueDuration).Add(s.scaler.Next()), evAutoscalerPoll, sim.Entity(s.group), 0)
+		w.engine.Schedule(sim.Time(prologueDuration).Add(s.scaler.NextEvaluationAt()), evAutoscalerPoll, sim.Entity(s.group), 0)
 	}
 }
 
 // poll evaluates the autoscaler on the group's current metrics and applies its decision.
 func (s *groupScaler) poll(w *world, now sim.Time) {
-	s.updateView(w, now)
-	d := s.scaler.Evaluate(&s.view)
-	s.history.Add(now.Sub(sim.Time(prologueDuration)), s.view.Members, d)
+	s.updateAutoscalerInput(w, now)
+	d := s.scaler.Evaluate(&s.autoscalerInput)
+	s.history.Add(now.Sub(sim.Time(prologueDuration)), s.autoscalerInput.RequestedMembers, d)
 	s.scaleTo(w, now, d.Members)
 	s.schedulePoll(w)
 }
@@ -62,26 +62,26 @@ func (s *groupScaler) poll(w *world, now sim.Time) {
 func (s *groupScaler) scaleTo(w *world, now sim.Time, pods int) {
 	g := &w.topology.spec.Groups[s.group]
 	pods = min(pods, g.MaxPods())
-	before := g.PodsFor(s.desiredMembers)
-	s.desiredMembers = pods * g.ConsumersPerPod()
+	before := g.PodCountForConsumers(s.desiredMemberCount)
+	s.desiredMemberCount = pods * g.ConsumersPerPod()
 	first := w.topology.firstMemberNode + w.topology.groups[s.group].firstMember
 	for n := before; n < pods; n++ {
-		m := nodes.Member{Group: s.group, Index: n}
+		m := nodes.PodID{GroupIndex: s.group, PodIndex: n}
 		w.injector.startPod(w.cluster.consumers.nodePools.Schedule(now, m), m)
 	}
 	for n := before - 1; n >= pods; n-- {
 		for i := range g.ConsumersOf(n) {
 			w.engine.Schedule(now, evReconcileMember, sim.Entity(first+i), 0)
 		}
-		if next, moved := w.cluster.consumers.nodePools.Release(now, nodes.Member{Group: s.group, Index: n}); moved {
-			w.injector.startPod(next.At, next.Member)
+		if next, moved := w.cluster.consumers.nodePools.Release(now, nodes.PodID{GroupIndex: s.group, PodIndex: n}); moved {
+			w.injector.startPod(next.At, next.PodID)
 		}
 	}
 }
 
 // shouldRun reports whether the member with the given number should be running at now.
 func (s *groupScaler) shouldRun(now sim.Time, number int) bool {
-	return number < s.desiredMembers && s.startedAt[number] <= now
+	return number < s.desiredMemberCount && s.startedAt[number] <= now
 }
 
 // reconcileMember starts or stops a member to match the desired size. A member that is still
@@ -89,55 +89,55 @@ func (s *groupScaler) shouldRun(now sim.Time, number int) bool {
 func (s *groupScaler) reconcileMember(w *world, now sim.Time, i memberID) {
 	m := &w.cluster.consumers.members[i]
 	switch {
-	case s.shouldRun(now, m.number):
-		w.clients.startMemberIfWanted(now, i)
-	case m.number >= s.desiredMembers:
+	case s.shouldRun(now, m.indexInGroup):
+		w.clients.startMemberUnlessScaledDown(now, i)
+	case m.indexInGroup >= s.desiredMemberCount:
 		m.restartAfterClose = false
 		w.clients.stopMember(now, i)
 	}
 }
 
-// updateView collects the autoscaler's inputs: the offsets that an admin client would see and the
+// updateAutoscalerInput collects the autoscaler's inputs: the offsets that an admin client would see and the
 // metrics that the members report.
-func (s *groupScaler) updateView(w *world, now sim.Time) {
-	v, g := &s.view, &w.topology.spec.Groups[s.group]
-	v.Members, v.ReadyMembers, v.ProcessedPerSecond, v.Utilization = g.PodsFor(s.desiredMembers), 0, 0, 0
-	_, v.LagTime = w.cluster.currentLag(now, s.group)
+func (s *groupScaler) updateAutoscalerInput(w *world, now sim.Time) {
+	v, g := &s.autoscalerInput, &w.topology.spec.Groups[s.group]
+	v.RequestedMembers, v.ReadyMembers, v.ProcessedRecordsPerSecond, v.Utilization = g.PodCountForConsumers(s.desiredMemberCount), 0, 0, 0
+	_, v.OldestRecordAge = w.cluster.currentLag(now, s.group)
 	s.collectOffsets(w)
 	var done processingTotals
-	uptime := time.Duration(0) // summed over running members since the last poll
+	uptime := time.Duration(0) // total running time of the members since the autoscaler's last evaluation
 	gp := &w.topology.groups[s.group]
 	for n := range gp.maxMembers {
 		m := &w.cluster.consumers.members[gp.firstMember+n]
-		done.add(m.totalsAt(now))
+		done.add(m.processingTotalsAt(now))
 		if !m.down && m.stopStage == notStopping {
 			v.ReadyMembers++
 			uptime += now.Sub(max(s.lastPollAt, s.startedAt[n]))
 		}
 	}
-	v.ReadyMembers = g.PodsFor(v.ReadyMembers)
+	v.ReadyMembers = g.PodCountForConsumers(v.ReadyMembers)
 	if elapsed := now.Sub(s.lastPollAt); elapsed > 0 {
-		v.ProcessedPerSecond = float64(done.records-s.workAtLastPoll.records) / elapsed.Seconds()
+		v.ProcessedRecordsPerSecond = float64(done.records-s.totalsAtLastPoll.records) / elapsed.Seconds()
 	}
 	if uptime > 0 {
-		v.Utilization = min(1, float64(done.busyTime-s.workAtLastPoll.busyTime)/float64(uptime))
+		v.Utilization = min(1, float64(done.busyTime-s.totalsAtLastPoll.busyTime)/float64(uptime))
 	}
-	s.lastPollAt, s.workAtLastPoll = now, done
+	s.lastPollAt, s.totalsAtLastPoll = now, done
 }
 
 // collectOffsets gathers the offsets that brokers report for the group. Leaderless partitions are
 // omitted, and nothing is reported while the group has no coordinator.
 func (s *groupScaler) collectOffsets(w *world) {
-	v := &s.view
+	v := &s.autoscalerInput
 	v.Partitions = v.Partitions[:0]
 	g := &w.cluster.consumers.groups[s.group]
 	if g.coordinator < 0 {
 		return
 	}
-	for flat, at := range w.topology.groups[s.group].partitions {
-		if rep, led := w.cluster.leaderOf(at.partition); led && !w.isNotYetAdded(at.partition) {
+	for partitionIndex, at := range w.topology.groups[s.group].partitions {
+		if rep, hasLeader := w.cluster.leaderOf(at.partition); hasLeader && !w.isPartitionNotYetCreated(at.partition) {
 			v.Partitions = append(v.Partitions, autoscale.PartitionOffsets{
-				Start: int64(rep.log.start), End: int64(rep.hw), Committed: int64(g.committedOffsets[flat]),
+				LogStart: int64(rep.log.startOffset), LogEnd: int64(rep.highWatermark), Committed: int64(g.committedOffsets[partitionIndex]),
 			})
 		}
 	}
@@ -145,28 +145,28 @@ func (s *groupScaler) collectOffsets(w *world) {
 
 // scalingDecisions returns the decisions of all autoscalers.
 func scalingDecisions(spec *scenario.Spec, groups []groupScaler) []result.Decision {
-	records := make([]autoscale.History, 0, len(groups))
+	histories := make([]autoscale.History, 0, len(groups))
 	for g := range groups {
-		records = append(records, groups[g].history)
+		histories = append(histories, groups[g].history)
 	}
-	return result.CollectDecisions(spec, records)
+	return result.CollectScalingDecisions(spec, histories)
 }
 
-func (e *processingTotals) add(o processingTotals) {
-	e.records += o.records
-	e.busyTime += o.busyTime
+func (t *processingTotals) add(o processingTotals) {
+	t.records += o.records
+	t.busyTime += o.busyTime
 }
 
-// totalsAt returns a member's processing totals at now, including the poll that it is processing.
-func (m *memberState) totalsAt(now sim.Time) processingTotals {
-	e := m.priorWork
-	if m.processing && now > m.processingStart {
-		e.busyTime += now.Sub(m.processingStart)
+// processingTotalsAt returns a member's processing totals at now, including the poll that it is processing.
+func (m *memberState) processingTotalsAt(now sim.Time) processingTotals {
+	totals := m.workBeforeCurrentPoll
+	if m.isProcessing && now > m.processingStart {
+		totals.busyTime += now.Sub(m.processingStart)
 		for k := range m.polledRecords {
 			if m.processingStart.Add(m.polledRecords[k].finishDelay) <= now && m.polledRecords[k].result != attemptPostponed {
-				e.records++
+				totals.records++
 			}
 		}
 	}
-	return e
+	return totals
 }

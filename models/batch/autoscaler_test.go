@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// requestedSizes returns the sequence of group sizes that the autoscaler requested.
-func requestedSizes(decisions []result.Decision) []int {
+// requestedGroupSizes returns the sequence of group sizes that the autoscaler requested.
+func requestedGroupSizes(decisions []result.Decision) []int {
 	var all []int
 	for _, d := range decisions {
 		if d.From != d.To {
@@ -42,14 +42,14 @@ func TestAutoscalerScalesUpAndDownWithLoad(t *testing.T) {
 	}.newRunner(t)
 	for i := range 3 {
 		o := s.run(i)
-		got := requestedSizes(o.rep.Decisions)
+		got := requestedGroupSizes(o.result.Decisions)
 		if peak := slices.Max(got); peak < 5 || got[len(got)-1] >= peak {
 			t.Errorf("the group had %v members, want 5 or 6 in the burst and fewer later", got)
 		}
-		if peak, _ := o.maxValue("consumers.members"); int(peak) != slices.Max(got) {
+		if peak, _ := o.maxOfDistribution("consumers.members"); int(peak) != slices.Max(got) {
 			t.Errorf("at most %d members ran, and %v were asked for", peak, got)
 		}
-		if n := o.value("records.in_flight_at_end") + o.value("records.lost.skipped"); n != 0 {
+		if n := o.metricValue("records.in_flight_at_end") + o.metricValue("records.lost.skipped"); n != 0 {
 			t.Errorf("%g records were not processed", n)
 		}
 	}
@@ -58,11 +58,11 @@ func TestAutoscalerScalesUpAndDownWithLoad(t *testing.T) {
 // A scriptedScaler is a fake autoscaler that requests fixed group sizes at fixed times, regardless
 // of the metrics.
 type scriptedScaler struct {
-	steps []autoscale.HistoryEntry
-	views []autoscale.GroupState
+	steps               []autoscale.HistoryEntry
+	observedGroupStates []autoscale.GroupState
 }
 
-func (s *scriptedScaler) Next() time.Duration {
+func (s *scriptedScaler) NextEvaluationAt() time.Duration {
 	if len(s.steps) == 0 {
 		return time.Hour
 	}
@@ -70,7 +70,7 @@ func (s *scriptedScaler) Next() time.Duration {
 }
 
 func (s *scriptedScaler) Evaluate(v *autoscale.GroupState) autoscale.Decision {
-	s.views = append(s.views, *v)
+	s.observedGroupStates = append(s.observedGroupStates, *v)
 	d := s.steps[0].Decision
 	s.steps = s.steps[1:]
 	return d
@@ -85,7 +85,7 @@ func (s *testRunner) runWithScriptedScaler(onEvent func(w *world, e *sim.Event),
 	}
 	installed := false
 	return s.runWithHooks(0, func(w *world, _ *sim.Event) {
-		if group := &w.cluster.consumers.scaling[0]; !installed {
+		if group := &w.cluster.consumers.scalerByGroup[0]; !installed {
 			installed, group.scaler = true, x
 			group.schedulePoll(w)
 		}
@@ -109,7 +109,7 @@ func autoscaledScenario(config, autoscaler string) testScenario {
 func TestScaleUpWaitsForMemberStartup(t *testing.T) {
 	var groupSizes []int
 	_, scaler := autoscaledScenario("session.timeout.ms: 45000", "startup: 20 s").newRunner(t).runWithScriptedScaler(func(w *world, e *sim.Event) {
-		if n := w.cluster.runningMembers(0); e.At >= simTime(0) && (len(groupSizes) == 0 || groupSizes[len(groupSizes)-1] != n) {
+		if n := w.cluster.runningMemberCount(0); e.At >= simTime(0) && (len(groupSizes) == 0 || groupSizes[len(groupSizes)-1] != n) {
 			groupSizes = append(groupSizes, n)
 			if n == 4 && scenarioTime(e.At) != 25*time.Second {
 				t.Errorf("the fourth member started at %v, want 25 s", scenarioTime(e.At))
@@ -119,8 +119,8 @@ func TestScaleUpWaitsForMemberStartup(t *testing.T) {
 	if want := []int{1, 2, 3, 4, 3, 2}; !slices.Equal(groupSizes, want) {
 		t.Errorf("%v members ran, want %v: those that were asked for at 26 s never", groupSizes, want)
 	}
-	if v := scaler.views[1]; v.Members != 4 || v.ReadyMembers != 1 {
-		t.Errorf("after 15 s there were %d members, %d of them ready; want 4 and 1", v.Members, v.ReadyMembers)
+	if v := scaler.observedGroupStates[1]; v.RequestedMembers != 4 || v.ReadyMembers != 1 {
+		t.Errorf("after 15 s there were %d members, %d of them ready; want 4 and 1", v.RequestedMembers, v.ReadyMembers)
 	}
 }
 
@@ -137,12 +137,13 @@ func TestRemovedStaticMembersStallPartitionsUntilSessionTimeout(t *testing.T) {
 		{"session.timeout.ms: 45000, group.instance.id: worker", 42, 52},
 	} {
 		o, _ := autoscaledScenario(c.config, "min: 12").newRunner(t).runWithScriptedScaler(onEvent, 10, 9)
-		lag, _ := o.maxValue("lag.records")
-		oldest, _ := o.maxValue("lag.time")
+		lag, _ := o.maxOfDistribution("lag.records")
+		oldest, _ := o.maxOfDistribution("lag.time")
 		seconds := time.Duration(oldest).Seconds()
 		assertBetween(t, c.config+": seconds that a record waits", seconds, c.low, c.high)
-		// Lag grows by 60 records/s, depending on how evenly the 2,400 keys are spread: four
-		// standard errors of 600 keys are 16 %.
+		// Lag grows by about 60 records/s. The exact rate depends on how many of the 2,400 keys map
+		// to the stalled partitions. About 600 do, and four standard errors of that number are 16
+		// %.
 		assertBetween(t, c.config+": records that wait", float64(lag), 0.8*60*c.low, 1.2*60*c.high)
 	}
 }
@@ -169,7 +170,7 @@ func TestInitialRebalanceDelayExtendsWhileMembersJoin(t *testing.T) {
 		}
 		first := sim.Never
 		a.newRunner(t).runWithScriptedScaler(func(w *world, e *sim.Event) {
-			if first == sim.Never && slices.ContainsFunc(w.cluster.records, func(r record) bool { return r.processedBy != 0 }) {
+			if first == sim.Never && slices.ContainsFunc(w.cluster.records, func(r record) bool { return r.processedByGroupMask != 0 }) {
 				first = min(first, e.At)
 			}
 		}, steps...)

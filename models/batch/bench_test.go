@@ -52,10 +52,10 @@ func runWorldUntil(tb testing.TB, text string, until time.Duration) *world {
 	return w
 }
 
-// BenchmarkEvents compares the cost of an event in the batch model with that in the bare engine,
+// BenchmarkCostPerEvent compares the cost of an event in the batch model with that in the bare engine,
 // with the same number of pending events. The "in turn" case alternates between the two and reports
 // the ratio of their costs.
-func BenchmarkEvents(b *testing.B) {
+func BenchmarkCostPerEvent(b *testing.B) {
 	b.Run("batch plane", func(b *testing.B) {
 		w := preallocatedWorld(b, b.N)
 		b.ReportAllocs()
@@ -67,7 +67,7 @@ func BenchmarkEvents(b *testing.B) {
 		b.ReportMetric(float64(w.engine.Len()), "pending")
 	})
 	b.Run("bare engine", func(b *testing.B) {
-		h := newHoldModel(b)
+		h := newBareEngineBenchmark(b)
 		b.ReportAllocs()
 		b.ResetTimer()
 		for range b.N {
@@ -77,7 +77,7 @@ func BenchmarkEvents(b *testing.B) {
 	})
 	b.Run("in turn", func(b *testing.B) {
 		const chunk = 10_000
-		w, h := preallocatedWorld(b, b.N), newHoldModel(b)
+		w, h := preallocatedWorld(b, b.N), newBareEngineBenchmark(b)
 		var model, bare time.Duration
 		b.ResetTimer()
 		for done := 0; done < b.N; done += chunk {
@@ -97,10 +97,10 @@ func BenchmarkEvents(b *testing.B) {
 	})
 }
 
-// BenchmarkFeatures measures the overhead of transactions and of the KIP-848 group protocol. It
+// BenchmarkTransactionAndKIP848Overhead measures the overhead of transactions and of the KIP-848 group protocol. It
 // reports the run time relative to the same load without the feature, alternating between the two
 // every 100 ms of simulated time.
-func BenchmarkFeatures(b *testing.B) {
+func BenchmarkTransactionAndKIP848Overhead(b *testing.B) {
 	const start, turn = 20 * time.Second, 100 * time.Millisecond
 	for _, with := range []struct {
 		name   string
@@ -135,30 +135,32 @@ func preallocatedWorld(tb testing.TB, n int) *world {
 	return w
 }
 
-// A holdModel is the classic event queue benchmark on the bare engine: each event schedules one new
-// event.
-type holdModel struct {
-	engine sim.Engine
-	gaps   rng.Stream
+// A bareEngineBenchmark runs the classic "hold" benchmark for event queues on the simulation engine
+// alone: each event schedules one new event.
+type bareEngineBenchmark struct {
+	engine           sim.Engine
+	eventDelayRandom rng.Stream
 }
 
-// newHoldModel returns a hold model with as many pending events as a steady-state world.
-func newHoldModel(tb testing.TB) *holdModel {
+// newBareEngineBenchmark returns an engine benchmark with as many pending events as a simulated
+// cluster in steady state.
+func newBareEngineBenchmark(tb testing.TB) *bareEngineBenchmark {
 	tb.Helper()
-	h := &holdModel{gaps: rng.New(1, "bench", "gaps")}
+	h := &bareEngineBenchmark{eventDelayRandom: rng.New(1, "bench", "gaps")}
 	for range runWorldUntil(tb, steadyScenario, time.Second).engine.Len() {
-		h.engine.Schedule(h.engine.Now().Add(h.gaps.ExpDuration(time.Millisecond)), 1, 0, 0)
+		h.engine.Schedule(h.engine.Now().Add(h.eventDelayRandom.ExpDuration(time.Millisecond)), 1, 0, 0)
 	}
 	return h
 }
 
-func (h *holdModel) step() {
+func (h *bareEngineBenchmark) step() {
 	e, _ := h.engine.Next()
-	h.engine.Schedule(e.At.Add(h.gaps.ExpDuration(time.Millisecond)), 1, e.Entity, 0)
+	h.engine.Schedule(e.At.Add(h.eventDelayRandom.ExpDuration(time.Millisecond)), 1, e.Entity, 0)
 }
 
 // TestNoAllocationInSteadyState checks that events in a healthy cluster do not allocate. Records,
-// batches and logs grow with the load because the ledger needs them, so the test preallocates them.
+// batches and logs grow with the load, because they are needed to determine each record's final
+// outcome, so the test preallocates them.
 func TestNoAllocationInSteadyState(t *testing.T) {
 	w := runWorldUntil(t, steadyScenario, 30*time.Second)
 	const events = 200_000

@@ -22,31 +22,32 @@ func (s *servers) sendAlterPartition(now sim.Time, b nodeID) {
 	}
 	id := s.newControlRequest(b, controlAlterPartition)
 	m := &s.net.messages[id]
-	m.stream = int32(b)
+	m.rngIndex = int32(b)
 	for _, r := range q.proposals {
 		rep := &s.cluster.replicas[r]
-		rep.alterQueued = false
-		if rep.role != roleLeader || !rep.leaderState.ISR.InFlight {
+		rep.alterPartitionQueued = false
+		if rep.role != roleLeader || !rep.leaderState.ISR.HasPendingChange {
 			continue
 		}
 		p := partitionData{
-			partition: rep.partition, replica: r, lastEpoch: rep.leaderEpoch,
-			from: kafka.Offset(rep.leaderState.ISR.Pending), to: kafka.Offset(rep.leaderState.ISR.PartitionEpoch), firstEntry: int32(len(m.entries)),
-			// The response overwrites from and to, so the proposal is also kept in hw and position.
-			hw: kafka.Offset(rep.leaderState.ISR.Pending), position: int64(rep.leaderState.ISR.PartitionEpoch),
+			partition: rep.partition, replica: r, lastFetchedEpoch: rep.leaderEpoch,
+			fromOffset: kafka.Offset(rep.leaderState.ISR.Pending), toOffset: kafka.Offset(rep.leaderState.ISR.PartitionEpoch), firstEntryIndex: int32(len(m.logEntries)),
+			// The response overwrites fromOffset and toOffset, so the proposed ISR and partition
+			// epoch are also kept in highWatermark and logPosition.
+			highWatermark: kafka.Offset(rep.leaderState.ISR.Pending), logPosition: int64(rep.leaderState.ISR.PartitionEpoch),
 		}
 		for i := range rep.leaderState.Followers {
-			epoch := rep.leaderState.Followers[i].ProposedEpoch
+			epoch := rep.leaderState.Followers[i].BrokerEpochAtISRProposal
 			if kafka.ReplicaIndex(i) == rep.index {
 				epoch = br.epoch
 			}
-			m.entries = append(m.entries, logEntry{baseOffset: kafka.Offset(max(epoch, kafka.NoBrokerEpoch))})
+			m.logEntries = append(m.logEntries, logEntry{baseOffset: kafka.Offset(max(epoch, kafka.NoBrokerEpoch))})
 		}
-		p.endEntry = int32(len(m.entries))
-		m.parts = append(m.parts, p)
+		p.endEntryIndex = int32(len(m.logEntries))
+		m.partitions = append(m.partitions, p)
 	}
 	q.proposals = q.proposals[:0]
-	if len(m.parts) == 0 {
+	if len(m.partitions) == 0 {
 		s.net.freeMessage(id)
 		return
 	}
@@ -67,7 +68,7 @@ func (s *servers) retryAlterPartition(now sim.Time, b nodeID) {
 	s.net.brokers[b].alterQueue.inFlight = false
 	s.scheduleAlterPartition(now.Add(alterPartitionBackoff), b)
 	for _, r := range s.cluster.brokerReplicas[b] {
-		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && rep.leaderState.ISR.InFlight {
+		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && rep.leaderState.ISR.HasPendingChange {
 			s.queueAlterPartition(now, r)
 		}
 	}
@@ -79,17 +80,17 @@ func (s *servers) onAlterPartitionResponse(now sim.Time, b nodeID, m *message) {
 	if q := &br.alterQueue; !q.inFlight || m.requestNumber != q.requestNumber {
 		return
 	}
-	br.channelFailed[alterPartitionChannel] = false
+	br.controllerChannelFailed[alterPartitionChannel] = false
 	if m.errorCode == controlNotController {
 		s.refreshController(b, alterPartitionChannel)
 	}
-	if m.errorCode == controlNotController || controller.AlterError(m.parts[0].errorCode) == controller.AlterStaleBrokerEpoch {
+	if m.errorCode == controlNotController || controller.AlterPartitionError(m.partitions[0].errorCode) == controller.AlterStaleBrokerEpoch {
 		s.retryAlterPartition(now, b)
 		return
 	}
 	br.alterQueue.inFlight = false
-	for i := range m.parts {
-		s.onISRProposalResult(now, m.parts[i].replica, &m.parts[i])
+	for i := range m.partitions {
+		s.onISRProposalResult(now, m.partitions[i].replica, &m.partitions[i])
 	}
 	if len(br.alterQueue.proposals) > 0 {
 		s.scheduleAlterPartition(now.Add(alterPartitionHandoffDelay), b)
@@ -102,12 +103,12 @@ func (s *servers) onControllerRequestLost(id msgID) {
 	m := &s.net.messages[id]
 	now := s.engine.Now()
 	b := m.from
-	if m.kind == msgControlReply {
+	if m.kind == msgControllerReply {
 		b = m.to
 	}
 	br := &s.net.brokers[b]
 	inc := m.fromIncarnation
-	if m.kind == msgControlReply {
+	if m.kind == msgControllerReply {
 		inc = m.toIncarnation
 	}
 	if s.net.processes[b].up && s.net.processes[b].incarnation == inc {

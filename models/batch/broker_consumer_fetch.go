@@ -15,21 +15,21 @@ import (
 func (s *servers) onConsumerFetch(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
 	member := &s.cluster.consumers.members[s.memberOf(m.from)]
-	src := &member.fetchSources[m.to]
+	src := &member.fetchStateByBroker[m.to]
 	if m.requestNumber != src.requestID {
 		s.net.freeMessage(id) // the consumer has abandoned this request
 		return
 	}
-	if src.parkedFetch != noMessage { // the consumer has abandoned its previous request
-		s.net.freeMessage(src.parkedFetch)
-		src.parkedFetch = noMessage
+	if src.delayedFetchRequest != noMessage { // the consumer has abandoned its previous request
+		s.net.freeMessage(src.delayedFetchRequest)
+		src.delayedFetchRequest = noMessage
 	}
 	respondNow := false
 	available := int64(0)
-	for k := range m.parts {
-		p := &m.parts[k]
+	for k := range m.partitions {
+		p := &m.partitions[k]
 		s.checkConsumerFetchPartition(p, int(m.to), &member.config.Config)
-		if p.errorCode != fetchOK || p.to != 0 {
+		if p.errorCode != fetchOK || p.toOffset != 0 {
 			respondNow = true
 			continue
 		}
@@ -39,10 +39,10 @@ func (s *servers) onConsumerFetch(now sim.Time, id msgID) {
 		s.respondToConsumerFetch(now, id)
 		return
 	}
-	src.parkedFetch = id
+	src.delayedFetchRequest = id
 	m.deadline = now.Add(member.config.Config.FetchMaxWait)
-	for k := range m.parts {
-		rep := &s.cluster.replicas[s.cluster.replicaOn(m.parts[k].partition, int(m.to))]
+	for k := range m.partitions {
+		rep := &s.cluster.replicas[s.cluster.replicaOnBroker(m.partitions[k].partition, int(m.to))]
 		if i := s.memberOf(m.from); !slices.Contains(rep.waitingConsumers, i) {
 			rep.waitingConsumers = append(rep.waitingConsumers, i)
 		}
@@ -54,33 +54,34 @@ func (s *servers) onConsumerFetch(now sim.Time, id msgID) {
 }
 
 // checkConsumerFetchPartition validates one partition of a consumer's fetch and resolves a symbolic
-// position such as earliest or latest. It sets p.to to 1 to mark a position that it has resolved.
+// position such as earliest or latest. It sets p.toOffset to 1 to mark a position that it has
+// resolved.
 func (s *servers) checkConsumerFetchPartition(p *partitionData, b int, config *scenario.ConsumerConfig) {
 	rep := s.leaderForFetch(p, b)
 	if rep == nil {
 		return
 	}
-	switch p.from {
+	switch p.fromOffset {
 	case positionEarliest:
-		p.from, p.to = rep.log.start, 1
+		p.fromOffset, p.toOffset = rep.log.startOffset, 1
 		return
 	case positionLatest:
-		if rep.leaderState.HW < rep.leaderState.EpochStart {
+		if rep.leaderState.HW < rep.leaderState.EpochStartOffset {
 			p.errorCode = fetchUnknownEpoch // OFFSET_NOT_AVAILABLE, which the client retries
 			return
 		}
-		p.from, p.to = s.cluster.readableEnd(rep, config), 1
+		p.fromOffset, p.toOffset = s.cluster.readableEndOffset(rep, config), 1
 		return
-	case positionSince, positionLookback:
+	case positionAtTimestamp, positionAtAgeBeforeNewest:
 		s.findOffsetByTimestamp(rep, p)
 		return
 	}
-	verdict, d := rep.log.epochs.CheckFetch(p.lastEpoch, p.from, rep.log.start, rep.log.end)
+	verdict, d := rep.log.epochs.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
 	switch verdict {
 	case replication.FetchDiverges:
-		p.errorCode, p.lastEpoch, p.from = fetchDiverging, d.Epoch, min(d.End, p.from)
+		p.errorCode, p.lastFetchedEpoch, p.fromOffset = fetchDiverging, d.Epoch, min(d.EndOffset, p.fromOffset)
 	case replication.FetchOutOfRange:
-		p.errorCode, p.to, p.hw = fetchOutOfRange, rep.log.end, rep.log.start
+		p.errorCode, p.toOffset, p.highWatermark = fetchOutOfRange, rep.log.endOffset, rep.log.startOffset
 	case replication.FetchInRange:
 	}
 }
@@ -90,8 +91,8 @@ func (s *servers) checkConsumerFetchPartition(p *partitionData, b int, config *s
 // far as the broker knows it (KIP-951; KafkaApis.handleFetchRequest includes the leader with both
 // errors).
 func (s *servers) leaderForFetch(p *partitionData, b int) *replica {
-	r := s.cluster.replicaOn(p.partition, b)
-	p.errorCode, p.to = s.leadershipError(r, p.leaderEpoch), 0
+	r := s.cluster.replicaOnBroker(p.partition, b)
+	p.errorCode, p.toOffset = s.leadershipError(r, p.leaderEpoch), 0
 	switch p.errorCode {
 	case fetchOK:
 		return &s.cluster.replicas[r]
@@ -103,16 +104,16 @@ func (s *servers) leaderForFetch(p *partitionData, b int) *replica {
 
 // readableBytes returns the number of bytes that a fetch could read from one partition.
 func (s *servers) readableBytes(p *partitionData, b int, config *scenario.ConsumerConfig) int64 {
-	rep := &s.cluster.replicas[s.cluster.replicaOn(p.partition, b)]
-	end, limit := s.cluster.readableEnd(rep, config), int64(config.PartitionFetchMax)
-	if p.from >= end {
+	rep := &s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, b)]
+	end, limit := s.cluster.readableEndOffset(rep, config), int64(config.PartitionFetchMax)
+	if p.fromOffset >= end {
 		return 0
 	}
-	if p.from < rep.log.start {
-		return limit // out of range, which completes the fetch immediately
+	if p.fromOffset < rep.log.startOffset {
+		return limit // the offset is out of range, and that error completes the fetch immediately
 	}
 	bytes := int64(0)
-	for at := rep.log.positionOf(p.from, p.position); at < rep.log.endPosition() && bytes < limit; at++ {
+	for at := rep.log.positionOf(p.fromOffset, p.logPosition); at < rep.log.endPosition() && bytes < limit; at++ {
 		e := rep.log.entryAt(at)
 		if e.baseOffset >= end {
 			break
@@ -130,20 +131,20 @@ func (s *servers) completeConsumerFetches(now sim.Time, r replicaID) {
 		return
 	}
 	list := rep.waitingConsumers
-	rep.waitingConsumers = s.spareMemberList[:0]
+	rep.waitingConsumers = s.memberIDBuffer[:0]
 	for _, i := range list {
 		m := &s.cluster.consumers.members[i]
-		src := &m.fetchSources[rep.broker]
-		if src.parkedFetch == noMessage {
+		src := &m.fetchStateByBroker[rep.broker]
+		if src.delayedFetchRequest == noMessage {
 			continue
 		}
-		msg := &s.net.messages[src.parkedFetch]
+		msg := &s.net.messages[src.delayedFetchRequest]
 		available, included := int64(0), false
-		for k := range msg.parts {
-			if msg.parts[k].partition == rep.partition {
+		for k := range msg.partitions {
+			if msg.partitions[k].partition == rep.partition {
 				included = true
 			}
-			available += s.readableBytes(&msg.parts[k], int(rep.broker), &m.config.Config)
+			available += s.readableBytes(&msg.partitions[k], int(rep.broker), &m.config.Config)
 		}
 		if !included {
 			continue
@@ -152,35 +153,35 @@ func (s *servers) completeConsumerFetches(now sim.Time, r replicaID) {
 			rep.waitingConsumers = append(rep.waitingConsumers, i)
 			continue
 		}
-		id := src.parkedFetch
-		src.parkedFetch = noMessage
+		id := src.delayedFetchRequest
+		src.delayedFetchRequest = noMessage
 		s.respondToConsumerFetch(now, id)
 	}
-	s.spareMemberList = list[:0]
+	s.memberIDBuffer = list[:0]
 }
 
 // failConsumerFetches responds to delayed consumer fetches for partitions that their broker no
 // longer leads. It is called after a whole metadata update has been applied, so that one response
 // lists every partition that moved (ReplicaManager.applyLocalFollowersDelta).
 func (s *servers) failConsumerFetches(now sim.Time) {
-	for _, r := range s.resignedLeaders {
+	for _, r := range s.formerLeaderReplicas {
 		rep := &s.cluster.replicas[r]
 		for _, i := range rep.waitingConsumers {
-			src := &s.cluster.consumers.members[i].fetchSources[rep.broker]
-			if id := src.parkedFetch; id != noMessage && s.net.messages[id].includesPartition(rep.partition) {
-				src.parkedFetch = noMessage
+			src := &s.cluster.consumers.members[i].fetchStateByBroker[rep.broker]
+			if id := src.delayedFetchRequest; id != noMessage && s.net.messages[id].includesPartition(rep.partition) {
+				src.delayedFetchRequest = noMessage
 				s.respondToConsumerFetch(now, id)
 			}
 		}
 		rep.waitingConsumers = rep.waitingConsumers[:0]
 	}
-	s.resignedLeaders = s.resignedLeaders[:0]
+	s.formerLeaderReplicas = s.formerLeaderReplicas[:0]
 }
 
 // includesPartition reports whether a fetch request lists the partition.
 func (m *message) includesPartition(partition kafka.PartitionID) bool {
-	for k := range m.parts {
-		if m.parts[k].partition == partition {
+	for k := range m.partitions {
+		if m.partitions[k].partition == partition {
 			return true
 		}
 	}
@@ -189,19 +190,19 @@ func (m *message) includesPartition(partition kafka.PartitionID) bool {
 
 // onConsumerFetchWait responds to a delayed consumer fetch once fetch.max.wait.ms has elapsed.
 func (s *servers) onConsumerFetchWait(now sim.Time, i memberID, b nodeID) {
-	src := &s.cluster.consumers.members[i].fetchSources[b]
+	src := &s.cluster.consumers.members[i].fetchStateByBroker[b]
 	src.hasTimer = false
-	if src.parkedFetch == noMessage {
+	if src.delayedFetchRequest == noMessage {
 		return
 	}
-	m := &s.net.messages[src.parkedFetch]
+	m := &s.net.messages[src.delayedFetchRequest]
 	if m.deadline > now {
 		src.hasTimer = true
 		s.engine.Schedule(m.deadline, evConsumerFetchWait, m.from, int64(b))
 		return
 	}
-	id := src.parkedFetch
-	src.parkedFetch = noMessage
+	id := src.delayedFetchRequest
+	src.delayedFetchRequest = noMessage
 	s.respondToConsumerFetch(now, id)
 }
 
@@ -209,25 +210,26 @@ func (s *servers) onConsumerFetchWait(now sim.Time, i memberID, b nodeID) {
 func (s *servers) respondToConsumerFetch(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
 	member := &s.cluster.consumers.members[s.memberOf(m.from)]
-	config, client := &member.config.Config, s.cluster.quotas.groups[member.group]
-	bytes := 60 + 40*int64(len(m.parts))
-	src := &member.fetchSources[m.to]
-	s.sessionRanks.sort(m.parts, src.sessionOrder, len(s.topology.partitions))
-	records, partialBytes, full := s.fillFetchResponse(m, config, min(int64(config.FetchMaxBytes), client.FetchLimit()-bytes))
+	config, client := &member.config.Config, s.cluster.quotas.groups[member.groupIndex]
+	bytes := 60 + 40*int64(len(m.partitions))
+	src := &member.fetchStateByBroker[m.to]
+	s.sessionRanks.sort(m.partitions, src.sessionPartitionOrder, len(s.topology.partitions))
+	records, partialBytes, full := s.fillFetchResponse(m, config, min(int64(config.FetchMaxBytes), client.MaxFetchResponseBytes()-bytes))
 	ready := now
 	if client != nil && s.cluster.throttleFetch(now, client, m, records+partialBytes) {
 		records = 0
 	}
-	// The session order matters only once a response has run out of room for a partition.
-	if full || len(src.sessionOrder) > 0 {
-		for k := range m.parts {
-			s.consumerOrder.add(m.parts[k].partition, m.parts[k].endEntry > m.parts[k].firstEntry)
+	// The order of partitions in the fetch session matters only after a response has run out of
+	// room for a partition.
+	if full || len(src.sessionPartitionOrder) > 0 {
+		for k := range m.partitions {
+			s.consumerFetchOrder.add(m.partitions[k].partition, m.partitions[k].endEntryIndex > m.partitions[k].firstEntryIndex)
 		}
-		src.sessionOrder = s.consumerOrder.finish(src.sessionOrder)
+		src.sessionPartitionOrder = s.consumerFetchOrder.finish(src.sessionPartitionOrder)
 	}
-	for k := range m.parts {
-		if p := &m.parts[k]; p.endEntry > p.firstEntry {
-			ready = max(ready, s.readBatches(now, &s.cluster.replicas[s.cluster.replicaOn(p.partition, int(m.to))], m.entries[p.firstEntry:p.endEntry]))
+	for k := range m.partitions {
+		if p := &m.partitions[k]; p.endEntryIndex > p.firstEntryIndex {
+			ready = max(ready, s.readBatches(now, &s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(m.to))], m.logEntries[p.firstEntryIndex:p.endEntryIndex]))
 		}
 	}
 	s.net.reply(id, msgConsumerFetchReply, bytes+records, ready)
@@ -241,40 +243,41 @@ func (s *servers) respondToConsumerFetch(now sim.Time, id msgID) {
 // use up the room of later partitions (ReplicaManager.readFromLog). full reports whether a
 // partition with readable records got none.
 func (s *servers) fillFetchResponse(m *message, config *scenario.ConsumerConfig, limit int64) (total, partialBytes int64, full bool) {
-	m.entries = m.entries[:0]
-	for k := range m.parts {
-		p := &m.parts[k]
-		p.firstEntry = int32(len(m.entries))
-		p.endEntry = p.firstEntry
-		if p.errorCode != fetchOK || p.to == 1 {
+	m.logEntries = m.logEntries[:0]
+	for k := range m.partitions {
+		p := &m.partitions[k]
+		p.firstEntryIndex = int32(len(m.logEntries))
+		p.endEntryIndex = p.firstEntryIndex
+		if p.errorCode != fetchOK || p.toOffset == 1 {
 			continue
 		}
 		rep := s.leaderForFetch(p, int(m.to)) // leadership may have moved while the fetch was delayed
 		if rep == nil {
 			continue
 		}
-		if p.from < rep.log.start { // retention deleted the offset while the fetch was delayed
-			p.errorCode, p.to, p.hw = fetchOutOfRange, rep.log.end, rep.log.start
+		if p.fromOffset < rep.log.startOffset { // retention deleted the offset while the fetch was delayed
+			p.errorCode, p.toOffset, p.highWatermark = fetchOutOfRange, rep.log.endOffset, rep.log.startOffset
 			continue
 		}
-		p.hw = rep.leaderState.HW
-		p.position = rep.log.positionOf(p.from, p.position)
-		end := s.cluster.readableEnd(rep, config)
-		if p.from >= end {
+		p.highWatermark = rep.leaderState.HW
+		p.logPosition = rep.log.positionOf(p.fromOffset, p.logPosition)
+		end := s.cluster.readableEndOffset(rep, config)
+		if p.fromOffset >= end {
 			continue
 		}
 		bytes, left := s.fillPartitionData(m, p, rep, end, int64(config.PartitionFetchMax), limit-total-partialBytes, total == 0)
 		partialBytes, total = partialBytes+max(0, min(left, limit-total-bytes-partialBytes)), total+bytes
-		p.endEntry, full = int32(len(m.entries)), full || bytes == 0
+		p.endEntryIndex, full = int32(len(m.logEntries)), full || bytes == 0
 	}
 	return total, partialBytes, full
 }
 
-// fillPartitionData adds one partition's batches below end to a response. It adds up to limit bytes
-// but at least one batch, provided that the response has room; the first batch of a response always
-// fits. If the next batch does not fit, left is the unused part of limit.
+// fillPartitionData adds one partition's batches below offset end to a fetch response. limit is the
+// byte limit for the partition, and room is the space left in the response. The partition's first
+// batch may exceed limit, and the first batch of a response may exceed room too. If a later batch
+// does not fit, left is the unused part of limit.
 func (s *servers) fillPartitionData(m *message, p *partitionData, rep *replica, end kafka.Offset, limit, room int64, isFirst bool) (bytes, left int64) {
-	for at := p.position; at < rep.log.endPosition() && rep.log.entryAt(at).baseOffset < end; at++ {
+	for at := p.logPosition; at < rep.log.endPosition() && rep.log.entryAt(at).baseOffset < end; at++ {
 		e := rep.log.entryAt(at)
 		size := int64(s.cluster.batches[e.batch].bytes)
 		if bytes > 0 && bytes+size > min(limit, room) {
@@ -284,8 +287,8 @@ func (s *servers) fillPartitionData(m *message, p *partitionData, rep *replica, 
 			break
 		}
 		bytes += size
-		m.entries = append(m.entries, *e)
-		p.to = rep.log.offsetAfter(at)
+		m.logEntries = append(m.logEntries, *e)
+		p.toOffset = rep.log.offsetAfter(at)
 	}
 	return bytes, 0
 }
@@ -296,10 +299,10 @@ func (s *servers) fillPartitionData(m *message, p *partitionData, rep *replica, 
 // at the same pace.
 func (s *servers) readBatches(now sim.Time, rep *replica, batches []logEntry) sim.Time {
 	b, log, uncachedBytes := int(rep.broker), &rep.log, int64(0)
-	for i := 0; i < len(batches) && !s.net.machines.IsCached(b, batches[i].diskPosition); i++ {
-		if at := batches[i].diskPosition; at > log.lastDiskRead || at < log.lastDiskRead-s.net.machines.PageCacheSize(b) {
+	for i := 0; i < len(batches) && !s.net.machines.IsInPageCache(b, batches[i].diskBytePosition); i++ {
+		if at := batches[i].diskBytePosition; at > log.lastDiskReadPosition || at < log.lastDiskReadPosition-s.net.machines.PageCacheSize(b) {
 			uncachedBytes += int64(s.cluster.batches[batches[i].batch].bytes)
-			log.lastDiskRead = at
+			log.lastDiskReadPosition = at
 		}
 	}
 	if uncachedBytes == 0 {
@@ -311,11 +314,11 @@ func (s *servers) readBatches(now sim.Time, rep *replica, batches []logEntry) si
 // dropDelayedConsumerFetches frees the delayed consumer fetches of a dead broker and resets its
 // quota usage.
 func (s *servers) dropDelayedConsumerFetches(b nodeID) {
-	s.cluster.quotas.registry.ResetBroker(int(b))
+	s.cluster.quotas.manager.ResetBroker(int(b))
 	for i := range s.cluster.consumers.members {
-		if src := &s.cluster.consumers.members[i].fetchSources[b]; src.parkedFetch != noMessage {
-			s.net.freeMessage(src.parkedFetch)
-			src.parkedFetch = noMessage
+		if src := &s.cluster.consumers.members[i].fetchStateByBroker[b]; src.delayedFetchRequest != noMessage {
+			s.net.freeMessage(src.delayedFetchRequest)
+			src.delayedFetchRequest = noMessage
 		}
 	}
 }
@@ -325,32 +328,32 @@ func (s *servers) dropDelayedConsumerFetches(b nodeID) {
 // symbolic position and carries the high watermark (Partition.fetchOffsetForTimestamp,
 // ReplicaManager.fetchOffset).
 func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
-	timestamp := sim.Time(p.position)
+	timestamp := sim.Time(p.logPosition)
 	n := len(rep.log.entries)
-	if p.from == positionLookback && n > 0 {
+	if p.fromOffset == positionAtAgeBeforeNewest && n > 0 {
 		newest := s.cluster.batches[rep.log.entries[n-1].batch].lastRecord
-		timestamp = s.cluster.records[newest].createdAt.Add(-time.Duration(p.position))
+		timestamp = s.cluster.records[newest].createdAt.Add(-time.Duration(p.logPosition))
 	}
-	p.to, p.hw = 1, rep.leaderState.HW
+	p.toOffset, p.highWatermark = 1, rep.leaderState.HW
 	for k := range rep.log.entries {
 		e := &rep.log.entries[k]
 		b := &s.cluster.batches[e.batch]
 		if e.baseOffset >= rep.leaderState.HW {
 			break
 		}
-		if b.firstAppendAt < timestamp { // appended earlier, so all its records are older
+		if b.firstAppendAt < timestamp { // the batch was appended before the timestamp, so all its records are too old
 			continue
 		}
 		offset := e.baseOffset
-		for r := b.firstRecord; r >= 0; r = s.cluster.records[r].next {
+		for r := b.firstRecord; r >= 0; r = s.cluster.records[r].nextInBatch {
 			if s.cluster.records[r].createdAt >= timestamp {
-				p.from = offset
+				p.fromOffset = offset
 				return
 			}
 			offset++
 		}
 	}
-	if rep.leaderState.HW < rep.leaderState.EpochStart {
-		p.errorCode, p.to = fetchUnknownEpoch, 0 // OFFSET_NOT_AVAILABLE, which the client retries
+	if rep.leaderState.HW < rep.leaderState.EpochStartOffset {
+		p.errorCode, p.toOffset = fetchUnknownEpoch, 0 // OFFSET_NOT_AVAILABLE, which the client retries
 	}
 }

@@ -14,36 +14,38 @@ import (
 //
 // Clients also rotate their own lists, but a broker follows a client's order only in the full
 // request that opens a session, so that rotation is not simulated.
-type sessionOrder[T any] struct{ waiting, served []T }
+type sessionOrder[T any] struct{ withoutRecords, withRecords []T }
 
 // add appends the session's next partition. served reports whether the response contains records
 // for it.
 func (o *sessionOrder[T]) add(partition T, served bool) {
 	if served {
-		o.served = append(o.served, partition)
+		o.withRecords = append(o.withRecords, partition)
 	} else {
-		o.waiting = append(o.waiting, partition)
+		o.withoutRecords = append(o.withoutRecords, partition)
 	}
 }
 
-// finish returns the new order, reusing the memory of the old one, and resets o.
+// finish returns the new order of the fetch session's partitions and resets o. It reuses the memory
+// of old.
 func (o *sessionOrder[T]) finish(old []T) []T {
-	order := append(append(old[:0], o.waiting...), o.served...)
-	o.waiting, o.served = o.waiting[:0], o.served[:0]
+	order := append(append(old[:0], o.withoutRecords...), o.withRecords...)
+	o.withoutRecords, o.withRecords = o.withoutRecords[:0], o.withRecords[:0]
 	return order
 }
 
-// sessionRanks is scratch space for sorting, indexed by partition. It is all zero between uses.
-type sessionRanks []int32
+// fetchSessionRanks is scratch space that holds each partition's position in a fetch session while
+// a request is sorted. It is all zero between uses.
+type fetchSessionRanks []int32
 
 // sort puts the partitions of a consumer's fetch into session order. Partitions that are new to the
 // session go to the end. total is the number of partitions in the cluster.
-func (r *sessionRanks) sort(parts []partitionData, order []kafka.PartitionID, total int) {
+func (r *fetchSessionRanks) sort(parts []partitionData, order []kafka.PartitionID, total int) {
 	if len(order) == 0 {
 		return
 	}
 	if *r == nil {
-		*r = make(sessionRanks, total)
+		*r = make(fetchSessionRanks, total)
 	}
 	rank := *r
 	for k, p := range order {

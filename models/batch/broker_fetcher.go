@@ -11,7 +11,7 @@ import (
 // fetcherOf returns the fetcher thread with which a follower broker replicates partition p from a
 // leader broker (AbstractFetcherManager.getFetcherId).
 func (s *servers) fetcherOf(follower, leader nodeID, p kafka.PartitionID) fetcherID {
-	return s.fetcherBetween(follower, leader, s.cluster.fetcherNumbers[p])
+	return s.fetcherBetween(follower, leader, s.cluster.fetcherThreadByPartition[p])
 }
 
 // fetcherBetween returns the fetcher thread with the given number among those that a follower
@@ -46,7 +46,7 @@ func (s *servers) onFetcherSocketTimeout(now sim.Time, f fetcherID) {
 func (s *servers) fetchRequestTimeout(thread *fetcher) time.Duration {
 	timeout := s.topology.cluster.Config.ReplicaSocketTimeout
 	if !thread.sessionEstablished && !s.net.canReach(thread.follower, thread.leader) {
-		timeout = min(timeout, s.net.netStreams[thread.follower].UniformDuration(connectionSetupTimeout*8/10, connectionSetupTimeout*12/10))
+		timeout = min(timeout, s.net.latencyRNGs[thread.follower].UniformDuration(connectionSetupTimeout*8/10, connectionSetupTimeout*12/10))
 	}
 	return timeout
 }
@@ -59,7 +59,7 @@ func (s *servers) backOffReplica(now sim.Time, r replicaID) {
 	rep.backoffGeneration++
 	s.net.fetchers[rep.fetcher].backoffCount++
 	s.includeInNextFetch(r)
-	s.engine.Schedule(now.Add(s.topology.cluster.Config.ReplicaFetchBackoff), evReplicaRetry, sim.Entity(r), int64(rep.backoffGeneration))
+	s.engine.Schedule(now.Add(s.topology.cluster.Config.ReplicaFetchBackoff), evReplicaBackoffEnd, sim.Entity(r), int64(rep.backoffGeneration))
 }
 
 // isBackingOff reports whether a follower is left out of fetch requests after an error.
@@ -97,12 +97,13 @@ func (s *servers) addToFetcher(now sim.Time, r replicaID, source nodeID) {
 	rep.sourceBroker = source
 	rep.fetcher = s.fetcherOf(rep.broker, source, rep.partition)
 	f := &s.net.fetchers[rep.fetcher]
-	rep.fetcherSlot = int32(len(f.replicas))
+	rep.indexInFetcher = int32(len(f.replicas))
 	f.replicas = append(f.replicas, r)
-	f.outOfISRCount++ // assumed until the leader next checks the ISR
+	f.outOfISRCount++ // the replica counts as outside the ISR until the leader next checks
 	s.includeInNextFetch(r)
-	// Fetch only after all changes of this instant, because partitions are added and removed
-	// together (ReplicaManager.applyLocalFollowersDelta).
+	// Start fetching only after all partition changes at this simulated time have been applied.
+	// Kafka adds and removes a fetcher's partitions together
+	// (ReplicaManager.applyLocalFollowersDelta).
 	s.engine.Schedule(now, evReplicaFetch, sim.Entity(rep.fetcher), 0)
 }
 
@@ -116,7 +117,7 @@ func (s *servers) closeFetchSession(thread *fetcher) {
 		thread.delayedFetch = noMessage
 	}
 	for _, r := range thread.updatedReplicas {
-		s.cluster.replicas[r].hasUpdate = false
+		s.cluster.replicas[r].hasUpdateToFetch = false
 	}
 	thread.updatedReplicas = thread.updatedReplicas[:0]
 	thread.replicasToRequest = thread.replicasToRequest[:0]
@@ -129,9 +130,9 @@ func (s *servers) removeFromFetcher(now sim.Time, r replicaID) {
 		return
 	}
 	f := &s.net.fetchers[rep.fetcher]
-	f.replicas = slices.Delete(f.replicas, int(rep.fetcherSlot), int(rep.fetcherSlot)+1)
-	for _, other := range f.replicas[rep.fetcherSlot:] {
-		s.cluster.replicas[other].fetcherSlot--
+	f.replicas = slices.Delete(f.replicas, int(rep.indexInFetcher), int(rep.indexInFetcher)+1)
+	for _, other := range f.replicas[rep.indexInFetcher:] {
+		s.cluster.replicas[other].indexInFetcher--
 	}
 	if rep.isBackingOff() {
 		f.backoffCount--
@@ -139,11 +140,11 @@ func (s *servers) removeFromFetcher(now sim.Time, r replicaID) {
 	if len(f.replicas) == 0 {
 		s.engine.Schedule(now, evReplicaFetch, sim.Entity(rep.fetcher), 0) // shuts the thread down unless it gets another replica first
 	}
-	if rep.hasUpdate {
+	if rep.hasUpdateToFetch {
 		f.updatedReplicas = slices.DeleteFunc(f.updatedReplicas, func(id replicaID) bool { return id == r })
 	}
 	rep.fetcher, rep.sourceBroker = -1, -1
-	rep.hasUpdate, rep.inNextFetch, rep.inBackoff, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, false, false, false, false, false
+	rep.hasUpdateToFetch, rep.inNextFetch, rep.inBackoff, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, false, false, false, false, false
 	rep.caughtUp, rep.skippedByThrottle = false, false
 	rep.backoffGeneration++
 }

@@ -44,8 +44,8 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 		return
 	}
 	respondNow := false
-	for i := range m.parts {
-		if rejected := s.updateFollowerFetchState(now, thread, &s.net.messages[id].parts[i]); rejected {
+	for i := range m.partitions {
+		if rejected := s.updateFollowerFetchState(now, thread, &s.net.messages[id].partitions[i]); rejected {
 			respondNow = true
 		}
 	}
@@ -53,7 +53,7 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 	if !thread.sessionEstablished {
 		thread.responseAckDelay, thread.requestAckDelay = 0, 0
 	} else if thread.responseSentAt > 0 {
-		thread.responseAckDelay += (min(now.Sub(thread.responseSentAt), tcpDelayedAck) - thread.responseAckDelay) / tcpRTTSmoothing
+		thread.responseAckDelay += (min(now.Sub(thread.responseSentAt), tcpDelayedAck) - thread.responseAckDelay) / tcpRTTSmoothingDivisor
 	}
 	thread.lastFetchAt = now
 	thread.sessionEstablished = true
@@ -78,36 +78,36 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 // view of that follower. It reports whether the request must be answered immediately.
 func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *partitionData) bool {
 	follower := &s.cluster.replicas[p.replica]
-	follower.inFetchSession = false // set again below if the fetch is valid
-	r := s.cluster.replicaOn(p.partition, int(thread.leader))
+	follower.inFetchSession = false // set to true again below if the fetch is valid
+	r := s.cluster.replicaOnBroker(p.partition, int(thread.leader))
 	if p.errorCode = s.leadershipError(r, p.leaderEpoch); p.errorCode != fetchOK {
 		return true
 	}
 	rep := &s.cluster.replicas[r]
-	if s.cluster.partitionStateOn(thread.leader, p.partition).Absent.Has(follower.index) { // not an assigned replica (Partition.followerReplicaOrThrow)
+	if s.cluster.partitionStateOn(thread.leader, p.partition).AbsentReplicas.Has(follower.index) { // not an assigned replica (Partition.followerReplicaOrThrow)
 		p.errorCode = fetchUnknownEpoch
 		return true
 	}
-	verdict, d := rep.log.epochs.CheckFetch(p.lastEpoch, p.from, rep.log.start, rep.log.end)
+	verdict, d := rep.log.epochs.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
 	switch verdict {
 	case replication.FetchDiverges:
-		p.errorCode, p.lastEpoch, p.to = fetchDiverging, d.Epoch, d.End
-		p.position = rep.log.positionOf(max(d.End, rep.log.start), rep.log.endPosition())
+		p.errorCode, p.lastFetchedEpoch, p.toOffset = fetchDiverging, d.Epoch, d.EndOffset
+		p.logPosition = rep.log.positionOf(max(d.EndOffset, rep.log.startOffset), rep.log.endPosition())
 		return true
 	case replication.FetchOutOfRange:
-		rep.log.setOutOfRange(p)
+		rep.log.setOutOfRangeError(p)
 		return true
 	case replication.FetchInRange:
 	}
-	follower.inFetchSession, follower.caughtUp = true, follower.caughtUp || p.from >= rep.hw
+	follower.inFetchSession, follower.caughtUp = true, follower.caughtUp || p.fromOffset >= rep.highWatermark
 	followerState := &rep.leaderState.Followers[follower.index]
 	isFirstFetch := followerState.LogEnd == replication.UnknownOffset
 	before := followerState.LogEnd
-	followerState.OnFetch(now, p.from, rep.log.end, s.followerBrokerEpoch(thread))
-	if p.from < rep.log.end || rep.hw > follower.hw {
+	followerState.OnFetch(now, p.fromOffset, rep.log.endOffset, s.followerBrokerEpoch(thread))
+	if p.fromOffset < rep.log.endOffset || rep.highWatermark > follower.highWatermark {
 		s.markReplicaUpdated(p.replica)
 	}
-	if before != p.from || isFirstFetch {
+	if before != p.fromOffset || isFirstFetch {
 		s.maybeExpandISR(now, r, follower.index)
 		s.advanceHighWatermark(now, r)
 	}
@@ -126,24 +126,24 @@ func (s *servers) hasMinFetchBytes(f fetcherID) bool {
 			break
 		}
 		rep := &s.cluster.replicas[id]
-		if !rep.hasUpdate || rep.fetcher != f {
+		if !rep.hasUpdateToFetch || rep.fetcher != f {
 			continue
 		}
 		if leader := s.leaderReplica(thread, rep); leader != nil && rep.inFetchSession && !s.shouldLeaderThrottle(s.engine.Now(), leader, rep) {
 			followerEnd := leader.leaderState.Followers[rep.index].LogEnd
-			missing -= s.bytesFrom(leader, followerEnd, rep.log.endPosition(), min(missing, int64(config.ReplicaFetchMaxBytes)))
+			missing -= s.logBytesFromOffset(leader, followerEnd, rep.log.endPosition(), min(missing, int64(config.ReplicaFetchMaxBytes)))
 		}
 	}
 	return missing <= 0
 }
 
-// bytesFrom returns the number of bytes in a leader's log from an offset onward, capped at limit.
+// logBytesFromOffset returns the number of bytes in a leader's log from an offset onward, capped at limit.
 // hint is the likely log position of that offset.
-func (s *servers) bytesFrom(leader *replica, from kafka.Offset, hint, limit int64) int64 {
-	if from == replication.UnknownOffset || from >= leader.log.end {
+func (s *servers) logBytesFromOffset(leader *replica, from kafka.Offset, hint, limit int64) int64 {
+	if from == replication.UnknownOffset || from >= leader.log.endOffset {
 		return 0
 	}
-	if from < leader.log.start {
+	if from < leader.log.startOffset {
 		return limit // the offset was deleted, and the error completes the fetch immediately
 	}
 	bytes := int64(0)
@@ -156,7 +156,7 @@ func (s *servers) bytesFrom(leader *replica, from kafka.Offset, hint, limit int6
 // leaderReplica returns the replica that a follower fetches from, or nil if that broker does not
 // lead the partition in the follower's leader epoch.
 func (s *servers) leaderReplica(thread *fetcher, follower *replica) *replica {
-	r := s.cluster.replicaOn(follower.partition, int(thread.leader))
+	r := s.cluster.replicaOnBroker(follower.partition, int(thread.leader))
 	if r < 0 {
 		return nil
 	}
@@ -173,52 +173,52 @@ func (s *servers) respondToReplicaFetch(now sim.Time, f fetcherID, id msgID) {
 	thread := &s.net.fetchers[f]
 	m := &s.net.messages[id]
 	config := &s.topology.cluster.Config
-	kept := m.parts[:0]
-	for i := range m.parts {
-		if m.parts[i].errorCode != fetchOK {
-			kept = append(kept, m.parts[i])
+	kept := m.partitions[:0]
+	for i := range m.partitions {
+		if m.partitions[i].errorCode != fetchOK {
+			kept = append(kept, m.partitions[i])
 		}
 	}
-	m.parts = kept
-	m.entries = m.entries[:0]
+	m.partitions = kept
+	m.logEntries = m.logEntries[:0]
 	room := int64(config.ReplicaFetchResponseMax)
 	total, throttled, ready := int64(0), int64(0), now
-	for _, fid := range thread.updatedReplicas {
-		rep := &s.cluster.replicas[fid]
-		if rep.fetcher != f || !rep.hasUpdate {
+	for _, followerID := range thread.updatedReplicas {
+		rep := &s.cluster.replicas[followerID]
+		if rep.fetcher != f || !rep.hasUpdateToFetch {
 			continue
 		}
 		leader := s.leaderReplica(thread, rep)
 		if leader == nil || !rep.inFetchSession {
-			rep.hasUpdate = false
+			rep.hasUpdateToFetch = false
 			continue
 		}
 		followerState := &leader.leaderState.Followers[rep.index]
 		if followerState.LogEnd == replication.UnknownOffset {
-			rep.hasUpdate = false
+			rep.hasUpdateToFetch = false
 			continue
 		}
-		if followerState.LogEnd < leader.log.start {
-			rep.hasUpdate = false
-			m.parts = append(m.parts, partitionData{partition: leader.partition, replica: fid, leaderEpoch: leader.leaderEpoch, from: followerState.LogEnd})
-			leader.log.setOutOfRange(&m.parts[len(m.parts)-1])
+		if followerState.LogEnd < leader.log.startOffset {
+			rep.hasUpdateToFetch = false
+			m.partitions = append(m.partitions, partitionData{partition: leader.partition, replica: followerID, leaderEpoch: leader.leaderEpoch, fromOffset: followerState.LogEnd})
+			leader.log.setOutOfRangeError(&m.partitions[len(m.partitions)-1])
 			continue
 		}
-		n := s.addBatchesToResponse(m, fid, leader, followerState.LogEnd, s.partitionFetchLimit(now, leader, rep, room-total))
+		n := s.addBatchesToResponse(m, followerID, leader, followerState.LogEnd, s.partitionFetchLimit(now, leader, rep, room-total))
 		total += n
 		throttled += n * int64(leader.throttleFlags&throttledLeader)
-		ready = max(ready, s.readBatches(now, leader, m.entries[m.parts[len(m.parts)-1].firstEntry:]))
-		if m.parts[len(m.parts)-1].to == leader.log.end {
-			rep.hasUpdate = false
+		ready = max(ready, s.readBatches(now, leader, m.logEntries[m.partitions[len(m.partitions)-1].firstEntryIndex:]))
+		if m.partitions[len(m.partitions)-1].toOffset == leader.log.endOffset {
+			rep.hasUpdateToFetch = false
 		} else {
-			s.followerOrder.add(fid, n > 0)
+			s.followerFetchOrder.add(followerID, n > 0)
 		}
 	}
-	thread.updatedReplicas = s.followerOrder.finish(thread.updatedReplicas)
+	thread.updatedReplicas = s.followerFetchOrder.finish(thread.updatedReplicas)
 	if throttled > 0 {
-		s.throttles[thread.leader].sent.Record(now, throttled)
+		s.throttles[thread.leader].leaderTraffic.RecordBytes(now, throttled)
 	}
-	bytes := 80 + 32*int64(len(m.parts)) + total
+	bytes := 80 + 32*int64(len(m.partitions)) + total
 	s.net.reply(id, msgReplicaFetchReply, bytes, ready)
 }
 
@@ -231,24 +231,24 @@ func (s *servers) partitionFetchLimit(now sim.Time, leader, follower *replica, r
 	return min(int64(s.topology.cluster.Config.ReplicaFetchMaxBytes), room)
 }
 
-// setOutOfRange fills p with an OFFSET_OUT_OF_RANGE error, the start and end offsets of the log,
+// setOutOfRangeError fills p with an OFFSET_OUT_OF_RANGE error, the start and end offsets of the log,
 // and the log position at which the follower should continue.
-func (l *replicaLog) setOutOfRange(p *partitionData) {
-	p.errorCode, p.logStart, p.to, p.position = fetchOutOfRange, l.start, l.end, l.firstPosition
-	if p.from > l.end {
-		p.position = l.endPosition()
+func (l *replicaLog) setOutOfRangeError(p *partitionData) {
+	p.errorCode, p.logStart, p.toOffset, p.logPosition = fetchOutOfRange, l.startOffset, l.endOffset, l.firstPosition
+	if p.fromOffset > l.endOffset {
+		p.logPosition = l.endPosition()
 	}
 }
 
 // addBatchesToResponse adds whole batches of one partition to a fetch response and returns their
 // size. It adds at least one batch if limit is positive.
-func (s *servers) addBatchesToResponse(m *message, fid replicaID, leader *replica, from kafka.Offset, limit int64) int64 {
+func (s *servers) addBatchesToResponse(m *message, followerID replicaID, leader *replica, from kafka.Offset, limit int64) int64 {
 	log := &leader.log
 	p := partitionData{
-		partition: leader.partition, replica: fid, from: from, to: from, hw: leader.leaderState.HW,
-		leaderEpoch: leader.leaderEpoch, firstEntry: int32(len(m.entries)), logStart: log.start,
+		partition: leader.partition, replica: followerID, fromOffset: from, toOffset: from, highWatermark: leader.leaderState.HW,
+		leaderEpoch: leader.leaderEpoch, firstEntryIndex: int32(len(m.logEntries)), logStart: log.startOffset,
 	}
-	hint := s.cluster.replicas[fid].log.endPosition()
+	hint := s.cluster.replicas[followerID].log.endPosition()
 	bytes := int64(0)
 	for at := log.positionOf(from, hint); at < log.endPosition() && limit > 0; at++ {
 		e := log.entryAt(at)
@@ -257,12 +257,12 @@ func (s *servers) addBatchesToResponse(m *message, fid replicaID, leader *replic
 			break
 		}
 		bytes += size
-		m.entries = append(m.entries, *e)
-		p.to = log.offsetAfter(at)
+		m.logEntries = append(m.logEntries, *e)
+		p.toOffset = log.offsetAfter(at)
 	}
-	p.position = log.positionOf(from, hint)
-	p.endEntry = int32(len(m.entries))
-	m.parts = append(m.parts, p)
+	p.logPosition = log.positionOf(from, hint)
+	p.endEntryIndex = int32(len(m.logEntries))
+	m.partitions = append(m.partitions, p)
 	return bytes
 }
 
@@ -301,8 +301,8 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 	}
 	thread.inFlight = false
 	done := now
-	for i := range m.parts {
-		p := &m.parts[i]
+	for i := range m.partitions {
+		p := &m.partitions[i]
 		rep := &s.cluster.replicas[p.replica]
 		if rep.fetcher != f || rep.leaderEpoch != p.leaderEpoch || rep.role != roleFollower {
 			continue
@@ -312,8 +312,8 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 			rep.recentlyBackedOff = false
 			done = max(done, s.appendAsFollower(now, p.replica, m, p))
 		case fetchDiverging:
-			truncateTo := rep.log.epochs.TruncationOffset(replication.Divergence{Epoch: p.lastEpoch, End: p.to}, rep.log.end)
-			s.truncateReplica(p.replica, truncateTo, p.position)
+			truncateTo := rep.log.epochs.TruncationOffset(replication.DivergingEpoch{Epoch: p.lastFetchedEpoch, EndOffset: p.toOffset}, rep.log.endOffset)
+			s.truncateReplica(p.replica, truncateTo, p.logPosition)
 			if rep.recentlyBackedOff {
 				s.backOffReplica(now, p.replica)
 			} else {
@@ -321,10 +321,10 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 			}
 		case fetchOutOfRange:
 			rep.recentlyBackedOff = false
-			s.onFollowerOutOfRange(p.replica, p.logStart, p.to, p.position)
+			s.onFollowerOutOfRange(p.replica, p.logStart, p.toOffset, p.logPosition)
 			s.includeInNextFetch(p.replica)
 		case fetchFencedEpoch:
-			s.removeFromFetcher(now, p.replica) // resumes when the new epoch arrives in the metadata
+			s.removeFromFetcher(now, p.replica) // fetching resumes when the new leader epoch arrives in the metadata
 		default:
 			s.backOffReplica(now, p.replica)
 		}
@@ -343,43 +343,44 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *partitionData) sim.Time {
 	rep := &s.cluster.replicas[r]
 	done := now
-	if rep.log.start == rep.log.end && p.firstEntry < p.endEntry && p.from == rep.log.end {
+	if rep.log.startOffset == rep.log.endOffset && p.firstEntryIndex < p.endEntryIndex && p.fromOffset == rep.log.endOffset {
 		// An empty log may start in the middle of one of the leader's batches. It is then restarted
 		// at that batch's base offset (Partition.appendRecordsToFollowerOrFutureReplica,
 		// truncateFullyAndStartAt).
-		p.from = min(p.from, m.entries[p.firstEntry].baseOffset)
-		rep.log.reset(p.from, p.position)
+		p.fromOffset = min(p.fromOffset, m.logEntries[p.firstEntryIndex].baseOffset)
+		rep.log.reset(p.fromOffset, p.logPosition)
 	}
-	if p.from == rep.log.end && (p.from == p.logStart || rep.log.start == rep.log.end) {
-		// The leader or the follower has deleted all earlier batches, so a divergence there could
-		// not have been detected. Adopt the leader's numbering of log positions.
-		rep.log.firstPosition += p.position - rep.log.endPosition()
+	if p.fromOffset == rep.log.endOffset && (p.fromOffset == p.logStart || rep.log.startOffset == rep.log.endOffset) {
+		// The leader or the follower has deleted all earlier batches, so a divergence among those
+		// batches could not have been detected. The follower adopts the leader's numbering of log
+		// positions.
+		rep.log.firstPosition += p.logPosition - rep.log.endPosition()
 	}
-	if p.from != rep.log.end || p.position != rep.log.endPosition() {
-		s.failInvariant("%s: broker %d, whose log ends at %d, was sent what follows %d", s.partitionName(rep.partition), rep.broker+1, rep.log.end, p.from)
+	if p.fromOffset != rep.log.endOffset || p.logPosition != rep.log.endPosition() {
+		s.failInvariant("%s: broker %d, whose log ends at %d, was sent what follows %d", s.partitionName(rep.partition), rep.broker+1, rep.log.endOffset, p.fromOffset)
 		return done
 	}
-	if p.firstEntry < p.endEntry {
+	if p.firstEntryIndex < p.endEntryIndex {
 		bytes := int64(0)
-		for _, e := range m.entries[p.firstEntry:p.endEntry] {
+		for _, e := range m.logEntries[p.firstEntryIndex:p.endEntryIndex] {
 			b := &s.cluster.batches[e.batch]
-			s.rollIfDue(now, rep, b)
+			s.rollSegmentIfDue(now, rep, b)
 			s.net.brokers[rep.broker].appendedBytes += int64(b.bytes)
 			rep.log.append(e.leaderEpoch, e.batch, b.recordCount, int64(b.bytes), s.net.brokers[rep.broker].appendedBytes)
 			bytes += int64(b.bytes)
 		}
-		s.recordFollowerAppend(now, rep, p.from)
-		if rep.caughtUp = rep.log.end >= p.hw; rep.throttleFlags&throttledFollower != 0 {
-			s.throttles[rep.broker].received.Record(now, bytes)
+		s.logFollowerAppend(now, rep, p.fromOffset)
+		if rep.caughtUp = rep.log.endOffset >= p.highWatermark; rep.throttleFlags&throttledFollower != 0 {
+			s.throttles[rep.broker].followerTraffic.RecordBytes(now, bytes)
 		}
 		if bytes > 0 {
-			done = s.net.machines.Append(int(rep.broker), now, bytes)
+			done = s.net.machines.AppendToPageCache(int(rep.broker), now, bytes)
 			done = s.flushIfDue(done, rep)
 			s.includeInNextFetch(r)
 		}
 	}
-	rep.hw = max(rep.log.start, min(rep.log.end, p.hw))
-	if p.logStart > rep.log.start {
+	rep.highWatermark = max(rep.log.startOffset, min(rep.log.endOffset, p.highWatermark))
+	if p.logStart > rep.log.startOffset {
 		s.advanceLogStart(rep, p.logStart)
 	}
 	return done

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Subtypes of msgGroup, stored in message.subtype.
+// Subtypes of msgGroupRequest, stored in message.subtype.
 const (
 	groupMembershipRequest uint8 = iota + 1
 	groupFindCoordinator
@@ -22,30 +22,30 @@ const (
 	groupRequestBytes         = 300
 	offsetRecordBytes         = 120
 	commitBatchBytes          = 70
-	coordinatorRetry          = 100 * time.Millisecond
+	coordinatorRetryBackoff   = 100 * time.Millisecond
 	offsetsLoadBytesPerSecond = 100e6 // rate at which a new coordinator reads its offsets partition
 	offsetsLoadFixedTime      = 5 * time.Millisecond
 )
 
-// newGroupCall allocates the payload for a group request and its response.
-func (s *servers) newGroupCall() groupCallID {
+// newGroupPayload allocates the payload for a group request and its response.
+func (s *servers) newGroupPayload() groupCallID {
 	c := &s.cluster.consumers
-	if n := len(c.freeCalls); n > 0 {
-		id := c.freeCalls[n-1]
-		c.freeCalls = c.freeCalls[:n-1]
+	if n := len(c.freeCallIDs); n > 0 {
+		id := c.freeCallIDs[n-1]
+		c.freeCallIDs = c.freeCallIDs[:n-1]
 		return id
 	}
-	c.calls = append(c.calls, groupCall{})
-	return groupCallID(len(c.calls) - 1)
+	c.coordinatorCalls = append(c.coordinatorCalls, coordinatorCall{})
+	return groupCallID(len(c.coordinatorCalls) - 1)
 }
 
-func (s *servers) freeGroupCall(id groupCallID) {
-	s.cluster.consumers.freeCalls = append(s.cluster.consumers.freeCalls, id)
+func (s *servers) freeGroupPayload(id groupCallID) {
+	s.cluster.consumers.freeCallIDs = append(s.cluster.consumers.freeCallIDs, id)
 }
 
 // freeGroupMessage frees a group message and its payload.
 func (s *servers) freeGroupMessage(id msgID) {
-	s.freeGroupCall(s.net.messages[id].call)
+	s.freeGroupPayload(s.net.messages[id].groupPayloadID)
 	s.net.freeMessage(id)
 }
 
@@ -53,14 +53,14 @@ func (s *servers) freeGroupMessage(id msgID) {
 func (s *servers) onGroupRequest(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
 	i := s.memberOf(m.from)
-	group := s.cluster.consumers.members[i].group
+	group := s.cluster.consumers.members[i].groupIndex
 	g := &s.cluster.consumers.groups[group]
 	if m.subtype == groupFindCoordinator {
 		m.coordinator = s.coordinatorFor(m.to, group)
 		s.net.reply(id, msgGroupReply, 100, now)
 		return
 	}
-	call := &s.cluster.consumers.calls[m.call]
+	call := &s.cluster.consumers.coordinatorCalls[m.groupPayloadID]
 	if g.coordinator != m.to {
 		call.response = notCoordinatorResponse(&call.request)
 		if call.request.Kind == groups.GroupHeartbeat && s.isStaleCoordinator(m.to, group) {
@@ -70,7 +70,7 @@ func (s *servers) onGroupRequest(now sim.Time, id msgID) {
 		return
 	}
 	g.pendingRequests = append(g.pendingRequests, id)
-	s.stepCoordinator(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+	s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		return machine.OnRequest(now, call.request, out)
 	})
 }
@@ -102,35 +102,35 @@ func (s *servers) coordinatorFor(b nodeID, group int) nodeID {
 // are not modeled: it rejects those requests.
 func (s *servers) isStaleCoordinator(b nodeID, group int) bool {
 	g := &s.cluster.consumers.groups[group]
-	r := s.cluster.replicaOn(g.offsetsPartition, int(b))
+	r := s.cluster.replicaOnBroker(g.offsetsPartition, int(b))
 	return g.coordinator >= 0 && g.coordinator != b && r >= 0 && s.cluster.replicas[r].role == roleLeader
 }
 
-// stepCoordinator passes an input to a group's coordinator state machine and applies the resulting
+// runCoordinatorStateMachine passes an input to a group's coordinator state machine and applies the resulting
 // effects.
-func (s *servers) stepCoordinator(now sim.Time, group int, input func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect) {
+func (s *servers) runCoordinatorStateMachine(now sim.Time, group int, input func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect) {
 	out := input(s.cluster.consumers.groups[group].stateMachine, s.cluster.consumers.effects[:0])
 	s.cluster.consumers.effects = nil // applying an effect may call this function recursively
 	rejectedVersion := int32(-1)
 	for k := range out {
 		e := &out[k]
 		switch e.Kind {
-		case groups.GroupRespond:
-			if e.Version == rejectedVersion {
+		case groups.SendGroupResponse:
+			if e.RecordVersion == rejectedVersion {
 				e.Response.Error = groups.CoordinatorNotAvailable
 			}
-			s.respondToGroupRequest(now, group, &e.Response, e.Version > 0)
-		case groups.GroupStore:
+			s.respondToGroupRequest(now, group, &e.Response, e.RecordVersion > 0)
+		case groups.StoreGroupRecord:
 			if !s.storeGroupMetadata(now, group, e) {
-				rejectedVersion = e.Version
+				rejectedVersion = e.RecordVersion
 			}
-		case groups.GroupWake:
+		case groups.ScheduleGroupTimer:
 			s.scheduleGroupTimer(group, e.Timer)
 		}
 	}
 	s.cluster.consumers.effects = out
 	s.cluster.countRebalances(now, group)
-	s.recordGroupState(now, group)
+	s.logGroupState(now, group)
 }
 
 // scheduleGroupTimer schedules a timer that a group's coordinator has requested.
@@ -143,7 +143,7 @@ func (s *servers) scheduleGroupTimer(group int, t groups.GroupTimer) {
 // coordinator's broker is paused.
 func (s *servers) onGroupTimer(now sim.Time, group int, timer int64) {
 	t := s.groupTimers[timer]
-	s.stepCoordinator(now, group, func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+	s.runCoordinatorStateMachine(now, group, func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		return g.OnTimer(now, t, out)
 	})
 }
@@ -154,7 +154,7 @@ func (s *servers) respondToGroupRequest(now sim.Time, group int, r *groups.Group
 	g := &s.cluster.consumers.groups[group]
 	for k, id := range g.pendingRequests {
 		m := &s.net.messages[id]
-		call := &s.cluster.consumers.calls[m.call]
+		call := &s.cluster.consumers.coordinatorCalls[m.groupPayloadID]
 		if call.request.Key.Member != r.Key.Member || call.request.Sequence != r.Sequence {
 			continue
 		}
@@ -175,16 +175,16 @@ func (s *servers) respondToGroupRequest(now sim.Time, group int, r *groups.Group
 // heartbeats fail after 5 s with COORDINATOR_NOT_AVAILABLE.
 func (s *servers) respondAfterPendingWrites(now sim.Time, g *groupState, id msgID) {
 	m := &s.net.messages[id]
-	m.parts = append(m.parts[:0], partitionData{partition: g.offsetsPartition})
-	s.awaitOffsetsReplication(now, s.cluster.replicaOn(g.offsetsPartition, int(m.to)), id)
+	m.partitions = append(m.partitions[:0], partitionData{partition: g.offsetsPartition})
+	s.awaitOffsetsReplication(now, s.cluster.replicaOnBroker(g.offsetsPartition, int(m.to)), id)
 }
 
 // sendDelayedGroupResponse sends a group response that was waiting for the offsets partition to be
 // replicated.
 func (s *servers) sendDelayedGroupResponse(id msgID, ready sim.Time) {
 	m := &s.net.messages[id]
-	if code := producer.ProduceError(m.parts[0].errorCode); code != producer.ProduceOK {
-		s.cluster.consumers.calls[m.call].response.Error = groupErrorForAppend(code)
+	if code := producer.ProduceError(m.partitions[0].errorCode); code != producer.ProduceOK {
+		s.cluster.consumers.coordinatorCalls[m.groupPayloadID].response.Error = groupErrorForAppend(code)
 	}
 	s.net.reply(id, msgGroupReply, groupRequestBytes, ready)
 }
@@ -192,11 +192,11 @@ func (s *servers) sendDelayedGroupResponse(id msgID, ready sim.Time) {
 // onCoordinatorElected makes the new leader of an offsets partition the coordinator of that
 // partition's groups, and starts loading the partition.
 func (s *servers) onCoordinatorElected(now sim.Time, rep *replica) {
-	if s.topology.offsetsTopic < 0 || s.topology.partitions[rep.partition].topic != s.topology.offsetsTopic {
+	if s.topology.offsetsTopicIndex < 0 || s.topology.partitions[rep.partition].topic != s.topology.offsetsTopicIndex {
 		return
 	}
 	if !s.net.isServing(rep.broker) {
-		return // still starting; onBrokerServing calls this again if the broker leads then
+		return // the broker is still starting; onBrokerServing repeats this call if the broker is still the leader
 	}
 	for k := range s.cluster.consumers.groups {
 		g := &s.cluster.consumers.groups[k]
@@ -205,41 +205,41 @@ func (s *servers) onCoordinatorElected(now sim.Time, rep *replica) {
 		}
 		if g.coordinator >= 0 {
 			g.stateMachine.Crash()
-			s.recordGroupState(now, k)
+			s.logGroupState(now, k)
 		}
 		s.failPendingGroupRequests(now, g, rep.broker)
 		g.coordinator = rep.broker
 		g.stateMachine.BeginLoad()
-		g.loadGeneration++
-		delay := offsetsLoadFixedTime + time.Duration(float64(rep.log.bytes)/offsetsLoadBytesPerSecond*float64(time.Second))
-		s.engine.Schedule(now.Add(delay), evGroupLoad, sim.Entity(k), g.loadGeneration)
+		g.coordinatorLoadID++
+		delay := offsetsLoadFixedTime + time.Duration(float64(rep.log.sizeBytes)/offsetsLoadBytesPerSecond*float64(time.Second))
+		s.engine.Schedule(now.Add(delay), evGroupLoaded, sim.Entity(k), g.coordinatorLoadID)
 	}
 }
 
-// onGroupLoad finishes loading a group's offsets partition and restores the committed offsets from
+// onGroupLoaded finishes loading a group's offsets partition and restores the committed offsets from
 // its log.
-func (s *servers) onGroupLoad(now sim.Time, group int, load int64) {
+func (s *servers) onGroupLoaded(now sim.Time, group int, load int64) {
 	g := &s.cluster.consumers.groups[group]
-	if g.loadGeneration != load || g.coordinator < 0 {
+	if g.coordinatorLoadID != load || g.coordinator < 0 {
 		return
 	}
-	r := s.cluster.replicaOn(g.offsetsPartition, int(g.coordinator))
+	r := s.cluster.replicaOnBroker(g.offsetsPartition, int(g.coordinator))
 	for k := range g.committedOffsets {
 		g.committedOffsets[k] = -1
 	}
 	log := &s.cluster.replicas[r].log
 	for _, e := range log.entries {
 		b := &s.cluster.batches[e.batch]
-		if b.commitIndex < 0 {
+		if b.offsetCommitIndex < 0 {
 			continue
 		}
-		if c := &s.cluster.consumers.commits[b.commitIndex]; int(c.group) == group {
+		if c := &s.cluster.consumers.offsetsTopicRecords[b.offsetCommitIndex]; int(c.groupIndex) == group {
 			for _, f := range c.offsets {
-				g.committedOffsets[f.flatPartition] = f.offset
+				g.committedOffsets[f.groupPartitionIndex] = f.offset
 			}
 		}
 	}
-	s.stepCoordinator(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+	s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		return machine.Load(now, out)
 	})
 }
@@ -247,7 +247,7 @@ func (s *servers) onGroupLoad(now sim.Time, group int, load int64) {
 // onCoordinatorResigned unloads the groups of an offsets partition whose broker has lost leadership
 // or died.
 func (s *servers) onCoordinatorResigned(now sim.Time, rep *replica) {
-	if s.topology.offsetsTopic < 0 || s.topology.partitions[rep.partition].topic != s.topology.offsetsTopic {
+	if s.topology.offsetsTopicIndex < 0 || s.topology.partitions[rep.partition].topic != s.topology.offsetsTopicIndex {
 		return
 	}
 	for k := range s.cluster.consumers.groups {
@@ -259,14 +259,14 @@ func (s *servers) onCoordinatorResigned(now sim.Time, rep *replica) {
 			s.failPendingGroupRequests(now, g, rep.broker)
 			continue
 		}
-		g.loadGeneration++
+		g.coordinatorLoadID++
 		if s.net.processes[rep.broker].up {
-			s.stepCoordinator(now, k, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+			s.runCoordinatorStateMachine(now, k, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 				return machine.Unload(out)
 			})
 		} else {
 			g.stateMachine.Crash()
-			s.recordGroupState(now, k)
+			s.logGroupState(now, k)
 		}
 		s.failPendingGroupRequests(now, g, rep.broker)
 		g.coordinator = -1
@@ -283,7 +283,7 @@ func (s *servers) failPendingGroupRequests(now sim.Time, g *groupState, b nodeID
 		case m.to != b:
 			others = append(others, id)
 		case s.net.processes[b].up:
-			call := &s.cluster.consumers.calls[m.call]
+			call := &s.cluster.consumers.coordinatorCalls[m.groupPayloadID]
 			call.response = notCoordinatorResponse(&call.request)
 			s.net.reply(id, msgGroupReply, 100, now)
 		default:
@@ -295,11 +295,11 @@ func (s *servers) failPendingGroupRequests(now sim.Time, g *groupState, b nodeID
 
 // appendToOffsetsTopic appends one record to replica r of a __consumer_offsets partition.
 func (s *servers) appendToOffsetsTopic(now sim.Time, r replicaID, content commitRecord, bytes int32) {
-	s.cluster.consumers.commits = append(s.cluster.consumers.commits, content)
+	s.cluster.consumers.offsetsTopicRecords = append(s.cluster.consumers.offsetsTopicRecords, content)
 	id := batchID(len(s.cluster.batches))
 	s.cluster.batches = append(s.cluster.batches, batchState{
 		firstRecord: -1, lastRecord: -1, recordCount: 1, bytes: bytes, producer: -1, partition: s.cluster.replicas[r].partition,
-		commitIndex: int32(len(s.cluster.consumers.commits) - 1), outcome: batchGroupRecord,
+		offsetCommitIndex: int32(len(s.cluster.consumers.offsetsTopicRecords) - 1), outcome: batchFromGroupCoordinator,
 	})
 	s.appendAsLeader(now, r, id)
 }
@@ -308,17 +308,17 @@ func (s *servers) appendToOffsetsTopic(now sim.Time, r replicaID, content commit
 // false if the partition cannot accept writes.
 func (s *servers) storeGroupMetadata(now sim.Time, group int, e *groups.GroupEffect) bool {
 	g := &s.cluster.consumers.groups[group]
-	r := s.cluster.replicaOn(g.offsetsPartition, int(g.coordinator))
+	r := s.cluster.replicaOnBroker(g.offsetsPartition, int(g.coordinator))
 	rep := &s.cluster.replicas[r]
 	if rep.role != roleLeader || !rep.leaderState.HasMinISR() {
-		s.onGroupMetadataStored(now, group, e.Version, groups.CoordinatorNotAvailable)
+		s.onGroupMetadataStored(now, group, e.RecordVersion, groups.CoordinatorNotAvailable)
 		return false
 	}
-	id := s.net.newMessage(msgGroupRecord, g.coordinator, g.coordinator)
+	id := s.net.newMessage(msgGroupMetadataWrite, g.coordinator, g.coordinator)
 	m := &s.net.messages[id]
-	m.group, m.groupVersion = int32(group), e.Version
-	m.parts = append(m.parts, partitionData{partition: g.offsetsPartition})
-	s.appendToOffsetsTopic(now, r, commitRecord{group: int32(group), version: e.Version}, commitBatchBytes+offsetRecordBytes*e.MemberCount)
+	m.group, m.groupMetadataVersion = int32(group), e.RecordVersion
+	m.partitions = append(m.partitions, partitionData{partition: g.offsetsPartition})
+	s.appendToOffsetsTopic(now, r, commitRecord{groupIndex: int32(group), groupMetadataVersion: e.RecordVersion}, commitBatchBytes+offsetRecordBytes*e.MemberCount)
 	s.awaitOffsetsReplication(now, r, id)
 	s.completeReplicaFetches(now)
 	return true
@@ -328,9 +328,9 @@ func (s *servers) storeGroupMetadata(now sim.Time, group int, e *groups.GroupEff
 // at most offsets.commit.timeout.ms.
 func (s *servers) awaitOffsetsReplication(now sim.Time, r replicaID, id msgID) {
 	rep := &s.cluster.replicas[r]
-	s.awaitHighWatermark(rep, id, 0, rep.log.end, true)
+	s.awaitHighWatermark(rep, id, 0, rep.log.endOffset, true)
 	m := &s.net.messages[id]
-	if m.pendingParts == 0 {
+	if m.pendingPartitionCount == 0 {
 		s.completeDelayedRequest(id, now)
 		return
 	}
@@ -340,7 +340,7 @@ func (s *servers) awaitOffsetsReplication(now sim.Time, r replicaID, id msgID) {
 
 // onGroupMetadataStored passes the result of writing a group metadata record to the coordinator.
 func (s *servers) onGroupMetadataStored(now sim.Time, group int, version int32, err groups.GroupError) {
-	s.stepCoordinator(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+	s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		return machine.OnStored(now, version, err, out)
 	})
 }
@@ -350,15 +350,15 @@ func (s *servers) onGroupMetadataStored(now sim.Time, group int, version int32, 
 func (s *servers) onOffsetCommit(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
 	i := s.memberOf(m.from)
-	group := s.cluster.consumers.members[i].group
+	group := s.cluster.consumers.members[i].groupIndex
 	g := &s.cluster.consumers.groups[group]
 	m.errorCode = uint8(groups.NoGroupError)
 	var err groups.GroupError
 	switch {
 	case g.coordinator == m.to:
-		request := s.cluster.consumers.calls[m.call].request
-		s.stepCoordinator(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
-			err, out = machine.OnCommit(now, request, out)
+		request := s.cluster.consumers.coordinatorCalls[m.groupPayloadID].request
+		s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+			err, out = machine.OnOffsetCommit(now, request, out)
 			return out
 		})
 	case !s.isStaleCoordinator(m.to, group):
@@ -367,7 +367,7 @@ func (s *servers) onOffsetCommit(now sim.Time, id msgID) {
 		return
 	}
 	m = &s.net.messages[id]
-	r := s.cluster.replicaOn(g.offsetsPartition, int(m.to))
+	r := s.cluster.replicaOnBroker(g.offsetsPartition, int(m.to))
 	rep := &s.cluster.replicas[r]
 	if err == groups.NoGroupError && !rep.leaderState.HasMinISR() {
 		err = groups.CoordinatorNotAvailable
@@ -377,36 +377,37 @@ func (s *servers) onOffsetCommit(now sim.Time, id msgID) {
 		s.completeOffsetsWrite(id, now)
 		return
 	}
-	s.keepCommitOrder(m)
-	content := commitRecord{group: int32(group), version: -1}
-	for k := range m.parts {
-		content.offsets = append(content.offsets, partitionOffset{m.parts[k].groupPartition, m.parts[k].from})
-		m.parts[k].partition = g.offsetsPartition
+	s.preserveOffsetCommitOrder(m)
+	content := commitRecord{groupIndex: int32(group), groupMetadataVersion: -1}
+	for k := range m.partitions {
+		content.offsets = append(content.offsets, partitionOffset{m.partitions[k].groupPartition, m.partitions[k].fromOffset})
+		m.partitions[k].partition = g.offsetsPartition
 	}
-	s.appendToOffsetsTopic(now, r, content, commitBatchBytes+offsetRecordBytes*int32(len(m.parts)))
+	s.appendToOffsetsTopic(now, r, content, commitBatchBytes+offsetRecordBytes*int32(len(m.partitions)))
 	s.awaitOffsetsReplication(now, r, id)
 	s.completeReplicaFetches(now)
 }
 
-// keepCommitOrder stops an OffsetCommit from undoing a later one of the same member. A broker handles the requests of a
-// connection in order, but the commits of a simulated Java consumer travel independently and can overtake each other.
-func (s *servers) keepCommitOrder(m *message) {
+// preserveOffsetCommitOrder prevents an older OffsetCommit from overwriting the offsets of a newer
+// commit by the same consumer. A real broker handles the requests of a connection in order. The
+// commits of a simulated Java consumer, however, travel independently and can overtake each other.
+func (s *servers) preserveOffsetCommitOrder(m *message) {
 	latest := &s.cluster.consumers.members[s.memberOf(m.from)].latestCommit
-	if m.requestNumber > latest.ticket {
-		latest.ticket, latest.parts = m.requestNumber, append(latest.parts[:0], m.parts...)
+	if m.requestNumber > latest.requestNumber {
+		latest.requestNumber, latest.partitions = m.requestNumber, append(latest.partitions[:0], m.partitions...)
 		return
 	}
-	for k := range m.parts {
-		if at := slices.IndexFunc(latest.parts, func(p partitionData) bool { return p.groupPartition == m.parts[k].groupPartition }); at >= 0 {
-			m.parts[k].from = latest.parts[at].from
+	for k := range m.partitions {
+		if at := slices.IndexFunc(latest.partitions, func(p partitionData) bool { return p.groupPartition == m.partitions[k].groupPartition }); at >= 0 {
+			m.partitions[k].fromOffset = latest.partitions[at].fromOffset
 		}
 	}
 }
 
 // An appendedCommit is an OffsetCommit that a coordinator has written to its log.
 type appendedCommit struct {
-	ticket int64
-	parts  []partitionData
+	requestNumber int64
+	partitions    []partitionData
 }
 
 // completeOffsetsWrite completes an OffsetCommit or the write of a group metadata record. Offsets
@@ -414,23 +415,23 @@ type appendedCommit struct {
 func (s *servers) completeOffsetsWrite(id msgID, ready sim.Time) {
 	m := &s.net.messages[id]
 	code := groups.GroupError(m.errorCode)
-	if len(m.parts) > 0 && m.parts[0].errorCode != uint8(producer.ProduceOK) {
-		code = groupErrorForAppend(producer.ProduceError(m.parts[0].errorCode))
+	if len(m.partitions) > 0 && m.partitions[0].errorCode != uint8(producer.ProduceOK) {
+		code = groupErrorForAppend(producer.ProduceError(m.partitions[0].errorCode))
 	}
-	if m.kind == msgGroupRecord {
-		group, version := int(m.group), m.groupVersion
+	if m.kind == msgGroupMetadataWrite {
+		group, version := int(m.group), m.groupMetadataVersion
 		s.net.freeMessage(id)
 		s.onGroupMetadataStored(ready, group, version, code)
 		return
 	}
 	m.errorCode = uint8(code)
-	s.recordCommit(ready, m, code)
-	if g := &s.cluster.consumers.groups[s.cluster.consumers.members[s.memberOf(m.from)].group]; code == groups.NoGroupError && g.coordinator == m.to {
-		for k := range m.parts {
-			g.committedOffsets[m.parts[k].groupPartition] = m.parts[k].from
+	s.logOffsetCommit(ready, m, code)
+	if g := &s.cluster.consumers.groups[s.cluster.consumers.members[s.memberOf(m.from)].groupIndex]; code == groups.NoGroupError && g.coordinator == m.to {
+		for k := range m.partitions {
+			g.committedOffsets[m.partitions[k].groupPartition] = m.partitions[k].fromOffset
 		}
 	}
-	s.net.reply(id, msgCommitReply, 100, ready)
+	s.net.reply(id, msgOffsetCommitReply, 100, ready)
 }
 
 // groupErrorForAppend maps a failed append to the error that the group coordinator returns
@@ -445,16 +446,16 @@ func groupErrorForAppend(e producer.ProduceError) groups.GroupError {
 // onOffsetFetch responds to an OffsetFetch request with the group's committed offsets.
 func (s *servers) onOffsetFetch(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
-	g := &s.cluster.consumers.groups[s.cluster.consumers.members[s.memberOf(m.from)].group]
+	g := &s.cluster.consumers.groups[s.cluster.consumers.members[s.memberOf(m.from)].groupIndex]
 	m.errorCode = uint8(groups.NoGroupError)
 	if g.coordinator != m.to || g.stateMachine.State() == groups.GroupDead {
 		m.errorCode = uint8(groups.NotCoordinator)
 	} else if s.hasUnstableOffsets(m) {
 		m.errorCode = uint8(groups.CoordinatorLoading) // stands in for UNSTABLE_OFFSET_COMMIT; clients retry both
 	} else {
-		for k := range m.parts {
-			m.parts[k].from = g.committedOffsets[m.parts[k].groupPartition]
+		for k := range m.partitions {
+			m.partitions[k].fromOffset = g.committedOffsets[m.partitions[k].groupPartition]
 		}
 	}
-	s.net.reply(id, msgOffsetsReply, 60+20*int64(len(m.parts)), now)
+	s.net.reply(id, msgOffsetFetchReply, 60+20*int64(len(m.partitions)), now)
 }

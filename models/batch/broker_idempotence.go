@@ -14,14 +14,14 @@ func lastSequence(first, count int32) int32 {
 // checkSequence runs the idempotence check on a batch and reports whether it should be appended. If
 // not, it sets the response code in p, and the original offset if the batch is a duplicate.
 func (rep *replica) checkSequence(p *partitionData, count int32) bool {
-	state := rep.producers.GetOrCreate(p.pid)
-	verdict, offset := state.Check(p.producerEpoch, p.sequence, lastSequence(p.sequence, count))
+	state := rep.producers.GetOrCreate(p.kafkaProducerID)
+	verdict, offset := state.CheckSequence(p.producerEpoch, p.sequence, lastSequence(p.sequence, count))
 	switch verdict {
 	case replication.DedupAppend:
-		state.Append(p.producerEpoch, p.sequence, lastSequence(p.sequence, count), rep.log.end)
+		state.AddBatch(p.producerEpoch, p.sequence, lastSequence(p.sequence, count), rep.log.endOffset)
 		return true
 	case replication.DedupDuplicate:
-		p.errorCode, p.from = uint8(producer.ProduceOK), offset
+		p.errorCode, p.fromOffset = uint8(producer.ProduceOK), offset
 	case replication.DedupOutOfOrder:
 		p.errorCode = uint8(producer.ProduceOutOfOrderSequence)
 	case replication.DedupFenced:
@@ -36,8 +36,8 @@ func (s *servers) rebuildProducerState(rep *replica) {
 	rep.producers.Clear()
 	s.rebuildOpenTransactions(rep)
 	for _, e := range rep.log.entries {
-		if b := &s.cluster.batches[e.batch]; b.outcome != batchGroupRecord && b.pid >= 0 {
-			rep.producers.GetOrCreate(b.pid).Append(b.producerEpoch, b.sequence, lastSequence(b.sequence, b.recordCount), e.baseOffset)
+		if b := &s.cluster.batches[e.batch]; b.outcome != batchFromGroupCoordinator && b.kafkaProducerID >= 0 {
+			rep.producers.GetOrCreate(b.kafkaProducerID).AddBatch(b.producerEpoch, b.sequence, lastSequence(b.sequence, b.recordCount), e.baseOffset)
 		}
 	}
 }
@@ -49,7 +49,7 @@ func (s *servers) rebuildOpenTransactions(rep *replica) {
 		return
 	}
 	t.leaderEpochs[rep.partition] = rep.leaderEpoch
-	t.openStarts[rep.partition] = t.openStarts[rep.partition][:0]
+	t.openTxnStartsByPartition[rep.partition] = t.openTxnStartsByPartition[rep.partition][:0]
 	for _, e := range rep.log.entries {
 		if b := &s.cluster.batches[e.batch]; t.containsBatch(b) {
 			t.addPartition(b.producer, rep.partition, e.baseOffset)

@@ -26,7 +26,7 @@ func TestStoppingBrokerResignsPartitionsOneAtATime(t *testing.T) {
 		s.runWithHooks(n, func(*world, *sim.Event) {}, func(w *world, e *sim.Event) {
 			leading, firstResigned := 0, -1
 			for p := range 12 {
-				if r := w.cluster.replicaOn(kafka.PartitionID(p), 0); w.cluster.replicas[r].role == roleLeader {
+				if r := w.cluster.replicaOnBroker(kafka.PartitionID(p), 0); w.cluster.replicas[r].role == roleLeader {
 					leading++
 				} else if firstResigned < 0 {
 					firstResigned = p
@@ -45,8 +45,9 @@ func TestStoppingBrokerResignsPartitionsOneAtATime(t *testing.T) {
 		if len(resignedAt) != 12 {
 			t.Fatalf("replication %d: %d partitions are given up, want 12", n, len(resignedAt))
 		}
-		// There are 62 steps of 0.6 ms each (for a startup time of 3 s) on nearly idle cores. On
-		// average, the first and last of the twelve partitions are 11/13 of the steps apart.
+		// The broker applies 62 leadership changes of 0.6 ms each (for a startup time of 3 s) on
+		// nearly idle cores. In a random order, the first and last of the topic's twelve partitions
+		// are on average 11/13 of the total time apart.
 		assertBetween(t, "ms from the first to the last", resignedAt[11].Sub(resignedAt[0]).Seconds()*1000, 15, 45)
 		firstPartitions[first] = true
 	}

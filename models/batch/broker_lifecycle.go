@@ -14,27 +14,27 @@ import (
 // the cluster (kafka.md A.10; server/.../BrokerLifecycleManager.java).
 func (s *servers) startBroker(now sim.Time, b nodeID) {
 	s.net.startProcess(b)
-	s.recordProcessEvent(now, b, eventlog.Started)
+	s.logProcessEvent(now, b, eventlog.Started)
 	br := &s.net.brokers[b]
 	inc := int64(s.net.processes[b].incarnation)
 	br.state = brokerStarting
 	br.epoch = kafka.NoBrokerEpoch
-	br.shutdownFileAtStart = br.shutdownFile // read once and sent with every registration (BrokerServer.startup)
+	br.shutdownFileAtStart = br.shutdownFile // the marker file is read once and sent with every registration (BrokerServer.startup)
 	br.logsLoaded, br.readyToUnfence, br.fenced, br.wantsShutdown = false, false, true, false
-	br.leaderChanges = leaderChangeQueue{lastMetadataBatch: -1, toLead: br.leaderChanges.toLead[:0], toResign: br.leaderChanges.toResign[:0], toFollow: br.leaderChanges.toFollow[:0], resigned: br.leaderChanges.resigned[:0]}
-	br.appliedOffset = -1
+	br.leaderChanges = leaderChangeQueue{lastMetadataBatch: -1, becomeLeaderChanges: br.leaderChanges.becomeLeaderChanges[:0], resignLeaderChanges: br.leaderChanges.resignLeaderChanges[:0], followerChanges: br.leaderChanges.followerChanges[:0], formerLeaderReplicas: br.leaderChanges.formerLeaderReplicas[:0]}
+	br.appliedMetadataOffset = -1
 	br.metadataApplyAt = now
 	br.metadataStalled, br.registrationFailed = false, false
 	br.heartbeatInFlight = false
-	br.controllers, br.channelFailed, br.heartbeatReconnectAt = [controllerChannelCount]nodeID{-1, -1}, [controllerChannelCount]bool{}, 0
+	br.knownControllerByChannel, br.controllerChannelFailed, br.heartbeatReconnectAt = [controllerChannelCount]nodeID{-1, -1}, [controllerChannelCount]bool{}, 0
 	br.nextHeartbeatAt, br.heartbeatQueued, br.metadataCaughtUp = sim.Never, false, false
 	br.heartbeatStartedAt = sim.Never
 	br.alterQueue.proposals, br.alterQueue.inFlight, br.alterQueue.sendScheduled = br.alterQueue.proposals[:0], false, false
-	br.timeouts, br.timeoutHead, br.nextTimeoutAt = br.timeouts[:0], 0, sim.Never
-	br.startup, br.startupProgress, br.milestonesReached, br.startupCheckedAt = s.drawBrokerStartup(b), 0, 0, now
+	br.produceTimeoutQueue, br.produceTimeoutHeadIndex, br.nextTimeoutAt = br.produceTimeoutQueue[:0], 0, sim.Never
+	br.startupSchedule, br.startupWorkDone, br.startupMilestonesReached, br.startupCheckedAt = s.drawBrokerStartup(b), 0, 0, now
 	s.net.machines.resetHeap(now, int(b))
 	if !s.isVoter(b) {
-		br.milestonesReached = 1
+		br.startupMilestonesReached = 1
 	}
 	s.engine.Schedule(now, evStartupStep, b, inc)
 	s.cluster.updateBrokerAvailability(now, b)
@@ -46,14 +46,14 @@ func (s *servers) isCurrentIncarnation(b nodeID, inc int64) bool {
 }
 
 // controllerFor returns the controller that a broker's channel sends to, or -1. The channel keeps
-// its controller until a request fails. It then uses the leader known to the broker's raft client,
-// which is the old one until a new one is elected. NodeToControllerRequestThread keeps an address
-// until a disconnect or NOT_CONTROLLER, so it keeps trying a lost host even after a replacement has
-// been elected.
+// its controller until a request fails. It then switches to the quorum leader known to the broker's
+// raft client, which remains the old leader until a new one is elected. Kafka's
+// NodeToControllerRequestThread keeps an address until a disconnect or NOT_CONTROLLER, so it keeps
+// trying a lost host even after a replacement has been elected.
 func (s *servers) controllerFor(b nodeID, channel int) nodeID {
-	c := &s.net.brokers[b].controllers[channel]
+	c := &s.net.brokers[b].knownControllerByChannel[channel]
 	if *c < 0 {
-		*c = s.cluster.controlPlane.active
+		*c = s.cluster.controlPlane.activeController
 	}
 	return *c
 }
@@ -62,17 +62,17 @@ func (s *servers) controllerFor(b nodeID, channel int) nodeID {
 // one.
 func (s *servers) refreshController(b nodeID, channel int) {
 	br := &s.net.brokers[b]
-	old := br.controllers[channel]
-	if s.cluster.controlPlane.active >= 0 {
-		br.controllers[channel] = s.cluster.controlPlane.active
+	old := br.knownControllerByChannel[channel]
+	if s.cluster.controlPlane.activeController >= 0 {
+		br.knownControllerByChannel[channel] = s.cluster.controlPlane.activeController
 	}
-	if !br.channelFailed[channel] || br.controllers[channel] != old {
-		br.channelFailed[channel], br.reconnectingSince[channel], br.heartbeatReconnectAt = true, sim.Never, 0
+	if !br.controllerChannelFailed[channel] || br.knownControllerByChannel[channel] != old {
+		br.controllerChannelFailed[channel], br.reconnectingSince[channel], br.heartbeatReconnectAt = true, sim.Never, 0
 	}
 }
 
-// channelOf returns the channel on which a broker sends a control request of the given subtype.
-func channelOf(subtype uint8) int {
+// controllerChannelFor returns the channel on which a broker sends a control request of the given subtype.
+func controllerChannelFor(subtype uint8) int {
 	if subtype == controlAlterPartition {
 		return alterPartitionChannel
 	}
@@ -83,10 +83,10 @@ func channelOf(subtype uint8) int {
 // points at.
 func (s *servers) newControlRequest(b nodeID, subtype uint8) msgID {
 	br := &s.net.brokers[b]
-	channel := channelOf(subtype)
-	id := s.net.newMessage(msgControl, b, br.controllers[channel])
+	channel := controllerChannelFor(subtype)
+	id := s.net.newMessage(msgControllerRequest, b, br.knownControllerByChannel[channel])
 	m := &s.net.messages[id]
-	if br.channelFailed[channel] {
+	if br.controllerChannelFailed[channel] {
 		m.connectTimeout = connectionSetupTimeout
 		br.reconnectingSince[channel] = min(br.reconnectingSince[channel], s.engine.Now())
 	}
@@ -104,7 +104,7 @@ func (s *servers) sendRegistration(now sim.Time, b nodeID) {
 		return
 	}
 	if s.controllerFor(b, heartbeatChannel) < 0 {
-		s.engine.Schedule(now.Add(controllerLookupBackoff), evRegister, b, int64(s.net.processes[b].incarnation))
+		s.engine.Schedule(now.Add(controllerLookupBackoff), evRegisterBroker, b, int64(s.net.processes[b].incarnation))
 		return
 	}
 	s.sendOnHeartbeatChannel(now, b, s.newControlRequest(b, controlRegister))
@@ -119,7 +119,7 @@ func (s *servers) sendOnHeartbeatChannel(now sim.Time, b nodeID, id msgID) {
 	br.heartbeatInFlight = true
 	br.heartbeatNumber++
 	s.net.messages[id].requestNumber = int64(br.heartbeatNumber)
-	s.net.messages[id].stream = int32(b)
+	s.net.messages[id].rngIndex = int32(b)
 	if br.heartbeatStartedAt == sim.Never {
 		br.heartbeatStartedAt = now
 	}
@@ -145,7 +145,7 @@ func (s *servers) sendHeartbeat(now sim.Time, b nodeID) {
 	}
 	id := s.newControlRequest(b, controlHeartbeat)
 	m := &s.net.messages[id]
-	m.metadataOffset = br.appliedOffset
+	m.metadataOffset = br.appliedMetadataOffset
 	if br.state == brokerStarting && (!br.readyToUnfence || !br.metadataCaughtUp) {
 		m.heartbeatFlags |= flagWantFence
 	}
@@ -186,7 +186,7 @@ func (s *servers) onHeartbeatFailed(now sim.Time, b nodeID) {
 		br.heartbeatStartedAt = sim.Never
 	}
 	if br.epoch == kafka.NoBrokerEpoch {
-		s.engine.Schedule(now.Add(wait), evRegister, b, int64(s.net.processes[b].incarnation))
+		s.engine.Schedule(now.Add(wait), evRegisterBroker, b, int64(s.net.processes[b].incarnation))
 		return
 	}
 	br.heartbeatQueued = false
@@ -222,7 +222,7 @@ func (s *servers) onControlReply(now sim.Time, id msgID) {
 		br := &s.net.brokers[b]
 		if br.heartbeatInFlight && m.requestNumber == int64(br.heartbeatNumber) {
 			br.heartbeatInFlight = false
-			br.channelFailed[heartbeatChannel] = false
+			br.controllerChannelFailed[heartbeatChannel] = false
 			switch {
 			case m.errorCode == controlNotController:
 				s.onHeartbeatFailed(now, b)
@@ -243,22 +243,22 @@ func (s *servers) onRegistrationResponse(now sim.Time, b nodeID, m *message) {
 	br := &s.net.brokers[b]
 	inc := int64(s.net.processes[b].incarnation)
 	if m.errorCode == controlRejected {
-		s.engine.Schedule(now.Add(s.topology.cluster.Config.HeartbeatInterval), evRegister, b, inc)
+		s.engine.Schedule(now.Add(s.topology.cluster.Config.HeartbeatInterval), evRegisterBroker, b, inc)
 		return
 	}
 	br.epoch = m.brokerEpoch
 	if br.diskWiped && br.logsLoaded {
-		s.assignDirectory(now, b)
+		s.sendAssignReplicasToDirs(now, b)
 	}
 	s.sendHeartbeat(now, b)
 }
 
-// assignDirectory reports the new log directory of a broker whose disk was replaced to the
+// sendAssignReplicasToDirs reports the new log directory of a broker whose disk was replaced to the
 // controller. It is repeated after each heartbeat until the controller confirms it.
-func (s *servers) assignDirectory(now sim.Time, b nodeID) {
+func (s *servers) sendAssignReplicasToDirs(now sim.Time, b nodeID) {
 	if s.controllerFor(b, heartbeatChannel) >= 0 {
 		id := s.newControlRequest(b, controlAssignDirectory)
-		s.net.messages[id].stream = int32(b)
+		s.net.messages[id].rngIndex = int32(b)
 		s.net.send(id, now)
 	}
 }
@@ -275,7 +275,7 @@ func (s *servers) onHeartbeatResponse(now sim.Time, b nodeID, flags uint8) {
 	}
 	br.fenced = flags&flagFenced != 0
 	if br.diskWiped && br.logsLoaded {
-		s.assignDirectory(now, b)
+		s.sendAssignReplicasToDirs(now, b)
 	}
 	switch {
 	case br.wantsShutdown && flags&flagShouldShutdown != 0:
@@ -284,8 +284,8 @@ func (s *servers) onHeartbeatResponse(now sim.Time, b nodeID, flags uint8) {
 	case br.wantsShutdown:
 		// After the first two heartbeats, the broker waits for permission to shut down at the
 		// normal heartbeat interval (BrokerLifecycleManager, PENDING_CONTROLLED_SHUTDOWN).
-		if br.shutdownHeartbeats == 0 {
-			br.shutdownHeartbeats = 1
+		if br.shutdownHeartbeatCount == 0 {
+			br.shutdownHeartbeatCount = 1
 			next = 50 * time.Millisecond
 		}
 	case br.state == brokerStarting && !br.metadataCaughtUp:
@@ -309,24 +309,24 @@ func (s *servers) onLogsLoaded(now sim.Time, b nodeID) {
 	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
 		rep.role, rep.leaderEpoch = roleNone, -1
-		rep.hw = max(min(rep.checkpointedHW, rep.log.end), rep.log.start)
+		rep.highWatermark = max(min(rep.checkpointedHW, rep.log.endOffset), rep.log.startOffset)
 		rep.log.flushedAt = now
 	}
 	s.catchUpMetadata(now, b)
 	if br.diskWiped && br.epoch != kafka.NoBrokerEpoch {
-		s.assignDirectory(now, b)
+		s.sendAssignReplicasToDirs(now, b)
 	}
 	config := &s.topology.cluster.Config
 	inc := int64(s.net.processes[b].incarnation)
 	s.engine.Schedule(now.Add(config.ReplicaLagTimeMax/2), evISRCheck, b, inc)
-	s.engine.Schedule(now.Add(checkpointInterval(config)), evCheckpoint, b, inc)
+	s.engine.Schedule(now.Add(checkpointInterval(config)), evHighWatermarkCheckpoint, b, inc)
 	s.engine.Schedule(now.Add(initialFlushCheckDelay), evFlushCheck, b, inc)
-	s.scheduleRetention(now, b)
+	s.scheduleRetentionCheck(now, b)
 }
 
 // onBrokerServing runs when a broker starts accepting connections from clients and followers.
 func (s *servers) onBrokerServing(now sim.Time, b nodeID) {
-	s.recordProcessEvent(now, b, eventlog.Serving)
+	s.logProcessEvent(now, b, eventlog.Serving)
 	s.cluster.updateBrokerAvailability(now, b)
 	for _, r := range s.cluster.brokerReplicas[b] {
 		if rep := &s.cluster.replicas[r]; rep.role == roleLeader {
@@ -340,12 +340,12 @@ func checkpointInterval(c *scenario.BrokerConfig) time.Duration {
 	return max(c.HWCheckpointInterval, minLogTaskInterval)
 }
 
-// onCheckpoint checkpoints the high watermarks of a broker's replicas.
-func (s *servers) onCheckpoint(now sim.Time, b nodeID) {
+// onHighWatermarkCheckpoint checkpoints the high watermarks of a broker's replicas.
+func (s *servers) onHighWatermarkCheckpoint(now sim.Time, b nodeID) {
 	for _, r := range s.cluster.brokerReplicas[b] {
-		s.cluster.replicas[r].checkpointedHW = s.cluster.replicas[r].hw
+		s.cluster.replicas[r].checkpointedHW = s.cluster.replicas[r].highWatermark
 	}
-	s.engine.Schedule(now.Add(checkpointInterval(&s.topology.cluster.Config)), evCheckpoint, b, int64(s.net.processes[b].incarnation))
+	s.engine.Schedule(now.Add(checkpointInterval(&s.topology.cluster.Config)), evHighWatermarkCheckpoint, b, int64(s.net.processes[b].incarnation))
 }
 
 // controllerSocketTimeout is controller.socket.timeout.ms. After this long without a response, a
@@ -361,7 +361,7 @@ func (s *servers) crashBroker(now sim.Time, b nodeID, machineLost bool) {
 	if machineLost {
 		cause = eventlog.MachineLost
 	}
-	s.recordProcessEvent(now, b, cause)
+	s.logProcessEvent(now, b, cause)
 	br.state = brokerDown
 	br.logsLoaded, br.exitedAt = false, now
 	s.dropBrokerState(now, b)
@@ -381,22 +381,22 @@ func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
 		s.onCoordinatorResigned(now, rep)
-		for at := rep.produceWaitHead; at < len(rep.produceWaits); at++ {
+		for at := rep.firstPendingWaitIndex; at < len(rep.produceWaits); at++ {
 			id := rep.produceWaits[at].message
 			if id == noMessage {
 				continue
 			}
-			if m := &s.net.messages[id]; m.ticket != 0 {
-				m.ticket = 0
+			if m := &s.net.messages[id]; m.purgatoryID != 0 {
+				m.purgatoryID = 0
 				s.net.handler.dropMessage(now, id)
 			}
 		}
-		rep.produceWaits, rep.produceWaitHead = rep.produceWaits[:0], 0
+		rep.produceWaits, rep.firstPendingWaitIndex = rep.produceWaits[:0], 0
 		rep.waitingConsumers = rep.waitingConsumers[:0]
 		s.removeFromFetcher(now, r)
-		s.cluster.closeLossWindows(now, r, s.cluster.controlPlane.image[rep.partition].LeaderEpoch)
+		s.cluster.closeLossWindows(now, r, s.cluster.controlPlane.committedPartitionStates[rep.partition].LeaderEpoch)
 		rep.role = roleNone
-		rep.alterQueued = false
+		rep.alterPartitionQueued = false
 	}
 	s.dropDelayedConsumerFetches(b)
 	for i := range s.net.connections.all {
@@ -404,7 +404,7 @@ func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 			s.net.dropQueuedRequests(now, c)
 		}
 	}
-	br.timeouts, br.timeoutHead, br.nextTimeoutAt = br.timeouts[:0], 0, sim.Never
+	br.produceTimeoutQueue, br.produceTimeoutHeadIndex, br.nextTimeoutAt = br.produceTimeoutQueue[:0], 0, sim.Never
 	for f := s.fetcherBetween(b, 0, 0); f < s.fetcherBetween(b+1, 0, 0); f++ {
 		thread := &s.net.fetchers[f]
 		thread.requestNumber++
@@ -431,19 +431,19 @@ func (s *servers) resetPeerConnections(now sim.Time, b nodeID) {
 			thread := &s.net.fetchers[f]
 			answered := thread.lastAnsweredRequest == thread.requestNumber && thread.responseSentAt < now
 			if thread.inFlight && !answered && s.net.canReach(b, follower) {
-				delay := s.net.drawOneWayDelay(b, follower, s.net.firstFetcherStream+int32(f))
-				s.engine.Schedule(now.Add(delay), evFetcherReset, sim.Entity(f), int64(thread.requestNumber))
+				delay := s.net.drawOneWayDelay(b, follower, s.net.firstFetcherRNGIndex+int32(f))
+				s.engine.Schedule(now.Add(delay), evFetcherConnectionReset, sim.Entity(f), int64(thread.requestNumber))
 			}
 		}
 	}
 	for i := range s.cluster.producers {
-		if node := s.producerNode(producerID(i)); s.cluster.producers[i].connectedIncarnation[b] >= 0 && s.net.canReach(b, node) {
+		if node := s.producerNode(producerID(i)); s.cluster.producers[i].connectedIncarnationByBroker[b] >= 0 && s.net.canReach(b, node) {
 			// The reset arrives after the last response in transit to the client.
 			arrive := max(now.Add(s.net.drawOneWayDelay(b, node, int32(node))), s.net.lastResponseArrival(s.net.connectionTo(node, b)))
-			s.engine.Schedule(arrive, evClientReset, node, int64(b)<<32|int64(s.cluster.producers[i].connectedIncarnation[b]))
+			s.engine.Schedule(arrive, evClientConnectionReset, node, int64(b)<<32|int64(s.cluster.producers[i].connectedIncarnationByBroker[b]))
 		}
 	}
-	s.notifier.resetMembers(now, b)
+	s.notifier.scheduleMemberConnResets(now, b)
 }
 
 // dropDelayedReplicaFetches frees the follower fetches waiting at broker b. The followers notice
@@ -475,9 +475,9 @@ func (s *servers) stopBroker(now sim.Time, b nodeID) {
 		return
 	}
 	br.state = brokerStopping
-	s.recordProcessEvent(now, b, eventlog.Stopping)
-	br.shutdownHeartbeats = 0
-	s.engine.Schedule(now.Add(s.net.machines.DrawSignalDelay(int(b))), evShutdownRequested, b, int64(s.net.processes[b].incarnation))
+	s.logProcessEvent(now, b, eventlog.Stopping)
+	br.shutdownHeartbeatCount = 0
+	s.engine.Schedule(now.Add(s.net.machines.DrawSIGTERMDelay(int(b))), evShutdownRequested, b, int64(s.net.processes[b].incarnation))
 }
 
 // sendHeartbeatImmediately sends a heartbeat now, or as soon as the one in flight is answered
@@ -496,11 +496,11 @@ func (s *servers) shutDownCleanly(now sim.Time, b nodeID) {
 	if br := &s.net.brokers[b]; br.logsLoaded {
 		br.shutdownFile = cleanShutdownFile{exists: true, epoch: br.epoch}
 		for _, r := range s.cluster.brokerReplicas[b] {
-			s.cluster.replicas[r].checkpointedHW = s.cluster.replicas[r].hw
+			s.cluster.replicas[r].checkpointedHW = s.cluster.replicas[r].highWatermark
 		}
 		s.syncLogs(now, b)
 	}
-	s.endBrokerProcess(now, b, now.Add(s.net.machines.DrawExitDelay(int(b))))
+	s.endBrokerProcess(now, b, now.Add(s.net.machines.DrawProcessExitDelay(int(b))))
 }
 
 // endBrokerProcess closes the sockets of a broker that exits on its own. The process lingers until
@@ -508,7 +508,7 @@ func (s *servers) shutDownCleanly(now sim.Time, b nodeID) {
 func (s *servers) endBrokerProcess(now sim.Time, b nodeID, exitAt sim.Time) {
 	br := &s.net.brokers[b]
 	s.net.killProcess(now, b, false)
-	s.recordProcessEvent(now, b, eventlog.Exited)
+	s.logProcessEvent(now, b, eventlog.Exited)
 	br.state, br.logsLoaded, br.exitedAt = brokerDown, false, exitAt
 	s.dropBrokerState(now, b)
 	s.dropDelayedReplicaFetches(b)

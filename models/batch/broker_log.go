@@ -8,10 +8,10 @@ import (
 
 // A logEntry is one batch in a replica's log.
 type logEntry struct {
-	baseOffset   kafka.Offset
-	leaderEpoch  kafka.LeaderEpoch
-	batch        batchID
-	diskPosition int64 // the broker's total appended bytes, including this batch
+	baseOffset       kafka.Offset
+	leaderEpoch      kafka.LeaderEpoch
+	batch            batchID
+	diskBytePosition int64 // total bytes that the broker had appended to all its logs, including this batch
 }
 
 // A replicaLog is the log of one partition replica. Each entry has an absolute position, counted
@@ -19,19 +19,19 @@ type logEntry struct {
 type replicaLog struct {
 	entries       []logEntry // entries[i] is at position firstPosition+i
 	firstPosition int64
-	start         kafka.Offset // log start offset
-	end           kafka.Offset // log end offset
+	startOffset   kafka.Offset // log start offset
+	endOffset     kafka.Offset // log end offset
 	epochs        replication.EpochCache
-	bytes         int64 // current size of the log
+	sizeBytes     int64 // current size of the log
 	// flushedOffset is the offset below which the broker has explicitly synced the log, regardless
 	// of the kernel's write-back (LocalLog.recoveryPoint, to the extent that flushes advance it).
-	flushedOffset      kafka.Offset
-	flushedAt          sim.Time // time of the last flush, or when the log was loaded
-	lastDiskRead       int64    // diskPosition of the last batch that was read from disk
-	activeSegmentBytes int64    // underestimated after a truncation into an older segment
-	activeSegmentStart sim.Time // timestamp of the first batch in the active segment
+	flushedOffset          kafka.Offset
+	flushedAt              sim.Time // time of the last flush, or when the log was loaded
+	lastDiskReadPosition   int64    // diskBytePosition of the last batch that was read from disk
+	activeSegmentBytes     int64    // size of the active segment; too low after a truncation into an older segment
+	activeSegmentStartTime sim.Time // timestamp of the first batch in the active segment
 
-	deletedFiles deletedFiles // removed from the log, but still on the disk
+	deletedFiles deletedFiles // segment files that were removed from the log but still occupy the disk
 }
 
 // endPosition returns the position at which the next batch will be appended.
@@ -45,37 +45,38 @@ func (l *replicaLog) offsetAfter(position int64) kafka.Offset {
 	if i := position - l.firstPosition + 1; i < int64(len(l.entries)) {
 		return l.entries[i].baseOffset
 	}
-	return l.end
+	return l.endOffset
 }
 
 // append adds a batch of count records to the end of the log.
 func (l *replicaLog) append(epoch kafka.LeaderEpoch, id batchID, count int32, bytes, disk int64) {
-	l.epochs.Assign(epoch, l.end)
-	l.entries = append(l.entries, logEntry{l.end, epoch, id, disk})
-	l.end += kafka.Offset(count)
-	l.bytes += bytes
+	l.epochs.Assign(epoch, l.endOffset)
+	l.entries = append(l.entries, logEntry{l.endOffset, epoch, id, disk})
+	l.endOffset += kafka.Offset(count)
+	l.sizeBytes += bytes
 	l.activeSegmentBytes += bytes
 }
 
 // subtractBytes reduces the log's size by the bytes of truncated batches.
 func (l *replicaLog) subtractBytes(bytes int64) {
-	l.bytes -= bytes
+	l.sizeBytes -= bytes
 	l.activeSegmentBytes = max(0, l.activeSegmentBytes-bytes)
 }
 
-// positionOf returns the position of the batch that contains offset, which must be in [start, end].
-// For the log end offset it returns endPosition. The position hint is tried first.
+// positionOf returns the position of the batch that contains offset, which must be between the log
+// start and end offsets. For the log end offset it returns endPosition. hint is a likely position,
+// which is checked first.
 func (l *replicaLog) positionOf(offset kafka.Offset, hint int64) int64 {
 	if hint >= l.firstPosition && hint <= l.endPosition() {
 		if hint == l.endPosition() {
-			if offset == l.end {
+			if offset == l.endOffset {
 				return hint
 			}
 		} else if l.entryAt(hint).baseOffset <= offset && offset < l.offsetAfter(hint) {
 			return hint
 		}
 	}
-	if offset >= l.end {
+	if offset >= l.endOffset {
 		return l.endPosition()
 	}
 	low, high := max(0, len(l.entries)-1), len(l.entries)
@@ -102,7 +103,7 @@ func (l *replicaLog) isMoreRecentThan(other *replicaLog) bool {
 	if a, b := l.lastBatchEpoch(), other.lastBatchEpoch(); a != b {
 		return a > b
 	}
-	return l.end > other.end
+	return l.endOffset > other.endOffset
 }
 
 // lastBatchEpoch returns the leader epoch of the last batch, or NoEpoch if the log is empty. Unlike
@@ -114,43 +115,44 @@ func (l *replicaLog) lastBatchEpoch() kafka.LeaderEpoch {
 	return replication.NoEpoch
 }
 
-// truncate removes the batches from offset to onward and returns their entries, which are valid
-// until the next append (UnifiedLog.truncateTo). The caller must subtract their bytes. An offset
-// below the log start leaves an empty log that starts at that offset and at the given position.
+// truncate removes the batches at or above the given offset and returns their entries, which are
+// valid until the next append (UnifiedLog.truncateTo). The caller must subtract their bytes from
+// the log size. An offset below the log start leaves an empty log that starts at that offset and at
+// the given position.
 func (l *replicaLog) truncate(to kafka.Offset, position int64) []logEntry {
-	if to >= l.end {
-		// A leader that appended nothing may have left its epoch at the log end.
-		l.epochs.TruncateFromEnd(l.end)
+	if to >= l.endOffset {
+		// A leader that appended nothing may have left an epoch cache entry at the log end offset.
+		l.epochs.TruncateFromEnd(l.endOffset)
 		return nil
 	}
-	if to < l.start {
+	if to < l.startOffset {
 		removed := l.entries
 		l.entries, l.firstPosition = l.entries[:0], position
-		l.start, l.end, l.flushedOffset = to, to, to
+		l.startOffset, l.endOffset, l.flushedOffset = to, to, to
 		l.epochs.Entries = l.epochs.Entries[:0]
 		return removed
 	}
 	keep := l.positionOf(to, l.firstPosition) - l.firstPosition
 	removed := l.entries[keep:]
 	l.entries = l.entries[:keep]
-	l.end = removed[0].baseOffset
-	l.flushedOffset = min(l.flushedOffset, l.end)
-	l.epochs.TruncateFromEnd(l.end)
+	l.endOffset = removed[0].baseOffset
+	l.flushedOffset = min(l.flushedOffset, l.endOffset)
+	l.epochs.TruncateFromEnd(l.endOffset)
 	return removed
 }
 
-// removeFront removes the oldest n batches, whose total size is bytes.
-func (l *replicaLog) removeFront(n int, bytes int64) {
+// removeOldestBatches removes the oldest n batches, whose total size is bytes.
+func (l *replicaLog) removeOldestBatches(n int, bytes int64) {
 	l.firstPosition += int64(n)
 	l.entries = l.entries[n:]
-	l.bytes -= bytes
+	l.sizeBytes -= bytes
 	if len(l.entries) > 0 {
-		l.start = l.entries[0].baseOffset
+		l.startOffset = l.entries[0].baseOffset
 	} else {
-		l.start, l.activeSegmentBytes = l.end, 0
+		l.startOffset, l.activeSegmentBytes = l.endOffset, 0
 	}
-	l.flushedOffset = max(l.flushedOffset, l.start)
-	l.epochs.TruncateFromStart(l.start)
+	l.flushedOffset = max(l.flushedOffset, l.startOffset)
+	l.epochs.TruncateFromStart(l.startOffset)
 }
 
 // reset empties the log and restarts it at the given offset and position
@@ -158,7 +160,7 @@ func (l *replicaLog) removeFront(n int, bytes int64) {
 func (l *replicaLog) reset(offset kafka.Offset, position int64) {
 	l.entries = l.entries[:0]
 	l.firstPosition = position
-	l.start, l.end, l.flushedOffset = offset, offset, offset
+	l.startOffset, l.endOffset, l.flushedOffset = offset, offset, offset
 	l.epochs.Entries = l.epochs.Entries[:0]
-	l.bytes, l.activeSegmentBytes, l.deletedFiles.obsoleteBytes = 0, 0, 0
+	l.sizeBytes, l.activeSegmentBytes, l.deletedFiles.obsoleteBytes = 0, 0, 0
 }

@@ -15,18 +15,18 @@ func (s *servers) appendAsLeader(now sim.Time, r replicaID, id batchID) sim.Time
 	batch := &s.cluster.batches[id]
 	if batch.appendCount == 0 {
 		batch.firstAppendAt = now
-		s.restampDelayedForwards(now, batch)
+		s.resetTimestampsOfDelayedForwardedRecords(now, batch)
 	}
 	batch.lastAppendAt = now
 	s.refreshCaughtUpFollowers(rep)
-	s.rollIfDue(now, rep, batch)
+	s.rollSegmentIfDue(now, rep, batch)
 	s.net.brokers[rep.broker].appendedBytes += int64(batch.bytes)
 	rep.log.append(rep.leaderEpoch, id, batch.recordCount, int64(batch.bytes), s.net.brokers[rep.broker].appendedBytes)
 	s.scraper.onAppended(rep.partition, batch.recordCount)
 	if batch.appendCount < 255 {
 		batch.appendCount++
 	}
-	done := s.net.machines.Append(int(rep.broker), now, int64(batch.bytes))
+	done := s.net.machines.AppendToPageCache(int(rep.broker), now, int64(batch.bytes))
 	done = s.flushIfDue(done, rep)
 	for i := range rep.leaderState.Followers {
 		if kafka.ReplicaIndex(i) != rep.index {
@@ -37,15 +37,15 @@ func (s *servers) appendAsLeader(now sim.Time, r replicaID, id batchID) sim.Time
 	return done
 }
 
-// restampDelayedForwards sets the creation time of forwarded records to now if they were delayed by
+// resetTimestampsOfDelayedForwardedRecords sets the creation time of forwarded records to now if they were delayed by
 // more than a second before being appended. The delay should not count as lag of the downstream
 // consumers.
-func (s *servers) restampDelayedForwards(now sim.Time, batch *batchState) {
+func (s *servers) resetTimestampsOfDelayedForwardedRecords(now sim.Time, batch *batchState) {
 	const maxDelay = time.Second
 	if batch.producer < 0 || s.topology.producers[batch.producer].member < 0 {
 		return
 	}
-	for r := batch.firstRecord; r >= 0; r = s.cluster.records[r].next {
+	for r := batch.firstRecord; r >= 0; r = s.cluster.records[r].nextInBatch {
 		if at := &s.cluster.records[r].createdAt; now.Sub(*at) > maxDelay {
 			*at = now
 		}
@@ -53,8 +53,9 @@ func (s *servers) restampDelayedForwards(now sim.Time, batch *batchState) {
 }
 
 // refreshCaughtUpFollowers updates the leader's last-fetch time for followers that are at the log
-// end. Each fetch of their session found them caught up, but is not processed per partition
-// (replication.Follower.OnFetch at the log end).
+// end. To save work, the model does not process an idle partition in each fetch of a session. This
+// function applies the latest such fetch afterwards, as replication.Follower.OnFetch at the log
+// end.
 func (s *servers) refreshCaughtUpFollowers(rep *replica) {
 	base := s.topology.partitions[rep.partition].firstReplica
 	for i := range rep.leaderState.Followers {
@@ -62,15 +63,15 @@ func (s *servers) refreshCaughtUpFollowers(rep *replica) {
 			continue
 		}
 		f := &rep.leaderState.Followers[i]
-		if f.LogEnd != rep.log.end {
+		if f.LogEnd != rep.log.endOffset {
 			continue
 		}
 		follower := &s.cluster.replicas[base+i]
 		if follower.fetcher < 0 || follower.sourceBroker != rep.broker || !follower.inFetchSession {
 			continue
 		}
-		if thread := &s.net.fetchers[follower.fetcher]; thread.sessionEstablished && thread.lastFetchAt > f.LastFetch {
-			f.OnFetch(thread.lastFetchAt, f.LogEnd, rep.log.end, f.BrokerEpoch)
+		if thread := &s.net.fetchers[follower.fetcher]; thread.sessionEstablished && thread.lastFetchAt > f.LastFetchTime {
+			f.OnFetch(thread.lastFetchAt, f.LogEnd, rep.log.endOffset, f.BrokerEpoch)
 		}
 	}
 }
@@ -81,7 +82,7 @@ func (s *servers) refreshCaughtUpFollowers(rep *replica) {
 func (s *servers) flushIfDue(at sim.Time, rep *replica) sim.Time {
 	log := &rep.log
 	flushMessages := s.topicConfig[s.topology.partitions[rep.partition].topic].FlushMessages
-	if flushMessages == scenario.Unbounded || log.end-log.flushedOffset < kafka.Offset(flushMessages) {
+	if flushMessages == scenario.Unbounded || log.endOffset-log.flushedOffset < kafka.Offset(flushMessages) {
 		return at
 	}
 	return s.flushLog(at, rep)

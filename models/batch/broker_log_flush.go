@@ -11,8 +11,9 @@ import (
 // flush.ms requires it to sync (log.initial.task.delay.ms).
 const initialFlushCheckDelay = 30 * time.Second
 
-// startFlushChecks schedules the periodic flush check of a broker that is already running, at the
-// given phase of its interval. Without an interval, the broker's only check is already in the past.
+// startFlushChecks schedules the periodic flush check of a broker that is already running when the
+// simulation starts. phase is the fraction of the interval until the first check. If no interval is
+// configured, Kafka checks only once after startup, so nothing is scheduled.
 func (s *servers) startFlushChecks(b nodeID, phase float64) {
 	if interval := s.topology.cluster.Config.FlushCheckInterval; interval != scenario.Forever {
 		s.engine.Schedule(sim.Time(phase*float64(interval)), evFlushCheck, b, int64(s.net.processes[b].incarnation))
@@ -20,14 +21,14 @@ func (s *servers) startFlushChecks(b nodeID, phase float64) {
 }
 
 // onFlushCheck syncs the logs of a broker that have not been flushed for flush.ms
-// (LogManager.flushDirtyLogs). The last flush time is when that flush ended, in whole milliseconds,
-// so if flush.ms equals the check interval, a log is often synced only at every second check.
-// Unless log.flush.scheduler.interval.ms is set, the check runs only once.
+// (LogManager.flushDirtyLogs). Kafka measures that time from the end of the last flush, in whole
+// milliseconds. If flush.ms equals the check interval, a log is therefore often synced only at
+// every second check. Unless log.flush.scheduler.interval.ms is set, the check runs only once.
 func (s *servers) onFlushCheck(now sim.Time, b nodeID) {
 	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
 		flushInterval := s.topicConfig[s.topology.partitions[rep.partition].topic].FlushTime
-		if flushInterval != scenario.Forever && rep.log.flushedOffset < rep.log.end && clockMillis(now)-clockMillis(rep.log.flushedAt) >= flushInterval.Milliseconds() {
+		if flushInterval != scenario.Forever && rep.log.flushedOffset < rep.log.endOffset && clockMillis(now)-clockMillis(rep.log.flushedAt) >= flushInterval.Milliseconds() {
 			s.flushLog(now, rep)
 		}
 	}

@@ -31,20 +31,20 @@ func (s *servers) leadershipError(r replicaID, epoch kafka.LeaderEpoch) uint8 {
 // advanceHighWatermark recomputes a leader's high watermark. If it moves, the followers are
 // notified and delayed produce and fetch requests are completed.
 func (s *servers) advanceHighWatermark(now sim.Time, r replicaID) {
-	s.recordAppends(now, r)
+	s.logLeaderAppends(now, r)
 	rep := &s.cluster.replicas[r]
 	l := &rep.leaderState
 	var eligible kafka.ReplicaSet
 	if l.ISR.Maximal().Len() < len(l.Followers) {
 		eligible = s.isrEligibleReplicas(rep)
 	}
-	hw := l.HighWatermark(now, rep.log.end, eligible, s.topology.cluster.Config.ReplicaLagTimeMax)
+	hw := l.ComputeHighWatermark(now, rep.log.endOffset, eligible, s.topology.cluster.Config.ReplicaLagTimeMax)
 	if hw == l.HW {
 		return
 	}
 	s.cluster.checkHWAdvance(rep, hw)
-	l.HW, rep.hw = hw, hw
-	s.recordHighWatermark(now, rep)
+	l.HW, rep.highWatermark = hw, hw
+	s.logHighWatermarkEvent(now, rep)
 	for i := range l.Followers {
 		if kafka.ReplicaIndex(i) != rep.index {
 			s.notifyFollower(r, i, false)
@@ -70,14 +70,14 @@ func (s *servers) isrEligibleReplicas(rep *replica) kafka.ReplicaSet {
 			set = set.With(index)
 		}
 	}
-	return set &^ s.cluster.partitionStateOn(rep.broker, rep.partition).Absent
+	return set &^ s.cluster.partitionStateOn(rep.broker, rep.partition).AbsentReplicas
 }
 
 // maybeExpandISR proposes adding follower i to the ISR if it is caught up and eligible.
 func (s *servers) maybeExpandISR(now sim.Time, r replicaID, i kafka.ReplicaIndex) {
 	rep := &s.cluster.replicas[r]
 	l := &rep.leaderState
-	if l.ISR.Committed.Has(i) || !l.CanExpand(i) || !s.isrEligibleReplicas(rep).Has(i) {
+	if l.ISR.Committed.Has(i) || !l.CanAddToISR(i) || !s.isrEligibleReplicas(rep).Has(i) {
 		return
 	}
 	s.proposeISR(now, r, l.ISR.Committed.With(i))
@@ -90,7 +90,7 @@ func (s *servers) maybeExpandISRsOfFetcher(now sim.Time, f fetcherID) {
 	outOfISR := int32(0)
 	for _, id := range thread.replicas {
 		follower := &s.cluster.replicas[id]
-		r := s.cluster.replicaOn(follower.partition, int(thread.leader))
+		r := s.cluster.replicaOnBroker(follower.partition, int(thread.leader))
 		if r < 0 || s.cluster.replicas[r].role != roleLeader || s.cluster.replicas[r].leaderEpoch != follower.leaderEpoch {
 			outOfISR++
 			continue
@@ -105,8 +105,8 @@ func (s *servers) maybeExpandISRsOfFetcher(now sim.Time, f fetcherID) {
 		}
 		if followerState := &rep.leaderState.Followers[follower.index]; followerState.LogEnd != replication.UnknownOffset {
 			followerState.BrokerEpoch = s.followerBrokerEpoch(thread)
-			if followerState.LogEnd == rep.log.end {
-				followerState.OnFetch(now, followerState.LogEnd, rep.log.end, followerState.BrokerEpoch)
+			if followerState.LogEnd == rep.log.endOffset {
+				followerState.OnFetch(now, followerState.LogEnd, rep.log.endOffset, followerState.BrokerEpoch)
 			}
 			s.maybeExpandISR(now, r, follower.index)
 		}
@@ -123,12 +123,12 @@ func (s *servers) onISRCheck(now sim.Time, b nodeID) {
 		if rep.role != roleLeader {
 			continue
 		}
-		s.refreshCaughtUpFollowers(rep) // so that idle followers do not appear to lag
-		outOfSync := rep.leaderState.OutOfSyncReplicas(now, rep.log.end, maxLag)
+		s.refreshCaughtUpFollowers(rep) // keeps followers of idle partitions from appearing to lag
+		outOfSync := rep.leaderState.OutOfSyncReplicas(now, rep.log.endOffset, maxLag)
 		if outOfSync != 0 {
 			s.proposeISR(now, r, rep.leaderState.ISR.Committed&^outOfSync)
-		} else if !rep.leaderState.ISR.InFlight {
-			s.cluster.trackISRInSync(rep)
+		} else if !rep.leaderState.ISR.HasPendingChange {
+			s.cluster.clearISRProposalTime(rep)
 		}
 	}
 	s.engine.Schedule(now.Add(maxLag/2), evISRCheck, b, int64(s.net.processes[b].incarnation))
@@ -138,7 +138,7 @@ func (s *servers) onISRCheck(now sim.Time, b nodeID) {
 // has at most one request in flight, and proposals made in the meantime go into the next one.
 func (s *servers) proposeISR(now sim.Time, r replicaID, isr kafka.ReplicaSet) {
 	rep := &s.cluster.replicas[r]
-	rep.leaderState.Propose(isr)
+	rep.leaderState.ProposeISR(isr)
 	s.cluster.trackISRProposal(now, rep)
 	s.queueAlterPartition(now, r)
 }
@@ -146,14 +146,14 @@ func (s *servers) proposeISR(now sim.Time, r replicaID, isr kafka.ReplicaSet) {
 // queueAlterPartition adds a leader's ISR proposal to its broker's next AlterPartition request.
 func (s *servers) queueAlterPartition(now sim.Time, r replicaID) {
 	rep := &s.cluster.replicas[r]
-	if rep.alterQueued {
+	if rep.alterPartitionQueued {
 		return
 	}
-	rep.alterQueued = true
+	rep.alterPartitionQueued = true
 	q := &s.net.brokers[rep.broker].alterQueue
 	q.proposals = append(q.proposals, r)
 	if !q.inFlight {
-		// The short delay lets all proposals of this instant share one request.
+		// The short delay lets all ISR proposals made at the same simulated time share one request.
 		s.scheduleAlterPartition(now.Add(alterPartitionHandoffDelay), rep.broker)
 	}
 }
@@ -166,14 +166,14 @@ const alterPartitionHandoffDelay = 50 * time.Microsecond
 // (Partition.handleAlterPartitionUpdate, handleAlterPartitionError).
 func (s *servers) onISRProposalResult(now sim.Time, r replicaID, p *partitionData) {
 	rep := &s.cluster.replicas[r]
-	if rep.role != roleLeader || rep.leaderEpoch != p.lastEpoch {
+	if rep.role != roleLeader || rep.leaderEpoch != p.lastFetchedEpoch {
 		return
 	}
 	l := &rep.leaderState
-	sent := replication.Proposal{ISR: kafka.ReplicaSet(p.hw), PartitionEpoch: kafka.PartitionEpoch(p.position)}
-	switch controller.AlterError(p.errorCode) { //nolint:exhaustive // the others leave the proposal pending until metadata arrives
+	sent := replication.ISRProposal{ISR: kafka.ReplicaSet(p.highWatermark), PartitionEpoch: kafka.PartitionEpoch(p.logPosition)}
+	switch controller.AlterPartitionError(p.errorCode) { //nolint:exhaustive // the others leave the proposal pending until metadata arrives
 	case controller.AlterOK:
-		if l.OnProposalAccepted(sent, kafka.ReplicaSet(p.from), kafka.PartitionEpoch(p.to)) {
+		if l.OnProposalAccepted(sent, kafka.ReplicaSet(p.fromOffset), kafka.PartitionEpoch(p.toOffset)) {
 			s.onISRChanged(now, r)
 		}
 	case controller.AlterIneligibleReplica:
@@ -181,7 +181,7 @@ func (s *servers) onISRProposalResult(now sim.Time, r replicaID, p *partitionDat
 			s.requestISRRecheck(rep)
 		}
 	case controller.AlterNotController:
-		if l.IsAwaiting(sent) {
+		if l.IsProposalPending(sent) {
 			s.queueAlterPartition(now, r)
 		}
 	}
@@ -222,7 +222,7 @@ func (s *servers) applyPartitionState(now sim.Time, b nodeID, p kafka.PartitionI
 	if !s.updatePartitionMetadata(b, p, state) {
 		return // a metadata catch-up has already applied a newer state
 	}
-	r := s.cluster.replicaOn(p, int(b))
+	r := s.cluster.replicaOnBroker(p, int(b))
 	if r < 0 {
 		return
 	}
@@ -230,11 +230,11 @@ func (s *servers) applyPartitionState(now sim.Time, b nodeID, p kafka.PartitionI
 	rep := &s.cluster.replicas[r]
 	isLeader := state.Leader == rep.index
 	switch {
-	case state.Absent.Has(rep.index):
+	case state.AbsentReplicas.Has(rep.index):
 		s.deleteReplica(now, r, state)
 	case isLeader && rep.role == roleLeader && rep.leaderEpoch == state.LeaderEpoch:
 		rep.leaderState.MinISR = s.effectiveMinISR(b, p)
-		if rep.leaderState.OnMetadataISR(state.ISR, state.PartitionEpoch) {
+		if rep.leaderState.ApplyISRFromMetadata(state.ISR, state.PartitionEpoch) {
 			s.onISRChanged(now, r)
 		}
 	case isLeader && state.LeaderEpoch > rep.leaderEpoch:
@@ -252,7 +252,7 @@ func (s *servers) applyPartitionState(now sim.Time, b nodeID, p kafka.PartitionI
 // effectiveMinISR returns a partition's effective min ISR according to the metadata of broker b,
 // which may lag behind the controller's (Partition.effectiveMinIsr).
 func (s *servers) effectiveMinISR(b nodeID, p kafka.PartitionID) int {
-	return scenario.EffectiveMinISR(s.cluster.minISR[int(b)*len(s.topology.topics)+s.topology.partitions[p].topic], len(s.cluster.assignments[p])-s.cluster.partitionStateOn(b, p).Absent.Len())
+	return scenario.EffectiveMinISR(s.cluster.minISR[int(b)*len(s.topology.topics)+s.topology.partitions[p].topic], len(s.cluster.assignments[p])-s.cluster.partitionStateOn(b, p).AbsentReplicas.Len())
 }
 
 // applyMinISR applies a topic's new min.insync.replicas on broker b. The change does not advance
@@ -273,12 +273,12 @@ func (s *servers) becomeLeader(now sim.Time, r replicaID, state *kafka.Partition
 	s.removeFromFetcher(now, r)
 	wasLeader := rep.role == roleLeader
 	rep.role, rep.leaderEpoch = roleLeader, state.LeaderEpoch
-	s.recordRoleChange(now, r)
+	s.logRoleChange(now, r)
 	s.cluster.checkSingleLeaderPerEpoch(rep)
-	rep.log.epochs.Assign(state.LeaderEpoch, rep.log.end)
-	rep.leaderState.HW = rep.hw
+	rep.log.epochs.Assign(state.LeaderEpoch, rep.log.endOffset)
+	rep.leaderState.HW = rep.highWatermark
 	rep.leaderState.MinISR = s.effectiveMinISR(rep.broker, rep.partition)
-	rep.leaderState.StartEpoch(now, rep.index, *state, rep.log.end, !wasLeader)
+	rep.leaderState.StartEpoch(now, rep.index, *state, rep.log.endOffset, !wasLeader)
 	s.rebuildProducerState(rep)
 	s.advanceHighWatermark(now, r)
 	s.onCoordinatorElected(now, rep)
@@ -289,10 +289,10 @@ func (s *servers) becomeFollower(now sim.Time, r replicaID, state *kafka.Partiti
 	rep := &s.cluster.replicas[r]
 	wasLeader := rep.role == roleLeader
 	rep.role, rep.leaderEpoch = roleFollower, state.LeaderEpoch
-	s.recordRoleChange(now, r)
+	s.logRoleChange(now, r)
 	if wasLeader {
 		s.failProduceWaits(now, rep)
-		s.resignedLeaders = append(s.resignedLeaders, r) // handled later by failConsumerFetches
+		s.formerLeaderReplicas = append(s.formerLeaderReplicas, r) // failConsumerFetches later fails this replica's delayed consumer fetches
 		s.onCoordinatorResigned(now, rep)
 	}
 	if state.Leader == kafka.NoReplica {
@@ -310,23 +310,23 @@ func (s *servers) deleteReplica(now sim.Time, r replicaID, state *kafka.Partitio
 		s.becomeFollower(now, r, state)
 		s.removeFromFetcher(now, r)
 	}
-	rep.log.deletedFiles.obsoleteBytes += rep.log.bytes
-	rep.log.deletedFiles.deleteObsolete(now, s.topology.cluster.Config.ReplicaDeleteDelay, int64(s.net.processes[rep.broker].incarnation))
+	rep.log.deletedFiles.obsoleteBytes += rep.log.sizeBytes
+	rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topology.cluster.Config.ReplicaDeleteDelay, int64(s.net.processes[rep.broker].incarnation))
 	rep.log.reset(0, 0)
-	rep.role, rep.leaderEpoch, rep.hw, rep.checkpointedHW = roleNone, state.LeaderEpoch, 0, 0
+	rep.role, rep.leaderEpoch, rep.highWatermark, rep.checkpointedHW = roleNone, state.LeaderEpoch, 0, 0
 }
 
 // truncateReplica truncates a replica's log to an offset and adjusts its size and high watermark.
 // position is the leader's log position for that offset, which is needed if the log becomes empty.
 func (s *servers) truncateReplica(r replicaID, to kafka.Offset, position int64) {
 	rep := &s.cluster.replicas[r]
-	end := rep.log.end
+	end := rep.log.endOffset
 	removed := rep.log.truncate(to, position)
-	s.recordTruncation(r, end, eventlog.DivergedFromLeader)
+	s.logTruncationEvent(r, end, eventlog.DivergedFromLeader)
 	for _, e := range removed {
 		rep.log.subtractBytes(int64(s.cluster.batches[e.batch].bytes))
 	}
-	rep.hw = min(rep.hw, rep.log.end)
+	rep.highWatermark = min(rep.highWatermark, rep.log.endOffset)
 }
 
 // onFollowerOutOfRange truncates or resets a follower whose fetch offset is outside the leader's
@@ -335,14 +335,14 @@ func (s *servers) truncateReplica(r replicaID, to kafka.Offset, position int64) 
 func (s *servers) onFollowerOutOfRange(r replicaID, leaderStart, leaderEnd kafka.Offset, position int64) {
 	rep := &s.cluster.replicas[r]
 	switch {
-	case leaderEnd < rep.log.end:
+	case leaderEnd < rep.log.endOffset:
 		s.truncateReplica(r, leaderEnd, position)
-	case leaderStart > rep.log.end:
-		rep.log.deletedFiles.obsoleteBytes += rep.log.bytes
+	case leaderStart > rep.log.endOffset:
+		rep.log.deletedFiles.obsoleteBytes += rep.log.sizeBytes
 		delay := s.topicConfig[s.topology.partitions[rep.partition].topic].FileDeleteDelay // as in LocalLog.truncateFullyAndStartAt
-		rep.log.deletedFiles.deleteObsolete(s.engine.Now(), delay, int64(s.net.processes[rep.broker].incarnation))
+		rep.log.deletedFiles.scheduleObsoleteFileRemoval(s.engine.Now(), delay, int64(s.net.processes[rep.broker].incarnation))
 		rep.log.reset(leaderStart, position)
-		rep.hw = leaderStart
+		rep.highWatermark = leaderStart
 	}
 }
 

@@ -12,16 +12,16 @@ import (
 // logs. More frequent passes would cost time without changing the results.
 const minLogTaskInterval = 100 * time.Millisecond
 
-// scheduleRetention schedules a broker's next retention check (log.retention.check.interval.ms) if
+// scheduleRetentionCheck schedules a broker's next retention check (log.retention.check.interval.ms) if
 // any topic has a retention limit.
-func (s *servers) scheduleRetention(now sim.Time, b nodeID) {
+func (s *servers) scheduleRetentionCheck(now sim.Time, b nodeID) {
 	for t := range s.topicConfig {
 		if c := &s.topicConfig[t]; c.RetentionTime != scenario.Forever || c.RetentionBytes != scenario.Unbounded {
 			at := now
 			if s.engine.Now() == now {
 				at = now.Add(max(s.topology.cluster.Config.RetentionCheckInterval, minLogTaskInterval))
 			}
-			s.engine.Schedule(at, evRetention, b, int64(s.net.processes[b].incarnation))
+			s.engine.Schedule(at, evRetentionCheck, b, int64(s.net.processes[b].incarnation))
 			return
 		}
 	}
@@ -36,24 +36,25 @@ func (s *servers) onRetentionCheck(now sim.Time, b nodeID) {
 		topic := s.topology.partitions[rep.partition].topic
 		if !s.topology.topics[topic].internal {
 			s.deleteOldSegments(now, rep, &s.topicConfig[topic])
-			rep.log.deletedFiles.deleteObsolete(now, s.topicConfig[topic].FileDeleteDelay, int64(s.net.processes[b].incarnation))
+			rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topicConfig[topic].FileDeleteDelay, int64(s.net.processes[b].incarnation))
 		}
 	}
-	s.scheduleRetention(now, b)
+	s.scheduleRetentionCheck(now, b)
 }
 
-// deleteOldSegments deletes expired segments below the high watermark from the front of a log. That
-// includes the active segment, which is replaced by a new one, so a topic that is idle for longer
-// than its retention time ends up empty (UnifiedLog.deletableSegments, deleteSegments).
-// retention.bytes deletes the active segment only if it is 0, because the remaining log must still
-// reach the limit.
+// deleteOldSegments deletes expired segments below the high watermark from the front of a log. Even
+// the active segment can expire and be replaced by a new one. A topic that is idle for longer than
+// its retention time therefore ends up empty (UnifiedLog.deletableSegments, deleteSegments). The
+// size limit deletes the active segment only if retention.bytes is 0, because at least
+// retention.bytes must remain.
 func (s *servers) deleteOldSegments(now sim.Time, rep *replica, config *scenario.TopicConfig) {
 	isDeletable := func(bytes int64, newest sim.Time) bool {
 		tooOld := config.RetentionTime != scenario.Forever && now.Sub(newest) > config.RetentionTime
-		tooLarge := config.RetentionBytes != scenario.Unbounded && rep.log.bytes-bytes >= config.RetentionBytes
+		tooLarge := config.RetentionBytes != scenario.Unbounded && rep.log.sizeBytes-bytes >= config.RetentionBytes
 		return tooOld || tooLarge
 	}
-	// If the first batch must be kept, so must its segment, which then need not be measured.
+	// Check the first batch before measuring its segment. If that batch cannot be deleted, neither
+	// can the segment.
 	for len(rep.log.entries) > 0 && isDeletable(0, s.maxTimestamp(&s.cluster.batches[rep.log.entries[0].batch])) {
 		n, bytes, newest := s.oldestSegment(rep, config)
 		if n == 0 || !isDeletable(bytes, newest) {
@@ -65,15 +66,15 @@ func (s *servers) deleteOldSegments(now sim.Time, rep *replica, config *scenario
 
 // deleteOldestBatches removes the first n batches of a log and marks them as deleted by retention.
 // A follower can do this before its leader and be elected soon afterwards. The files stay on disk
-// until deleteObsolete.
+// until scheduleObsoleteFileRemoval.
 func (s *servers) deleteOldestBatches(rep *replica, n int, bytes int64) {
 	for _, e := range rep.log.entries[:n] {
 		s.cluster.batches[e.batch].deletedByRetention = true
 	}
-	start := rep.log.start
-	rep.log.removeFront(n, bytes)
+	start := rep.log.startOffset
+	rep.log.removeOldestBatches(n, bytes)
 	rep.log.deletedFiles.obsoleteBytes += bytes
-	s.recordRetentionDelete(rep, start)
+	s.logRetentionDeletion(rep, start)
 }
 
 // advanceLogStart raises a follower's log start offset to that of its leader
@@ -95,20 +96,20 @@ func (s *servers) oldestSegment(rep *replica, config *scenario.TopicConfig) (n i
 	var segmentStart sim.Time
 	for i, e := range rep.log.entries {
 		b := &s.cluster.batches[e.batch]
-		if e.baseOffset > rep.hw {
+		if e.baseOffset > rep.highWatermark {
 			return 0, 0, 0
 		}
 		timestamp := s.maxTimestamp(b)
 		if i == 0 {
 			segmentStart = timestamp
 		}
-		if i > 0 && shouldRoll(config, bytes, segmentStart, b, timestamp) {
+		if i > 0 && shouldRollSegment(config, bytes, segmentStart, b, timestamp) {
 			return i, bytes, newest
 		}
 		bytes += int64(b.bytes)
 		newest = max(newest, timestamp)
 	}
-	if rep.log.end > rep.hw {
+	if rep.log.endOffset > rep.highWatermark {
 		return 0, 0, 0
 	}
 	return len(rep.log.entries), bytes, newest
@@ -123,26 +124,26 @@ func (s *servers) maxTimestamp(b *batchState) sim.Time {
 	return s.cluster.records[b.lastRecord].createdAt
 }
 
-// shouldRoll reports whether a segment with the given size and start time must be rolled before
+// shouldRollSegment reports whether a segment with the given size and start time must be rolled before
 // appending next, whose newest record has the given timestamp (LogSegment.shouldRoll).
-func shouldRoll(config *scenario.TopicConfig, bytes int64, segmentStart sim.Time, next *batchState, timestamp sim.Time) bool {
+func shouldRollSegment(config *scenario.TopicConfig, bytes int64, segmentStart sim.Time, next *batchState, timestamp sim.Time) bool {
 	return bytes+int64(next.bytes) > int64(config.SegmentBytes) ||
 		config.SegmentTime != scenario.Forever && timestamp.Sub(segmentStart) > config.SegmentTime
 }
 
-// rollIfDue starts a new segment if the next batch does not belong in the active one. The old
+// rollSegmentIfDue starts a new segment if the next batch does not belong in the active one. The old
 // segment is flushed in the background, so the append does not wait (UnifiedLog.roll,
 // flushUptoOffsetExclusive).
-func (s *servers) rollIfDue(now sim.Time, rep *replica, next *batchState) {
+func (s *servers) rollSegmentIfDue(now sim.Time, rep *replica, next *batchState) {
 	log := &rep.log
 	timestamp := s.maxTimestamp(next)
 	if log.activeSegmentBytes > 0 {
-		if !shouldRoll(&s.topicConfig[s.topology.partitions[rep.partition].topic], log.activeSegmentBytes, log.activeSegmentStart, next, timestamp) {
+		if !shouldRollSegment(&s.topicConfig[s.topology.partitions[rep.partition].topic], log.activeSegmentBytes, log.activeSegmentStartTime, next, timestamp) {
 			return
 		}
 		s.flushLog(now, rep)
 	}
-	log.activeSegmentBytes, log.activeSegmentStart = 0, timestamp
+	log.activeSegmentBytes, log.activeSegmentStartTime = 0, timestamp
 }
 
 // flushLog syncs the data appended to a log since its last flush and returns when the sync
@@ -153,10 +154,10 @@ func (s *servers) flushLog(at sim.Time, rep *replica) sim.Time {
 	log := &rep.log
 	synced := int64(s.net.machines.host.SyncedUpTo(at, int(rep.broker)))
 	bytes := int64(0)
-	for i := len(log.entries) - 1; i >= 0 && log.entries[i].baseOffset >= log.flushedOffset && log.entries[i].diskPosition > synced; i-- {
+	for i := len(log.entries) - 1; i >= 0 && log.entries[i].baseOffset >= log.flushedOffset && log.entries[i].diskBytePosition > synced; i-- {
 		bytes += int64(s.cluster.batches[log.entries[i].batch].bytes)
 	}
-	log.flushedOffset = log.end
+	log.flushedOffset = log.endOffset
 	log.flushedAt = s.net.machines.Fsync(int(rep.broker), at, bytes)
 	return log.flushedAt
 }

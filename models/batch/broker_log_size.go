@@ -9,8 +9,8 @@ import (
 
 // isTooLarge reports whether a batch exceeds its topic's max.message.bytes, counting the header and
 // after compression. Followers ignore the limit (UnifiedLog.analyzeAndValidateRecords,
-// appendAsFollower). A batch that the client has already split, and that is now empty, can still
-// arrive from an earlier send; it is rejected again.
+// appendAsFollower). An empty batch also counts as too large: the client has already split it, but
+// an earlier request that contains it can still arrive.
 func (s *servers) isTooLarge(b *batchState) bool {
 	topic := s.topology.partitions[b.partition].topic
 	return b.recordCount == 0 || unit.Bytes(b.bytes) > s.topicConfig[topic].MaxMessageBytes
@@ -54,7 +54,7 @@ func (s *servers) storeRecordSize(id recordID, size unit.Bytes) {
 		return
 	}
 	for len(s.cluster.recordSizes) < int(id) {
-		s.cluster.recordSizes = append(s.cluster.recordSizes, 0) // a record that no running producer accepted
+		s.cluster.recordSizes = append(s.cluster.recordSizes, 0) // placeholder for a record that no running producer accepted
 	}
 	s.cluster.recordSizes = append(s.cluster.recordSizes, size)
 }
@@ -62,7 +62,7 @@ func (s *servers) storeRecordSize(id recordID, size unit.Bytes) {
 // recordsOf returns the records of a batch, for a client that has to split it.
 func (s *servers) recordsOf(b *batchState) []producer.Record {
 	out := make([]producer.Record, 0, b.recordCount)
-	for id := b.firstRecord; id >= 0; id = s.cluster.records[id].next {
+	for id := b.firstRecord; id >= 0; id = s.cluster.records[id].nextInBatch {
 		out = append(out, producer.Record{ID: int32(id), Size: s.cluster.recordSizes[id]})
 	}
 	return out

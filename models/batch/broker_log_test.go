@@ -12,37 +12,37 @@ import (
 // A referenceLog is a simple log implementation that stores the batch and epoch of every record,
 // including deleted ones, so that a record's index is its offset.
 type referenceLog struct {
-	batch      []batchID
-	epoch      []kafka.LeaderEpoch
-	start, end kafka.Offset
-	bytes      int64
+	batchByOffset []batchID
+	epochByOffset []kafka.LeaderEpoch
+	start, end    kafka.Offset
+	bytes         int64
 }
 
 // testBatchSize returns a batch size that depends only on the batch's ID.
 func testBatchSize(id batchID) int64 { return 100 + int64(id)%7 }
 
-func (n *referenceLog) append(epoch kafka.LeaderEpoch, id batchID, count int32) {
-	n.batch, n.epoch = n.batch[:n.end], n.epoch[:n.end]
+func (ref *referenceLog) append(epoch kafka.LeaderEpoch, id batchID, count int32) {
+	ref.batchByOffset, ref.epochByOffset = ref.batchByOffset[:ref.end], ref.epochByOffset[:ref.end]
 	for range count {
-		n.batch, n.epoch = append(n.batch, id), append(n.epoch, epoch)
+		ref.batchByOffset, ref.epochByOffset = append(ref.batchByOffset, id), append(ref.epochByOffset, epoch)
 	}
-	n.end += kafka.Offset(count)
-	n.bytes += testBatchSize(id)
+	ref.end += kafka.Offset(count)
+	ref.bytes += testBatchSize(id)
 }
 
 // batchBaseOffset returns the first offset of the batch that contains offset.
-func (n *referenceLog) batchBaseOffset(offset kafka.Offset) kafka.Offset {
-	for offset > n.start && n.batch[offset-1] == n.batch[offset] {
+func (ref *referenceLog) batchBaseOffset(offset kafka.Offset) kafka.Offset {
+	for offset > ref.start && ref.batchByOffset[offset-1] == ref.batchByOffset[offset] {
 		offset--
 	}
 	return offset
 }
 
 // batchesFrom returns the batches from an offset onward, along with their base offsets.
-func (n *referenceLog) batchesFrom(from kafka.Offset) (ids []batchID, bases []kafka.Offset) {
-	for at := from; at < n.end; at++ {
-		if at == from || n.batch[at] != n.batch[at-1] {
-			ids, bases = append(ids, n.batch[at]), append(bases, at)
+func (ref *referenceLog) batchesFrom(from kafka.Offset) (ids []batchID, bases []kafka.Offset) {
+	for at := from; at < ref.end; at++ {
+		if at == from || ref.batchByOffset[at] != ref.batchByOffset[at-1] {
+			ids, bases = append(ids, ref.batchByOffset[at]), append(bases, at)
 		}
 	}
 	return ids, bases
@@ -50,22 +50,22 @@ func (n *referenceLog) batchesFrom(from kafka.Offset) (ids []batchID, bases []ka
 
 // checkMatches compares l with the reference log: its batches, offsets and size, and the position
 // of every offset when looked up with a random hint.
-func (n *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand) {
+func (ref *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand) {
 	t.Helper()
-	ids, bases := n.batchesFrom(n.start)
-	if l.start != n.start || l.end != n.end || l.bytes != n.bytes || len(l.entries) != len(ids) {
-		t.Fatalf("log [%d, %d) of %d batches and %d bytes; naively [%d, %d), %d, %d", l.start, l.end, len(l.entries), l.bytes,
-			n.start, n.end, len(ids), n.bytes)
+	ids, bases := ref.batchesFrom(ref.start)
+	if l.startOffset != ref.start || l.endOffset != ref.end || l.sizeBytes != ref.bytes || len(l.entries) != len(ids) {
+		t.Fatalf("log [%d, %d) of %d batches and %d bytes; naively [%d, %d), %d, %d", l.startOffset, l.endOffset, len(l.entries), l.sizeBytes,
+			ref.start, ref.end, len(ids), ref.bytes)
 	}
 	if l.endPosition() != l.firstPosition+int64(len(ids)) {
 		t.Fatalf("end position %d, first %d, %d batches", l.endPosition(), l.firstPosition, len(ids))
 	}
 	for i := range ids {
 		at := l.firstPosition + int64(i)
-		if e := l.entryAt(at); e.batch != ids[i] || e.baseOffset != bases[i] || e.leaderEpoch != n.epoch[bases[i]] {
-			t.Fatalf("position %d holds %+v; naively batch %d at %d of epoch %d", at, *e, ids[i], bases[i], n.epoch[bases[i]])
+		if e := l.entryAt(at); e.batch != ids[i] || e.baseOffset != bases[i] || e.leaderEpoch != ref.epochByOffset[bases[i]] {
+			t.Fatalf("position %d holds %+v; naively batch %d at %d of epoch %d", at, *e, ids[i], bases[i], ref.epochByOffset[bases[i]])
 		}
-		next := n.end
+		next := ref.end
 		if i+1 < len(ids) {
 			next = bases[i+1]
 		}
@@ -78,19 +78,19 @@ func (n *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand) {
 			}
 		}
 	}
-	if got := l.positionOf(l.end, int64(r.IntN(40))-5); got != l.endPosition() {
+	if got := l.positionOf(l.endOffset, int64(r.IntN(40))-5); got != l.endPosition() {
 		t.Fatalf("the end at position %d of %d", got, l.endPosition())
 	}
-	n.checkEpochs(t, l)
+	ref.checkEpochs(t, l)
 }
 
 // checkEpochs compares the epoch cache of l with the epochs of the records in the reference log.
-func (n *referenceLog) checkEpochs(t *testing.T, l *replicaLog) {
+func (ref *referenceLog) checkEpochs(t *testing.T, l *replicaLog) {
 	t.Helper()
-	var want []replication.EpochStart
-	for at := n.start; at < n.end; at++ {
-		if at == n.start || n.epoch[at] != n.epoch[at-1] {
-			want = append(want, replication.EpochStart{Epoch: n.epoch[at], Start: at})
+	var want []replication.EpochEntry
+	for at := ref.start; at < ref.end; at++ {
+		if at == ref.start || ref.epochByOffset[at] != ref.epochByOffset[at-1] {
+			want = append(want, replication.EpochEntry{Epoch: ref.epochByOffset[at], StartOffset: at})
 		}
 	}
 	if !slices.Equal(l.epochs.Entries, want) {
@@ -104,13 +104,13 @@ func (n *referenceLog) checkEpochs(t *testing.T, l *replicaLog) {
 func TestReplicaLogMatchesReferenceLog(t *testing.T) {
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(5, seed))
-		l, n := &replicaLog{}, &referenceLog{}
+		l, ref := &replicaLog{}, &referenceLog{}
 		epoch, id := kafka.LeaderEpoch(0), batchID(0)
 		for range 120 {
 			switch r.IntN(12) {
 			case 0:
-				to := kafka.Offset(r.IntN(int(n.end) + 3)) // may be below the log start or beyond the log end
-				n.truncate(l, to, int64(r.IntN(30)))
+				to := kafka.Offset(r.IntN(int(ref.end) + 3)) // may be below the log start or beyond the log end
+				ref.truncate(l, to, int64(r.IntN(30)))
 			case 1:
 				if len(l.entries) > 1 {
 					k := r.IntN(len(l.entries)) // keep the last batch, like an active segment
@@ -118,46 +118,46 @@ func TestReplicaLogMatchesReferenceLog(t *testing.T) {
 					for _, e := range l.entries[:k] {
 						bytes += testBatchSize(e.batch)
 					}
-					n.start, n.bytes = l.entries[k].baseOffset, n.bytes-bytes
-					l.removeFront(k, bytes)
+					ref.start, ref.bytes = l.entries[k].baseOffset, ref.bytes-bytes
+					l.removeOldestBatches(k, bytes)
 				}
 			case 2:
 				if r.IntN(8) == 0 {
-					to, position := n.end+kafka.Offset(r.IntN(9)), l.endPosition()+int64(r.IntN(9))
+					to, position := ref.end+kafka.Offset(r.IntN(9)), l.endPosition()+int64(r.IntN(9))
 					l.reset(to, position)
-					n.batch, n.epoch = make([]batchID, to), make([]kafka.LeaderEpoch, to)
-					n.start, n.end, n.bytes = to, to, 0
+					ref.batchByOffset, ref.epochByOffset = make([]batchID, to), make([]kafka.LeaderEpoch, to)
+					ref.start, ref.end, ref.bytes = to, to, 0
 				}
 			case 3:
 				epoch++
 			default:
 				count := 1 + int32(r.IntN(4))
 				l.append(epoch, id, count, testBatchSize(id), 0)
-				n.append(epoch, id, count)
+				ref.append(epoch, id, count)
 				id++
 			}
-			n.checkMatches(t, l, r)
+			ref.checkMatches(t, l, r)
 		}
 	}
 }
 
 // truncate truncates both l and the reference log.
-func (n *referenceLog) truncate(l *replicaLog, to kafka.Offset, position int64) {
+func (ref *referenceLog) truncate(l *replicaLog, to kafka.Offset, position int64) {
 	for _, e := range l.truncate(to, position) {
-		l.bytes -= testBatchSize(e.batch)
+		l.sizeBytes -= testBatchSize(e.batch)
 	}
-	if to >= n.end {
+	if to >= ref.end {
 		return
 	}
 	end := to
-	if to >= n.start {
-		end = n.batchBaseOffset(to)
+	if to >= ref.start {
+		end = ref.batchBaseOffset(to)
 	}
-	removed, _ := n.batchesFrom(max(end, n.start))
+	removed, _ := ref.batchesFrom(max(end, ref.start))
 	for _, id := range removed {
-		n.bytes -= testBatchSize(id)
+		ref.bytes -= testBatchSize(id)
 	}
-	n.start, n.end = min(n.start, end), end
+	ref.start, ref.end = min(ref.start, end), end
 }
 
 // TestTruncationRemovesEpochWithoutRecords covers a leader that appended nothing, whose epoch
@@ -166,29 +166,29 @@ func (n *referenceLog) truncate(l *replicaLog, to kafka.Offset, position int64) 
 func TestTruncationRemovesEpochWithoutRecords(t *testing.T) {
 	l := &replicaLog{}
 	l.append(3, 0, 5, 100, 0)
-	l.epochs.Assign(4, l.end)
+	l.epochs.Assign(4, l.endOffset)
 	if l.lastEpoch() != 4 {
 		t.Fatalf("last epoch %d before", l.lastEpoch())
 	}
-	if removed := l.truncate(5, 0); len(removed) != 0 || l.end != 5 || l.lastEpoch() != 3 {
-		t.Errorf("%d batches gone, end %d, last epoch %d", len(removed), l.end, l.lastEpoch())
+	if removed := l.truncate(5, 0); len(removed) != 0 || l.endOffset != 5 || l.lastEpoch() != 3 {
+		t.Errorf("%d batches gone, end %d, last epoch %d", len(removed), l.endOffset, l.lastEpoch())
 	}
 }
 
-// TestResetFollowerAdoptsLeaderPositions checks that a follower that restarts its log at the
+// TestFollowerLogResetKeepsLeaderBatchPositions checks that a follower that restarts its log at the
 // leader's log start offset gives its batches the same positions as the leader.
-func TestResetFollowerAdoptsLeaderPositions(t *testing.T) {
+func TestFollowerLogResetKeepsLeaderBatchPositions(t *testing.T) {
 	leader, follower := &replicaLog{}, &replicaLog{}
 	for id := range batchID(6) {
 		leader.append(0, id, 10, 100, 0)
 	}
-	leader.removeFront(4, 400)
-	p := partitionData{from: 0}
-	leader.setOutOfRange(&p)
-	if p.errorCode != fetchOutOfRange || p.logStart != 40 || p.to != 60 {
+	leader.removeOldestBatches(4, 400)
+	p := partitionData{fromOffset: 0}
+	leader.setOutOfRangeError(&p)
+	if p.errorCode != fetchOutOfRange || p.logStart != 40 || p.toOffset != 60 {
 		t.Fatalf("refused with %+v", p)
 	}
-	follower.reset(p.logStart, p.position)
+	follower.reset(p.logStart, p.logPosition)
 	for at := leader.positionOf(p.logStart, 0); at < leader.endPosition(); at++ {
 		e := leader.entryAt(at)
 		follower.append(e.leaderEpoch, e.batch, 10, 100, 0)
@@ -196,7 +196,7 @@ func TestResetFollowerAdoptsLeaderPositions(t *testing.T) {
 			t.Errorf("position %d: %+v, at the leader %+v", at, *got, *e)
 		}
 	}
-	if follower.endPosition() != leader.endPosition() || follower.end != leader.end {
-		t.Errorf("ends at %d, position %d; the leader at %d, %d", follower.end, follower.endPosition(), leader.end, leader.endPosition())
+	if follower.endPosition() != leader.endPosition() || follower.endOffset != leader.endOffset {
+		t.Errorf("ends at %d, position %d; the leader at %d, %d", follower.endOffset, follower.endPosition(), leader.endOffset, leader.endPosition())
 	}
 }

@@ -20,17 +20,17 @@ func (s *servers) publishMetadata(now sim.Time, b nodeID, batchIndex int) {
 		br.metadataStalled = true
 		return
 	}
-	if c := &s.cluster.controlPlane; !s.net.canReach(b, c.active) {
+	if c := &s.cluster.controlPlane; !s.net.canReach(b, c.activeController) {
 		if !br.metadataStalled {
 			br.metadataStalled, br.metadataStalledAt = true, now
 		}
 		return
 	}
 	if br.metadataStalled {
-		return // a catch-up will deliver this batch
+		return // the broker receives this batch when it catches up with the metadata log
 	}
 	f := &s.cluster.controlPlane.batches[batchIndex]
-	work := time.Duration(f.high-f.low) * applyTimePerPartition
+	work := time.Duration(f.endChangeIndex-f.firstChangeIndex) * applyTimePerPartition
 	br.metadataApplyAt = max(now.Add(s.drawMetadataDelay(b)+work), br.metadataApplyAt)
 	s.engine.Schedule(br.metadataApplyAt, evMetadataApply, b, int64(batchIndex))
 }
@@ -40,7 +40,7 @@ func (s *servers) publishMetadata(now sim.Time, b nodeID, batchIndex int) {
 func (s *servers) drawMetadataDelay(b nodeID) time.Duration {
 	rounds := time.Duration(0)
 	for range 3 {
-		rounds += s.net.drawOneWayDelay(s.cluster.controlPlane.active, b, int32(b))
+		rounds += s.net.drawOneWayDelay(s.cluster.controlPlane.activeController, b, int32(b))
 	}
 	return rounds + s.net.machines.drawMetadataApplyTime(int(b))
 }
@@ -54,8 +54,8 @@ func (s *servers) onMetadataApply(now sim.Time, b nodeID, batchIndex int) {
 		return
 	}
 	f := &s.cluster.controlPlane.batches[batchIndex]
-	for i := f.low; i < f.high; i++ {
-		change := &s.cluster.controlPlane.log[i]
+	for i := f.firstChangeIndex; i < f.endChangeIndex; i++ {
+		change := &s.cluster.controlPlane.metadataLog[i]
 		switch change.Kind {
 		case kafka.PartitionChanged:
 			s.updatePartitionMetadata(b, change.Partition, &change.State)
@@ -64,31 +64,31 @@ func (s *servers) onMetadataApply(now sim.Time, b nodeID, batchIndex int) {
 		case kafka.BrokerRegistered, kafka.BrokerFenced, kafka.BrokerUnfenced, kafka.BrokerInControlledShutdown:
 			applyBrokerChange(&s.cluster.brokerViews[int(b)*s.topology.brokerCount+int(change.Broker)-1], change)
 			if nodeID(change.Broker)-1 != b {
-				s.onPeerChanged(now, b, nodeID(change.Broker)-1)
+				s.onPeerRegistrationChanged(now, b, nodeID(change.Broker)-1)
 			}
 		}
 	}
-	for i := f.low; i < f.high; i++ {
-		change := &s.cluster.controlPlane.log[i]
+	for i := f.firstChangeIndex; i < f.endChangeIndex; i++ {
+		change := &s.cluster.controlPlane.metadataLog[i]
 		switch {
 		case change.Kind != kafka.PartitionChanged:
-		case f.hasBrokerChanges && s.cluster.replicaOn(change.Partition, int(b)) >= 0:
+		case f.hasBrokerChanges && s.cluster.replicaOnBroker(change.Partition, int(b)) >= 0:
 			s.enqueueLeaderChange(now, b, int32(i), batchIndex)
 		default:
 			s.applyPartitionState(now, b, change.Partition, &change.State)
 		}
 	}
-	br.appliedOffset = max(br.appliedOffset, f.offset)
+	br.appliedMetadataOffset = max(br.appliedMetadataOffset, f.offset)
 	s.failConsumerFetches(now)
 	s.completeReplicaFetches(now)
 }
 
-// onPeerChanged rechecks ISR eligibility and the high watermark of the partitions that broker b
+// onPeerRegistrationChanged rechecks ISR eligibility and the high watermark of the partitions that broker b
 // leads and that have a replica on peer.
-func (s *servers) onPeerChanged(now sim.Time, b, peer nodeID) {
+func (s *servers) onPeerRegistrationChanged(now sim.Time, b, peer nodeID) {
 	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
-		if rep.role == roleLeader && s.cluster.replicaOn(rep.partition, int(peer)) >= 0 {
+		if rep.role == roleLeader && s.cluster.replicaOnBroker(rep.partition, int(peer)) >= 0 {
 			s.requestISRRecheck(rep)
 			s.advanceHighWatermark(now, r)
 		}
@@ -100,18 +100,18 @@ func (s *servers) onPeerChanged(now sim.Time, b, peer nodeID) {
 func (s *servers) catchUpMetadata(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
 	br.metadataStalled = false
-	copy(s.cluster.brokerViews[int(b)*s.topology.brokerCount:(int(b)+1)*s.topology.brokerCount], s.cluster.controlPlane.brokers)
+	copy(s.cluster.brokerViews[int(b)*s.topology.brokerCount:(int(b)+1)*s.topology.brokerCount], s.cluster.controlPlane.brokerRegistrations)
 	copy(s.cluster.minISR[int(b)*len(s.topology.topics):], s.cluster.controlPlane.minISR)
-	for p := range s.cluster.controlPlane.image {
-		state := s.cluster.controlPlane.image[p]
+	for p := range s.cluster.controlPlane.committedPartitionStates {
+		state := s.cluster.controlPlane.committedPartitionStates[p]
 		s.applyPartitionState(now, b, kafka.PartitionID(p), &state)
 	}
 	for peer := range s.net.brokers {
 		if nodeID(peer) != b {
-			s.onPeerChanged(now, b, nodeID(peer))
+			s.onPeerRegistrationChanged(now, b, nodeID(peer))
 		}
 	}
-	br.appliedOffset = s.cluster.controlPlane.committedOffset
+	br.appliedMetadataOffset = s.cluster.controlPlane.committedOffset
 	s.failConsumerFetches(now)
 	s.completeReplicaFetches(now)
 }

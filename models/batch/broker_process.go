@@ -16,11 +16,11 @@ import (
 // A startupSchedule holds the time after which a starting broker reaches each milestone, on
 // otherwise idle cores.
 type startupSchedule struct {
-	beginVoting   time.Duration // in combined mode, the node's controller joins the quorum
-	register      time.Duration // the broker sends its first registration request
-	beginLogLoad  time.Duration // the broker starts loading its logs
-	beginFetching time.Duration // the logs are loaded and the replica fetchers start
-	complete      time.Duration // the broker asks to be unfenced
+	beginVotingAfter   time.Duration // in combined mode, the node's controller joins the quorum
+	registerAfter      time.Duration // the broker sends its first registration request
+	beginLogLoadAfter  time.Duration // the broker starts loading its logs
+	beginFetchingAfter time.Duration // the logs are loaded and the replica fetchers start
+	completeAfter      time.Duration // the broker asks to be unfenced
 }
 
 // These fractions place the milestones of a clean startup within its total time (clean_load). A new
@@ -37,12 +37,12 @@ type startupSchedule struct {
 // machine. "Started fetchers" appeared at 0.90 and 0.92, and at 0.89 to 0.94 in six starts after
 // SIGKILL. Loading the 59 and 68 logs took 156 and 162 ms out of about 1.5 s.
 const (
-	registerFraction   = 2.0 / 3
-	logLoadFraction    = 0.8
-	FetchStartFraction = 0.91 // fraction of startup after which the replica fetchers run
+	registrationStartupFraction = 2.0 / 3
+	logLoadStartupFraction      = 0.8
+	FetchStartFraction          = 0.91 // fraction of startup after which the replica fetchers run
 )
 
-// logRecoveryFraction is the extra time that one thread needs per log after an unclean shutdown,
+// recoveryPerLogStartupFraction is the extra time that one thread needs per log after an unclean shutdown,
 // excluding rereading the data, as a fraction of the startup time. Recovery discards and rebuilds
 // the three indexes of the last segment and resizes their files twice (LogLoader.recoverSegment,
 // LogSegment.recover, resizeIndexes).
@@ -52,29 +52,29 @@ const (
 // the first log line and about 1.5 s in total (Kafka 4.3.1 in containers, logs of at most 2 MB on
 // tmpfs). On a disk that all brokers were syncing to, loading took 612 to 1,493 ms, in starts of
 // 2.7 to 6 s.
-const logRecoveryFraction = 1.0 / 600
+const recoveryPerLogStartupFraction = 1.0 / 600
 
-// startupThreads is the number of cores that a starting broker keeps busy, including the JIT
+// startupThreadCount is the number of cores that a starting broker keeps busy, including the JIT
 // compiler and the garbage collector. It is estimated from two separate measurements of Kafka
 // 4.3.1: a startup used 2 s of CPU time, and took 1 s on two idle cores.
-const startupThreads = 2
+const startupThreadCount = 2
 
-// startupMilestones is the number of milestones in a startupSchedule.
-const startupMilestones = 5
+// startupMilestoneCount is the number of milestones in a startupSchedule.
+const startupMilestoneCount = 5
 
-// logLoadMilestone is the index of the milestone at which a starting broker needs metadata. Logs
+// logLoadMilestoneIndex is the index of the milestone at which a starting broker needs metadata. Logs
 // are loaded when metadata is first published, which waits for the high watermark from an active
 // controller (MetadataLoader.stillNeedToCatchUp, checked every 100 ms).
-const logLoadMilestone = 2
+const logLoadMilestoneIndex = 2
 
 // startupStepInterval is the interval at which a starting broker's progress is updated from the CPU
 // time available to it.
 const startupStepInterval = 10 * time.Millisecond
 
-// minStartupSpeed is the lowest fraction of its normal speed at which a broker starts, however busy
+// minStartupSpeedFraction is the lowest fraction of its normal speed at which a broker starts, however busy
 // the cores are, because the kernel schedules fairly. The slowest observed start of Kafka 4.3.1
 // took 2.4 s during a backlog, compared with the usual 0.9 s.
-const minStartupSpeed = 0.25
+const minStartupSpeedFraction = 0.25
 
 // A LogRecovery describes the work of a broker that starts after an unclean shutdown: it rereads
 // and validates the active segment of each log (LogLoader.recoverLog, docs/kafka.md A.11).
@@ -86,8 +86,8 @@ type LogRecovery struct {
 }
 
 // Duration returns the time that log recovery adds to a startup that would otherwise take
-// cleanStartup. The recovery threads or the disk limit it, whichever is slower. Only data that is
-// not in the page cache is read from disk.
+// cleanStartup. The recovery rate is that of the recovery threads or of the disk, whichever is
+// slower. Only data that is not in the page cache is read from disk.
 func (r LogRecovery) Duration(h *scenario.Hardware, cleanStartup time.Duration) time.Duration {
 	if r.LogCount == 0 {
 		return 0
@@ -97,20 +97,20 @@ func (r LogRecovery) Duration(h *scenario.Hardware, cleanStartup time.Duration) 
 		uncached = max(0, r.Bytes-h.PageCache)
 	}
 	checkTime := (h.RecoveryRate * unit.ByteRate(min(threads, max(1, h.Cores)))).TimeFor(r.Bytes)
-	return time.Duration(logRecoveryFraction*float64(r.LogCount)*float64(cleanStartup))/time.Duration(threads) + max(checkTime, h.DiskRead.TimeFor(uncached))
+	return time.Duration(recoveryPerLogStartupFraction*float64(r.LogCount)*float64(cleanStartup))/time.Duration(threads) + max(checkTime, h.DiskRead.TimeFor(uncached))
 }
 
-// DrawStartup draws the startup schedule of broker b, including log recovery.
-func (m *machines) DrawStartup(b int, r LogRecovery) startupSchedule {
+// DrawStartupSchedule draws the startup schedule of broker b, including log recovery.
+func (m *machines) DrawStartupSchedule(b int, r LogRecovery) startupSchedule {
 	h := m.host.Hardware(b)
-	total := m.lifecycleStreams[b].LognormalDuration(h.CleanLoad.Median, h.CleanLoad.P99)
+	total := m.lifecycleRNGs[b].LognormalDuration(h.CleanLoad.Median, h.CleanLoad.P99)
 	recovery := r.Duration(h, total)
 	return startupSchedule{
-		beginVoting:   time.Duration(votingStartFraction * float64(total)),
-		register:      time.Duration(registerFraction * float64(total)),
-		beginLogLoad:  time.Duration(logLoadFraction * float64(total)),
-		beginFetching: time.Duration(FetchStartFraction*float64(total)) + recovery,
-		complete:      total + recovery,
+		beginVotingAfter:   time.Duration(votingStartupFraction * float64(total)),
+		registerAfter:      time.Duration(registrationStartupFraction * float64(total)),
+		beginLogLoadAfter:  time.Duration(logLoadStartupFraction * float64(total)),
+		beginFetchingAfter: time.Duration(FetchStartFraction*float64(total)) + recovery,
+		completeAfter:      total + recovery,
 	}
 }
 
@@ -127,50 +127,50 @@ func (s *servers) onStartupStep(now sim.Time, b nodeID, inc int64) {
 	idle := s.net.machines.host.CPUIdleTime(now, int(b))
 	speed := 1.0
 	if now > br.startupCheckedAt {
-		threads, starting := min(startupThreads, s.net.machines.host.Hardware(int(b)).Cores), 0
+		threads, starting := min(startupThreadCount, s.net.machines.host.Hardware(int(b)).Cores), 0
 		for other := range s.net.brokers {
-			if s.net.brokers[other].isUsingCPUForStartup() && s.net.machines.host.CPUGroupID(int(b)) == s.net.machines.host.CPUGroupID(other) {
+			if s.net.brokers[other].isUsingCPUForStartup() && s.net.machines.host.SharedCPUID(int(b)) == s.net.machines.host.SharedCPUID(other) {
 				starting++
 			}
 		}
-		speed = float64(idle-br.idleTimeAtCheck) / float64(int64(threads*max(1, starting))*int64(now.Sub(br.startupCheckedAt)))
-		speed = min(max(speed, minStartupSpeed), 1)
+		speed = float64(idle-br.cpuIdleTimeAtStartupCheck) / float64(int64(threads*max(1, starting))*int64(now.Sub(br.startupCheckedAt)))
+		speed = min(max(speed, minStartupSpeedFraction), 1)
 		took := min(now.Sub(br.startupCheckedAt), startupStepInterval) // a paused process makes no progress
-		br.startupProgress += time.Duration(math.Ceil(speed * float64(took)))
+		br.startupWorkDone += time.Duration(math.Ceil(speed * float64(took)))
 	}
-	br.startupCheckedAt, br.idleTimeAtCheck = now, idle
+	br.startupCheckedAt, br.cpuIdleTimeAtStartupCheck = now, idle
 	next := startupStepInterval
-	for i, at := range [startupMilestones]time.Duration{br.startup.beginVoting, br.startup.register, br.startup.beginLogLoad, br.startup.beginFetching, br.startup.complete} {
+	for i, at := range [startupMilestoneCount]time.Duration{br.startupSchedule.beginVotingAfter, br.startupSchedule.registerAfter, br.startupSchedule.beginLogLoadAfter, br.startupSchedule.beginFetchingAfter, br.startupSchedule.completeAfter} {
 		switch {
-		case br.milestonesReached > i:
-		case at <= br.startupProgress && i == logLoadMilestone && !s.canReachController(b):
-			br.startupProgress = at
+		case br.startupMilestonesReached > i:
+		case at <= br.startupWorkDone && i == logLoadMilestoneIndex && !s.canReachController(b):
+			br.startupWorkDone = at
 			s.engine.Schedule(now.Add(controllerLookupBackoff), evStartupStep, b, inc)
 			return
-		case at <= br.startupProgress:
-			br.milestonesReached = i + 1
+		case at <= br.startupWorkDone:
+			br.startupMilestonesReached = i + 1
 			if i == 1 {
 				s.engine.Schedule(now.Add(s.topology.cluster.Config.RegistrationTimeout), evRegistrationTimeout, b, inc)
 			}
-			s.engine.Schedule(now, [startupMilestones]sim.Kind{evBeginVoting, evRegister, evLoadLogs, evLogsLoaded, evStartupComplete}[i], b, inc)
+			s.engine.Schedule(now, [startupMilestoneCount]sim.Kind{evBeginVoting, evRegisterBroker, evLoadLogs, evLogsLoaded, evStartupComplete}[i], b, inc)
 		default:
-			next = min(next, time.Duration(math.Ceil(float64(at-br.startupProgress)/speed)))
+			next = min(next, time.Duration(math.Ceil(float64(at-br.startupWorkDone)/speed)))
 		}
 	}
-	if br.milestonesReached < startupMilestones {
+	if br.startupMilestonesReached < startupMilestoneCount {
 		s.engine.Schedule(now.Add(next), evStartupStep, b, inc)
 	}
 }
 
 // canReachController reports whether there is an active controller that broker b can reach.
 func (s *servers) canReachController(b nodeID) bool {
-	return s.cluster.controlPlane.active >= 0 && s.net.canReach(b, s.cluster.controlPlane.active)
+	return s.cluster.controlPlane.activeController >= 0 && s.net.canReach(b, s.cluster.controlPlane.activeController)
 }
 
 // isUsingCPUForStartup reports whether the broker is starting and is not blocked waiting for
 // metadata.
 func (br *broker) isUsingCPUForStartup() bool {
-	return br.state == brokerStarting && (br.milestonesReached != logLoadMilestone || br.startupProgress < br.startup.beginLogLoad)
+	return br.state == brokerStarting && (br.startupMilestonesReached != logLoadMilestoneIndex || br.startupWorkDone < br.startupSchedule.beginLogLoadAfter)
 }
 
 // onRegistrationTimeout shuts down a broker that has failed to register in time. The whole process
@@ -220,18 +220,18 @@ func processExitLatency(start time.Duration) scenario.Latency {
 	return scenario.Latency{Median: start / 5, P99: 4 * start / 5}
 }
 
-// DrawSignalDelay draws the time from SIGTERM until the shutdown request of broker b reaches the
+// DrawSIGTERMDelay draws the time from SIGTERM until the shutdown request of broker b reaches the
 // controller.
-func (m *machines) DrawSignalDelay(b int) time.Duration {
+func (m *machines) DrawSIGTERMDelay(b int) time.Duration {
 	latency := shutdownSignalLatency(m.host.Hardware(b).CleanLoad.Median)
-	return m.lifecycleStreams[b].LognormalDuration(latency.Median, latency.P99)
+	return m.lifecycleRNGs[b].LognormalDuration(latency.Median, latency.P99)
 }
 
-// DrawExitDelay draws how long the process of broker b keeps running after it has closed its
+// DrawProcessExitDelay draws how long the process of broker b keeps running after it has closed its
 // sockets.
-func (m *machines) DrawExitDelay(b int) time.Duration {
+func (m *machines) DrawProcessExitDelay(b int) time.Duration {
 	latency := processExitLatency(m.host.Hardware(b).CleanLoad.Median)
-	return m.lifecycleStreams[b].LognormalDuration(latency.Median, latency.P99)
+	return m.lifecycleRNGs[b].LognormalDuration(latency.Median, latency.P99)
 }
 
 // drawBrokerStartup draws a broker's startup schedule from the state of its logs. After an unclean
@@ -244,20 +244,20 @@ func (s *servers) drawBrokerStartup(b nodeID) startupSchedule {
 		for _, r := range s.cluster.brokerReplicas[b] {
 			work.Bytes += unit.Bytes(s.cluster.replicas[r].log.activeSegmentBytes)
 		}
-		work.LogCount = len(s.cluster.brokerReplicas[b]) + s.unusedOffsetsLogs()
+		work.LogCount = len(s.cluster.brokerReplicas[b]) + s.unusedOffsetsReplicasPerBroker()
 		work.PageCacheLost = !s.net.machines.host.IsCached(int(b), s.net.machines.host.BytesAppended(int(b))-1)
 	}
-	return s.net.machines.DrawStartup(int(b), work)
+	return s.net.machines.DrawStartupSchedule(int(b), work)
 }
 
-// unusedOffsetsLogs returns the number of __consumer_offsets replicas per broker that no group
+// unusedOffsetsReplicasPerBroker returns the number of __consumer_offsets replicas per broker that no group
 // uses. They are not simulated, but they take time to load.
-func (s *servers) unusedOffsetsLogs() int {
-	if s.topology.offsetsTopic < 0 {
+func (s *servers) unusedOffsetsReplicasPerBroker() int {
+	if s.topology.offsetsTopicIndex < 0 {
 		return 0
 	}
-	t := &s.topology.topics[s.topology.offsetsTopic]
-	return (t.configuredPartitions - t.partitionCount) * t.replicationFactor / s.topology.brokerCount
+	t := &s.topology.topics[s.topology.offsetsTopicIndex]
+	return (t.configuredPartitionCount - t.partitionCount) * t.replicationFactor / s.topology.brokerCount
 }
 
 // controlledShutdownTimeout is how long a stopping broker waits for the controller's approval. It
@@ -307,12 +307,12 @@ func (s *servers) restartBroker(now sim.Time, b nodeID) {
 // discardUnsyncedData truncates the logs of a lost machine to what had reached its disk, through
 // either kernel write-back or an explicit flush.
 func (s *servers) discardUnsyncedData(now sim.Time, b nodeID) {
-	durableUpTo := s.net.machines.loseMachine(int(b), now)
-	s.cluster.lostData[b] = true
+	durableUpTo := s.net.machines.powerOffMachine(int(b), now)
+	s.cluster.lostDataByBroker[b] = true
 	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
 		n, first := len(rep.log.entries), now
-		for n > 0 && rep.log.entries[n-1].diskPosition > durableUpTo && rep.log.offsetAfter(rep.log.firstPosition+int64(n)-1) > rep.log.flushedOffset {
+		for n > 0 && rep.log.entries[n-1].diskBytePosition > durableUpTo && rep.log.offsetAfter(rep.log.firstPosition+int64(n)-1) > rep.log.flushedOffset {
 			n--
 			first = min(first, s.cluster.batches[rep.log.entries[n].batch].firstAppendAt)
 		}
@@ -321,15 +321,15 @@ func (s *servers) discardUnsyncedData(now sim.Time, b nodeID) {
 			s.cluster.trackReplicaDataLoss(rep.partition, first, now)
 			s.truncateReplica(r, rep.log.entries[n].baseOffset, 0)
 		}
-		rep.checkpointedHW = min(rep.checkpointedHW, rep.log.end)
+		rep.checkpointedHW = min(rep.checkpointedHW, rep.log.endOffset)
 	}
 }
 
 // syncLogs flushes all logs of a broker during a clean shutdown (LogManager.shutdown).
 func (s *servers) syncLogs(now sim.Time, b nodeID) {
-	s.net.machines.SyncAll(int(b), now)
+	s.net.machines.FsyncAllLogs(int(b), now)
 	for _, r := range s.cluster.brokerReplicas[b] {
-		s.cluster.replicas[r].log.flushedOffset = s.cluster.replicas[r].log.end
+		s.cluster.replicas[r].log.flushedOffset = s.cluster.replicas[r].log.endOffset
 	}
 }
 
@@ -350,14 +350,14 @@ func (s *servers) resetBrokers(previous []replica) {
 			follower: nodeID(i / k / p.brokerCount), leader: nodeID(i / k % p.brokerCount), delayedFetch: noMessage,
 		}
 	}
-	s.cluster.fetcherNumbers = make([]int32, len(p.partitions))
+	s.cluster.fetcherThreadByPartition = make([]int32, len(p.partitions))
 	for i := range p.partitions {
 		t := &p.topics[p.partitions[i].topic]
 		number := p.partitions[i].number
-		if t.usedPartitions != nil {
-			number = t.usedPartitions[number]
+		if t.usedInternalPartitions != nil {
+			number = t.usedInternalPartitions[number]
 		}
-		s.cluster.fetcherNumbers[i] = FetcherNumber(t.name, number, k)
+		s.cluster.fetcherThreadByPartition[i] = ReplicaFetcherIndex(t.name, number, k)
 		for n, id := range s.cluster.assignments[i] {
 			r := p.partitions[i].firstReplica + n
 			s.cluster.replicas[r] = replica{
@@ -373,11 +373,11 @@ func (s *servers) resetBrokers(previous []replica) {
 	}
 	for b := range s.net.brokers {
 		s.net.brokers[b] = broker{
-			state: brokerRunning, epoch: s.cluster.controlPlane.brokers[b].epoch, logsLoaded: true, readyToUnfence: true, appliedOffset: s.cluster.controlPlane.committedOffset, heartbeatStartedAt: sim.Never, nextTimeoutAt: sim.Never,
+			state: brokerRunning, epoch: s.cluster.controlPlane.brokerRegistrations[b].epoch, logsLoaded: true, readyToUnfence: true, appliedMetadataOffset: s.cluster.controlPlane.committedOffset, heartbeatStartedAt: sim.Never, nextTimeoutAt: sim.Never,
 			leaderChanges: leaderChangeQueue{lastMetadataBatch: -1},
 		}
-		for channel := range s.net.brokers[b].controllers {
-			s.net.brokers[b].controllers[channel] = s.cluster.controlPlane.active
+		for channel := range s.net.brokers[b].knownControllerByChannel {
+			s.net.brokers[b].knownControllerByChannel[channel] = s.cluster.controlPlane.activeController
 		}
 	}
 }

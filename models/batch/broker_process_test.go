@@ -20,10 +20,10 @@ func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 	var aboveMedian float64
 	const n = 2000
 	for range n {
-		b := m.DrawStartup(0, LogRecovery{})
-		assertBetween(t, "registration, of the start", float64(b.register)/float64(b.complete), 0.66, 0.67)
-		assertBetween(t, "following, of the start", float64(b.beginFetching)/float64(b.complete), 0.9, 0.92)
-		if b.complete > h.CleanLoad.Median {
+		b := m.DrawStartupSchedule(0, LogRecovery{})
+		assertBetween(t, "registration, of the start", float64(b.registerAfter)/float64(b.completeAfter), 0.66, 0.67)
+		assertBetween(t, "following, of the start", float64(b.beginFetchingAfter)/float64(b.completeAfter), 0.9, 0.92)
+		if b.completeAfter > h.CleanLoad.Median {
 			aboveMedian++
 		}
 	}
@@ -35,15 +35,15 @@ func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 	s.run(0)
 	m = &s.runner.world.net.machines
 	for range 3 {
-		if b := m.DrawStartup(1, LogRecovery{}); b.complete != 2*time.Second {
-			t.Errorf("a start without a spread takes %v", b.complete)
+		if b := m.DrawStartupSchedule(1, LogRecovery{}); b.completeAfter != 2*time.Second {
+			t.Errorf("a start without a spread takes %v", b.completeAfter)
 		}
 	}
 	// Each of the 60 logs takes 1/600 of the startup time, and each thread recovers 250 MB/s.
-	logs, bytes := m.DrawStartup(1, LogRecovery{LogCount: 60, Threads: 2}), m.DrawStartup(1, LogRecovery{LogCount: 60, Bytes: 500 * unit.MB, Threads: 2})
-	assertBetween(t, "seconds of recovery of 60 empty logs", (logs.complete - 2*time.Second).Seconds(), 0.099, 0.101)
-	assertBetween(t, "seconds of recovery of 500 MB more", (bytes.complete - logs.complete).Seconds(), 0.999, 1.001)
-	assertBetween(t, "seconds until the registration of an unclean start", logs.register.Seconds(), 1.333, 1.334)
+	logs, bytes := m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, Threads: 2}), m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, Bytes: 500 * unit.MB, Threads: 2})
+	assertBetween(t, "seconds of recovery of 60 empty logs", (logs.completeAfter - 2*time.Second).Seconds(), 0.099, 0.101)
+	assertBetween(t, "seconds of recovery of 500 MB more", (bytes.completeAfter - logs.completeAfter).Seconds(), 0.999, 1.001)
+	assertBetween(t, "seconds until the registration of an unclean start", logs.registerAfter.Seconds(), 1.333, 1.334)
 }
 
 // TestUncleanStartupRecoversAllLogs checks that a broker recovers all its logs after SIGKILL,
@@ -92,7 +92,7 @@ func TestControlledShutdownSignalDelay(t *testing.T) {
 	const n = 60
 	for i := range n {
 		o := s.run(i)
-		failover, failed := o.maxValue("leader.failover")
+		failover, failed := o.maxOfDistribution("leader.failover")
 		if !failed {
 			t.Fatal("the leader did not move")
 		}
@@ -113,7 +113,7 @@ func TestRestartWaitsForOldProcessToExit(t *testing.T) {
 		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 		faults:    "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 10 ms}\n",
 	}.newRunner(t)
-	for i := range scaledRuns(20) {
+	for i := range runCountForTestMode(20) {
 		var closedAt, startedAt sim.Time
 		s.runWithHook(i, func(w *world, e *sim.Event) {
 			switch up := w.net.processes[0].up; {

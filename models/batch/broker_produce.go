@@ -17,8 +17,8 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 	b := int(m.to)
 	acksAll := scenario.Acks(m.acks) == scenario.AcksAll
 	ready := now
-	m.pendingParts = 0
-	for i := range m.parts {
+	m.pendingPartitionCount = 0
+	for i := range m.partitions {
 		ready = max(ready, s.appendProducedBatch(now, b, id, int32(i), acksAll))
 	}
 	m = &s.net.messages[id]
@@ -29,7 +29,7 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 		if failed && s.net.processes[client].incarnation == inc {
 			// With acks=0, the broker closes the connection on an error
 			// (KafkaApis.handleProduceRequest).
-			s.notifier.closeClient(now, client, b)
+			s.notifier.closeClientConnection(now, client, b)
 			return
 		}
 		if i := s.producerOf(client); hasQuota && !s.net.connections.all[conn].closed {
@@ -39,7 +39,7 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 		s.completeReplicaFetches(now)
 		return
 	}
-	if m.pendingParts == 0 {
+	if m.pendingPartitionCount == 0 {
 		s.sendProduceResponse(id, ready)
 	} else {
 		m.appendedAt = ready
@@ -50,8 +50,8 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 
 // hasFailedPartition reports whether any batch of a produce request was rejected.
 func (s *servers) hasFailedPartition(m *message) bool {
-	for i := range m.parts {
-		if producer.ProduceError(m.parts[i].errorCode) != producer.ProduceOK {
+	for i := range m.partitions {
+		if producer.ProduceError(m.partitions[i].errorCode) != producer.ProduceOK {
 			return true
 		}
 	}
@@ -62,8 +62,8 @@ func (s *servers) hasFailedPartition(m *message) bool {
 // when the append completes. The checks follow Partition.appendRecordsToLeader.
 func (s *servers) appendProducedBatch(now sim.Time, b int, id msgID, i int32, acksAll bool) sim.Time {
 	m := &s.net.messages[id]
-	part := &m.parts[i]
-	r := s.cluster.replicaOn(part.partition, b)
+	part := &m.partitions[i]
+	r := s.cluster.replicaOnBroker(part.partition, b)
 	if r < 0 || s.cluster.replicas[r].role != roleLeader {
 		part.errorCode = uint8(producer.ProduceNotLeader)
 		s.setLeaderHint(part, b)
@@ -84,11 +84,11 @@ func (s *servers) appendProducedBatch(now sim.Time, b int, id msgID, i int32, ac
 		part.errorCode = uint8(producer.ProduceInvalidProducerEpoch)
 		return now
 	}
-	base := rep.log.end
-	s.recordSequenceGap(now, rep, part)
-	if part.pid >= 0 && !rep.checkSequence(part, batch.recordCount) {
+	base := rep.log.endOffset
+	s.logSequenceGap(now, rep, part)
+	if part.kafkaProducerID >= 0 && !rep.checkSequence(part, batch.recordCount) {
 		if producer.ProduceError(part.errorCode) == producer.ProduceOK {
-			s.awaitHighWatermark(rep, id, i, part.from+kafka.Offset(batch.recordCount), acksAll)
+			s.awaitHighWatermark(rep, id, i, part.fromOffset+kafka.Offset(batch.recordCount), acksAll)
 		}
 		return now
 	}
@@ -101,8 +101,8 @@ func (s *servers) appendProducedBatch(now sim.Time, b int, id msgID, i int32, ac
 	}
 	done := s.appendAsLeader(now, r, part.batch)
 	part.errorCode = uint8(producer.ProduceOK)
-	part.from = base
-	s.awaitHighWatermark(&s.cluster.replicas[r], id, i, s.cluster.replicas[r].log.end, acksAll)
+	part.fromOffset = base
+	s.awaitHighWatermark(&s.cluster.replicas[r], id, i, s.cluster.replicas[r].log.endOffset, acksAll)
 	return done
 }
 
@@ -114,8 +114,8 @@ func (s *servers) onProduceTimeout(now sim.Time, b int) {
 		return // this timer has been superseded
 	}
 	br.nextTimeoutAt = sim.Never
-	for s.purgeCompleted(br); br.timeoutHead < len(br.timeouts); s.purgeCompleted(br) {
-		t := br.timeouts[br.timeoutHead]
+	for s.purgeCompletedRequests(br); br.produceTimeoutHeadIndex < len(br.produceTimeoutQueue); s.purgeCompletedRequests(br) {
+		t := br.produceTimeoutQueue[br.produceTimeoutHeadIndex]
 		if t.deadline > now {
 			s.schedulePurgatoryTimer(t.deadline, b)
 			return
@@ -129,20 +129,20 @@ func (s *servers) onProduceTimeout(now sim.Time, b int) {
 func (s *servers) failDelayedRequest(now sim.Time, id msgID, code producer.ProduceError) {
 	m := &s.net.messages[id]
 	b := int(m.to)
-	for i := range m.parts {
-		p := &m.parts[i]
-		r := s.cluster.replicaOn(p.partition, b)
+	for i := range m.partitions {
+		p := &m.partitions[i]
+		r := s.cluster.replicaOnBroker(p.partition, b)
 		if r < 0 {
 			continue
 		}
 		rep := &s.cluster.replicas[r]
-		for at := rep.produceWaitHead; at < len(rep.produceWaits); at++ {
-			if wait := &rep.produceWaits[at]; wait.message == id && wait.partIndex == int32(i) {
+		for at := rep.firstPendingWaitIndex; at < len(rep.produceWaits); at++ {
+			if wait := &rep.produceWaits[at]; wait.message == id && wait.partitionIndexInRequest == int32(i) {
 				wait.message = noMessage
 				p.errorCode = uint8(code)
 			}
 		}
 	}
-	m.pendingParts, m.ticket = 0, 0
+	m.pendingPartitionCount, m.purgatoryID = 0, 0
 	s.completeDelayedRequest(id, now)
 }

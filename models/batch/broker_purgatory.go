@@ -15,12 +15,13 @@ func (s *servers) awaitHighWatermark(rep *replica, id msgID, i int32, requiredHW
 	if !acksAll || rep.leaderState.HW >= requiredHW {
 		return
 	}
-	s.net.messages[id].pendingParts++
-	if n := len(rep.produceWaits); n > rep.produceWaitHead && rep.produceWaits[n-1].requiredHW > requiredHW {
-		// A duplicate of an earlier batch waits for a lower offset, so insert it in order.
+	s.net.messages[id].pendingPartitionCount++
+	if n := len(rep.produceWaits); n > rep.firstPendingWaitIndex && rep.produceWaits[n-1].requiredHW > requiredHW {
+		// A duplicate of an earlier batch waits for a lower offset than the latest request does.
+		// Insert it so that the list stays sorted by offset.
 		at := n
 		rep.produceWaits = append(rep.produceWaits, produceWait{})
-		for at > rep.produceWaitHead && rep.produceWaits[at-1].requiredHW > requiredHW {
+		for at > rep.firstPendingWaitIndex && rep.produceWaits[at-1].requiredHW > requiredHW {
 			rep.produceWaits[at] = rep.produceWaits[at-1]
 			at--
 		}
@@ -30,12 +31,12 @@ func (s *servers) awaitHighWatermark(rep *replica, id msgID, i int32, requiredHW
 	rep.produceWaits = append(rep.produceWaits, produceWait{requiredHW, id, i})
 }
 
-// A purgatoryEntry refers to a delayed request. Its ticket must match the message's, because the
-// request may have been answered and its slot reused since the entry was added.
+// A purgatoryEntry refers to a delayed request. The entry is valid only if its purgatoryID matches
+// the message's, because the request may have been answered and its message ID reused.
 type purgatoryEntry struct {
-	message  msgID
-	ticket   int64
-	deadline sim.Time
+	message     msgID
+	purgatoryID int64
+	deadline    sim.Time
 }
 
 // addToPurgatory registers the timeout of a request that is waiting for replication. Each broker
@@ -43,33 +44,33 @@ type purgatoryEntry struct {
 func (s *servers) addToPurgatory(now sim.Time, b int, id msgID) {
 	br := &s.net.brokers[b]
 	m := &s.net.messages[id]
-	s.net.lastTicket++
-	m.ticket = s.net.lastTicket
+	s.net.lastRequestID++
+	m.purgatoryID = s.net.lastRequestID
 	if m.kind == msgProduce {
 		m.deadline = now.Add(m.timeout)
 	}
-	s.purgeCompleted(br)
-	at := len(br.timeouts)
-	for at > br.timeoutHead && br.timeouts[at-1].deadline > m.deadline {
+	s.purgeCompletedRequests(br)
+	at := len(br.produceTimeoutQueue)
+	for at > br.produceTimeoutHeadIndex && br.produceTimeoutQueue[at-1].deadline > m.deadline {
 		at--
 	}
-	br.timeouts = slices.Insert(br.timeouts, at, purgatoryEntry{id, m.ticket, m.deadline})
+	br.produceTimeoutQueue = slices.Insert(br.produceTimeoutQueue, at, purgatoryEntry{id, m.purgatoryID, m.deadline})
 	if m.deadline < br.nextTimeoutAt {
 		s.schedulePurgatoryTimer(m.deadline, b)
 	}
 }
 
-// purgeCompleted removes completed requests from the front of a broker's purgatory. Nearly all
+// purgeCompletedRequests removes completed requests from the front of a broker's purgatory. Nearly all
 // requests complete long before their deadline.
-func (s *servers) purgeCompleted(br *broker) {
-	for br.timeoutHead < len(br.timeouts) && s.net.messages[br.timeouts[br.timeoutHead].message].ticket != br.timeouts[br.timeoutHead].ticket {
-		br.timeoutHead++
+func (s *servers) purgeCompletedRequests(br *broker) {
+	for br.produceTimeoutHeadIndex < len(br.produceTimeoutQueue) && s.net.messages[br.produceTimeoutQueue[br.produceTimeoutHeadIndex].message].purgatoryID != br.produceTimeoutQueue[br.produceTimeoutHeadIndex].purgatoryID {
+		br.produceTimeoutHeadIndex++
 	}
-	if br.timeoutHead == len(br.timeouts) {
-		br.timeouts, br.timeoutHead = br.timeouts[:0], 0
-	} else if br.timeoutHead > 1024 && br.timeoutHead > len(br.timeouts)/2 {
-		n := copy(br.timeouts, br.timeouts[br.timeoutHead:])
-		br.timeouts, br.timeoutHead = br.timeouts[:n], 0
+	if br.produceTimeoutHeadIndex == len(br.produceTimeoutQueue) {
+		br.produceTimeoutQueue, br.produceTimeoutHeadIndex = br.produceTimeoutQueue[:0], 0
+	} else if br.produceTimeoutHeadIndex > 1024 && br.produceTimeoutHeadIndex > len(br.produceTimeoutQueue)/2 {
+		n := copy(br.produceTimeoutQueue, br.produceTimeoutQueue[br.produceTimeoutHeadIndex:])
+		br.produceTimeoutQueue, br.produceTimeoutHeadIndex = br.produceTimeoutQueue[:n], 0
 	}
 }
 
@@ -86,79 +87,79 @@ func (s *servers) schedulePurgatoryTimer(at sim.Time, b int) {
 func (s *servers) completeDelayedRequest(id msgID, ready sim.Time) {
 	ready = max(ready, s.net.messages[id].appendedAt)
 	switch s.net.messages[id].kind { //nolint:exhaustive // no others wait
-	case msgCommit, msgGroupRecord:
+	case msgOffsetCommit, msgGroupMetadataWrite:
 		s.completeOffsetsWrite(id, ready)
-	case msgGroup:
+	case msgGroupRequest:
 		s.sendDelayedGroupResponse(id, ready)
 	default:
 		s.sendProduceResponse(id, ready)
 	}
 }
 
-// sendProduceResponse sends the response to a produce request at ready.
+// sendProduceResponse sends the response to a produce request, no earlier than the time ready.
 func (s *servers) sendProduceResponse(id msgID, ready sim.Time) {
 	m := &s.net.messages[id]
 	if scenario.Acks(m.acks) == scenario.AcksAll {
-		for i := range m.parts {
-			if p := &m.parts[i]; producer.ProduceError(p.errorCode) == producer.ProduceOK {
+		for i := range m.partitions {
+			if p := &m.partitions[i]; producer.ProduceError(p.errorCode) == producer.ProduceOK {
 				s.cluster.trackLastAckedBatch(p, p.leaderEpoch)
 			}
 		}
 	}
 	s.cluster.throttleProduce(m, ready)
-	s.net.reply(id, msgProduceReply, 64+int64(len(m.parts))*16, ready)
+	s.net.reply(id, msgProduceReply, 64+int64(len(m.partitions))*16, ready)
 }
 
 // completeProduceWaits responds to the acks=all requests whose batches are now committed. A
 // partition gets NOT_ENOUGH_REPLICAS_AFTER_APPEND if the high watermark reached its batch but the
 // maximal ISR is below min ISR (Partition.checkEnoughReplicasReachOffset).
 func (s *servers) completeProduceWaits(now sim.Time, rep *replica) {
-	for rep.produceWaitHead < len(rep.produceWaits) {
-		wait := rep.produceWaits[rep.produceWaitHead]
+	for rep.firstPendingWaitIndex < len(rep.produceWaits) {
+		wait := rep.produceWaits[rep.firstPendingWaitIndex]
 		if wait.requiredHW > rep.leaderState.HW {
 			break
 		}
-		rep.produceWaitHead++
+		rep.firstPendingWaitIndex++
 		if wait.message == noMessage {
 			continue
 		}
 		m := &s.net.messages[wait.message]
 		if rep.leaderState.ISR.Maximal().Len() < rep.leaderState.MinISR {
-			m.parts[wait.partIndex].errorCode = uint8(producer.ProduceNotEnoughReplicasAfterAppend)
+			m.partitions[wait.partitionIndexInRequest].errorCode = uint8(producer.ProduceNotEnoughReplicasAfterAppend)
 		}
-		m.pendingParts--
-		if m.pendingParts == 0 {
-			m.ticket = 0
+		m.pendingPartitionCount--
+		if m.pendingPartitionCount == 0 {
+			m.purgatoryID = 0
 			s.completeDelayedRequest(wait.message, now)
 		}
 	}
-	if rep.produceWaitHead == len(rep.produceWaits) {
-		rep.produceWaits, rep.produceWaitHead = rep.produceWaits[:0], 0
-	} else if rep.produceWaitHead > 256 && rep.produceWaitHead > len(rep.produceWaits)/2 {
-		n := copy(rep.produceWaits, rep.produceWaits[rep.produceWaitHead:])
-		rep.produceWaits, rep.produceWaitHead = rep.produceWaits[:n], 0
+	if rep.firstPendingWaitIndex == len(rep.produceWaits) {
+		rep.produceWaits, rep.firstPendingWaitIndex = rep.produceWaits[:0], 0
+	} else if rep.firstPendingWaitIndex > 256 && rep.firstPendingWaitIndex > len(rep.produceWaits)/2 {
+		n := copy(rep.produceWaits, rep.produceWaits[rep.firstPendingWaitIndex:])
+		rep.produceWaits, rep.firstPendingWaitIndex = rep.produceWaits[:n], 0
 	}
 }
 
 // failProduceWaits fails the requests waiting on a replica that has lost leadership with
 // NOT_LEADER_OR_FOLLOWER.
 func (s *servers) failProduceWaits(now sim.Time, rep *replica) {
-	for at := rep.produceWaitHead; at < len(rep.produceWaits); at++ {
+	for at := rep.firstPendingWaitIndex; at < len(rep.produceWaits); at++ {
 		wait := rep.produceWaits[at]
 		if wait.message == noMessage {
 			continue
 		}
 		m := &s.net.messages[wait.message]
-		p := &m.parts[wait.partIndex]
+		p := &m.partitions[wait.partitionIndexInRequest]
 		p.errorCode = uint8(producer.ProduceNotLeader)
 		s.setLeaderHint(p, int(rep.broker))
-		m.pendingParts--
-		if m.pendingParts == 0 {
-			m.ticket = 0
+		m.pendingPartitionCount--
+		if m.pendingPartitionCount == 0 {
+			m.purgatoryID = 0
 			s.completeDelayedRequest(wait.message, now)
 		}
 	}
-	rep.produceWaits, rep.produceWaitHead = rep.produceWaits[:0], 0
+	rep.produceWaits, rep.firstPendingWaitIndex = rep.produceWaits[:0], 0
 }
 
 // setLeaderHint adds the partition's current leader and epoch, according to broker b, to a response

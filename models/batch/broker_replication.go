@@ -15,11 +15,11 @@ func (s *servers) notifyFollower(r replicaID, i int, hasData bool) {
 		return
 	}
 	if !follower.inFetchSession || rep.leaderState.Followers[i].LogEnd == replication.UnknownOffset {
-		return // not in the fetch session yet; its first request will add it
+		return // the follower is not in the fetch session yet; its first fetch request will add it
 	}
 	f := &s.net.fetchers[follower.fetcher]
-	if !follower.hasUpdate {
-		follower.hasUpdate = true
+	if !follower.hasUpdateToFetch {
+		follower.hasUpdateToFetch = true
 		f.updatedReplicas = append(f.updatedReplicas, id)
 	}
 	if hasData && f.delayedFetch != noMessage {
@@ -37,8 +37,8 @@ func (s *servers) markFetcherForWakeUp(f fetcherID) {
 // have updates.
 func (s *servers) markReplicaUpdated(id replicaID) {
 	rep := &s.cluster.replicas[id]
-	if !rep.hasUpdate && rep.fetcher >= 0 {
-		rep.hasUpdate = true
+	if !rep.hasUpdateToFetch && rep.fetcher >= 0 {
+		rep.hasUpdateToFetch = true
 		s.net.fetchers[rep.fetcher].updatedReplicas = append(s.net.fetchers[rep.fetcher].updatedReplicas, id)
 	}
 }
@@ -79,7 +79,7 @@ func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 	}
 	id := s.net.newMessage(msgReplicaFetch, thread.follower, thread.leader)
 	m := &s.net.messages[id]
-	m.stream = s.net.firstFetcherStream + int32(f)
+	m.rngIndex = s.net.firstFetcherRNGIndex + int32(f)
 	m.fetcher = f
 	thread.requestNumber++
 	m.requestNumber = int64(thread.requestNumber)
@@ -94,13 +94,13 @@ func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 			continue
 		}
 		rep.inNextFetch = false
-		m.parts = append(m.parts, partitionData{
-			partition: rep.partition, replica: r, from: rep.log.end, position: rep.log.endPosition(),
-			leaderEpoch: rep.leaderEpoch, lastEpoch: rep.log.lastEpoch(),
+		m.partitions = append(m.partitions, partitionData{
+			partition: rep.partition, replica: r, fromOffset: rep.log.endOffset, logPosition: rep.log.endPosition(),
+			leaderEpoch: rep.leaderEpoch, lastFetchedEpoch: rep.log.lastEpoch(),
 		})
 	}
 	thread.replicasToRequest = rest
-	m.bytes = 120 + 40*int64(len(m.parts))
+	m.bytes = 120 + 40*int64(len(m.partitions))
 	thread.inFlight = true
 	thread.sentAt, thread.requestTimeout = now, s.fetchRequestTimeout(thread)
 	if !thread.sessionEstablished {
@@ -132,18 +132,18 @@ func (s *servers) releaseBlockedMessages(now sim.Time) {
 	kept := s.net.blockedMessages[:0]
 	for _, id := range s.net.blockedMessages {
 		m := &s.net.messages[id]
-		if s.net.links[s.net.linkIndex(m.from, m.to)].blockCount > 0 {
+		if s.net.linkFaults[s.net.linkIndex(m.from, m.to)].blockingFaultCount > 0 {
 			kept = append(kept, id)
 			continue
 		}
-		m.blocked = false
+		m.blockedByNetworkFault = false
 		var resendAt sim.Time
 		switch br := &s.net.brokers[min(int(m.from), s.topology.brokerCount-1)]; {
-		case m.kind != msgControl || m.connectTimeout == 0:
+		case m.kind != msgControllerRequest || m.connectTimeout == 0:
 			timer := s.retransmitTimerFor(m)
 			resendAt = timer.firstRetransmitAfter(m.leftMachineAt, now)
-		case channelOf(m.subtype) == alterPartitionChannel:
-			resendAt = s.net.reconnectTime(m.stream, m.from, br.reconnectingSince[alterPartitionChannel], now, 0)
+		case controllerChannelFor(m.subtype) == alterPartitionChannel:
+			resendAt = s.net.reconnectTime(m.rngIndex, m.from, br.reconnectingSince[alterPartitionChannel], now, 0)
 		case !br.heartbeatInFlight || m.requestNumber != int64(br.heartbeatNumber) || br.heartbeatStartedAt.Add(s.topology.cluster.Config.HeartbeatInterval) <= br.heartbeatReconnectAt:
 			s.net.freeMessage(id) // the request expired before it could be sent
 			continue

@@ -9,20 +9,20 @@ import (
 )
 
 // MaxFetcherThroughput estimates the rate at which one fetcher thread replicates between idle
-// brokers. A fetcher sends its next request only after receiving the previous response, which
-// arrives at one socket buffer per round trip (flowControlDelay) and passes through one thread at
-// each end.
+// brokers. A fetcher sends its next request only after it has received the previous response. The
+// response is transferred at one socket buffer per round trip (flowControlDelay), and is processed
+// by a single thread on each broker.
 func MaxFetcherThroughput(leader, follower *scenario.Broker) unit.ByteRate {
 	a, b := leader.Hardware, follower.Hardware
-	window := max(host.RTT(a, b, leader.Rack == follower.Rack).Median, min(a.NetworkBurst, b.NetworkBurst).TimeFor(replicaSocketBuffer))
-	return unit.ByteRate(1 / (window.Seconds()/replicaSocketBuffer + (a.CPUPerMB+b.CPUPerMB).Seconds()/host.ThreadTimeDivisor/1e6))
+	window := max(host.RTT(a, b, leader.Rack == follower.Rack).Median, min(a.NetworkBurst, b.NetworkBurst).TimeFor(replicaSocketBufferBytes))
+	return unit.ByteRate(1 / (window.Seconds()/replicaSocketBufferBytes + (a.CPUPerMB+b.CPUPerMB).Seconds()/host.RequestThreadCPUDivisor/1e6))
 }
 
 // A replicationThrottle holds a broker's replication rate limit and its measured traffic as leader
 // and as follower.
 type replicationThrottle struct {
-	rate           unit.ByteRate // leader.replication.throttled.rate and follower.replication.throttled.rate
-	sent, received quota.Throttle
+	rate                           unit.ByteRate // leader.replication.throttled.rate and follower.replication.throttled.rate
+	leaderTraffic, followerTraffic quota.ReplicationThrottle
 }
 
 // These flags mark a replica as listed in its topic's leader.replication.throttled.replicas or
@@ -40,7 +40,7 @@ func (s *servers) shouldLeaderThrottle(now sim.Time, leader, follower *replica) 
 		return false
 	}
 	t := &s.throttles[leader.broker]
-	return t.sent.IsExceeded(now, t.rate)
+	return t.leaderTraffic.IsExceeded(now, t.rate)
 }
 
 // applyFollowerThrottle removes lagging throttled replicas from a fetcher's next request, and thus
@@ -49,7 +49,7 @@ func (s *servers) shouldLeaderThrottle(now sim.Time, leader, follower *replica) 
 // fetched.
 func (s *servers) applyFollowerThrottle(now sim.Time, thread *fetcher) (canFetch bool) {
 	t := &s.throttles[thread.follower]
-	exceeded := t.received.IsExceeded(now, t.rate)
+	exceeded := t.followerTraffic.IsExceeded(now, t.rate)
 	for _, r := range thread.replicas {
 		rep := &s.cluster.replicas[r]
 		if rep.skippedByThrottle = exceeded && rep.throttleFlags&throttledFollower != 0 && !rep.caughtUp; rep.skippedByThrottle {

@@ -12,17 +12,17 @@ import (
 )
 
 // A transactionTable holds the brokers' view of open transactions: the coordinators' decisions, and
-// how far read_committed consumers may read. They stop at the first record of any open transaction,
-// no matter who produced the records after it (kafka.md A.13).
+// how far read_committed consumers may read. Such consumers stop at the first record of any open
+// transaction, even if later records come from other producers (kafka.md A.13).
 //
-// Whether a coordinator is available, can log its decision and can write a marker follows from
-// which brokers are up, in sync and reachable. The requests between brokers are not simulated as
-// messages, which would cost as much as the records themselves. Their durations are drawn from the
-// same machine and link models. Markers occupy no offsets in the logs.
+// Transactional requests between brokers are not simulated as messages, because that would cost as
+// much as simulating the records. Instead, the model derives from the state of the brokers whether
+// a coordinator is available, can log its decision and can write a marker. Request durations are
+// drawn from the machine and network models. Markers occupy no offsets in the logs.
 type transactionTable struct {
-	byProducer   []transaction       // per producer instance; empty if no producer is transactional
-	openStarts   [][]txnStart        // per partition: first offsets of open transactions, in ascending order
-	leaderEpochs []kafka.LeaderEpoch // per partition: epoch of the leader whose log openStarts refers to
+	byProducer               []transaction       // per producer instance; empty if no producer is transactional
+	openTxnStartsByPartition [][]txnStart        // per partition: first offsets of open transactions, in ascending order
+	leaderEpochs             []kafka.LeaderEpoch // per partition: leader epoch of the log that openTxnStartsByPartition refers to
 }
 
 // A transaction is the coordinator's state of one transactional producer instance.
@@ -30,13 +30,13 @@ type transaction struct {
 	// epoch is the only producer epoch that brokers accept. Every commit and abort increments it (KIP-890), so an
 	// epoch identifies a transaction.
 	epoch                   int32
-	openEpoch               int32     // producer epoch in which the open transaction began
+	epochAtBegin            int32     // producer epoch in which the open transaction began
 	startedAt               sim.Time  // when the first partition was added; Never if no transaction is open
-	completing              bool      // committed or aborted, but some markers are not written yet
+	markersPending          bool      // committed or aborted, but some markers are not written yet
 	batches                 []batchID // batches appended in the open transaction
 	partitions              []kafka.PartitionID
 	offsets                 []partitionOffset  // consumer offsets to be committed with the transaction
-	committing              bool               // the decision was to commit rather than abort
+	isCommitDecision        bool               // the decision was to commit rather than abort
 	offsetsLocation         txnOffsetsLocation // where the consumer offsets were written
 	unresponsiveCoordinator nodeID             // coordinator with an unanswered request, or -1
 	unresponsiveSince       sim.Time           // when the unanswered request was sent
@@ -46,15 +46,15 @@ type transaction struct {
 // partition, before anything is appended (TransactionMetadata.prepareAddPartitions).
 func (t *transaction) begin(now sim.Time) {
 	if t.startedAt == sim.Never {
-		t.startedAt, t.openEpoch, t.batches = now, t.epoch, t.batches[:0]
+		t.startedAt, t.epochAtBegin, t.batches = now, t.epoch, t.batches[:0]
 	}
 }
 
 // A txnOffsetsLocation is the place in a __consumer_offsets log where a transaction's offsets were
 // written.
 type txnOffsetsLocation struct {
-	epoch kafka.LeaderEpoch
-	end   kafka.Offset // 0 if the offsets are not written yet
+	leaderEpoch kafka.LeaderEpoch
+	endOffset   kafka.Offset // 0 if the offsets are not written yet
 }
 
 // A txnStart is the first offset of a producer's open transaction in a partition.
@@ -67,12 +67,12 @@ type txnStart struct {
 // back the last stable offset. Later batches of the same transaction have no effect.
 func (t *transactionTable) addPartition(producer producerID, p kafka.PartitionID, offset kafka.Offset) {
 	open := &t.byProducer[producer]
-	for _, s := range t.openStarts[p] {
+	for _, s := range t.openTxnStartsByPartition[p] {
 		if s.producer == producer {
 			return
 		}
 	}
-	t.openStarts[p] = append(t.openStarts[p], txnStart{producer, offset})
+	t.openTxnStartsByPartition[p] = append(t.openTxnStartsByPartition[p], txnStart{producer, offset})
 	open.partitions = append(open.partitions, p)
 }
 
@@ -84,20 +84,20 @@ func (t *transactionTable) isOpen(producer producerID) bool {
 
 // containsBatch reports whether a batch belongs to its producer's open transaction.
 func (t *transactionTable) containsBatch(b *batchState) bool {
-	if b.outcome == batchGroupRecord || len(t.byProducer) == 0 {
+	if b.outcome == batchFromGroupCoordinator || len(t.byProducer) == 0 {
 		return false
 	}
 	open := &t.byProducer[b.producer]
-	return open.startedAt != sim.Never && b.txnEpoch == open.openEpoch
+	return open.startedAt != sim.Never && b.txnEpoch == open.epochAtBegin
 }
 
 // removePartition removes a producer's transaction from a partition, which lets the last stable
 // offset advance.
 func (t *transactionTable) removePartition(producer producerID, p kafka.PartitionID) {
-	starts := t.openStarts[p]
+	starts := t.openTxnStartsByPartition[p]
 	for i := range starts {
 		if starts[i].producer == producer {
-			t.openStarts[p] = append(starts[:i], starts[i+1:]...)
+			t.openTxnStartsByPartition[p] = append(starts[:i], starts[i+1:]...)
 			return
 		}
 	}
@@ -106,10 +106,10 @@ func (t *transactionTable) removePartition(producer producerID, p kafka.Partitio
 // lastStableOffset returns the lower of a partition's high watermark and the first offset of its
 // earliest open transaction (UnifiedLog.lastStableOffset).
 func (t *transactionTable) lastStableOffset(p kafka.PartitionID, hw kafka.Offset) kafka.Offset {
-	if len(t.openStarts) == 0 || len(t.openStarts[p]) == 0 {
+	if len(t.openTxnStartsByPartition) == 0 || len(t.openTxnStartsByPartition[p]) == 0 {
 		return hw
 	}
-	return min(hw, t.openStarts[p][0].offset)
+	return min(hw, t.openTxnStartsByPartition[p][0].offset)
 }
 
 // Timeouts and sizes of transactional requests between brokers. While the markers of a producer's
@@ -154,10 +154,10 @@ const (
 	txnCoordinatorUnresponsive                      // the coordinator or one of its in-sync followers does not respond
 )
 
-// txnCoordinator returns the transaction coordinator of a producer instance, which is the leader of
-// its __transaction_state partition, and its status. After contacting an unresponsive broker, the
-// caller tries no other until txnRequestTimeout expires. from is the requesting node, or noNode if
-// the coordinator acts on its own.
+// txnCoordinator returns the transaction coordinator of a producer instance and its status. The
+// coordinator is the leader of the producer's __transaction_state partition. After contacting an
+// unresponsive broker, the caller tries no other broker until txnRequestTimeout expires. from is
+// the requesting node, or noNode if the coordinator acts on its own.
 func (s *servers) txnCoordinator(now sim.Time, i producerID, from nodeID) (*replica, txnCoordinatorStatus) {
 	t := &s.cluster.transactions.byProducer[i]
 	if t.unresponsiveCoordinator >= 0 && s.isUnresponsiveTo(t.unresponsiveCoordinator, from) && now < t.unresponsiveSince.Add(txnRequestTimeout) {
@@ -202,7 +202,7 @@ func (s *servers) drawRequestRoundTrip(now sim.Time, from, to nodeID) time.Durat
 	stream := int32(from)
 	wake := s.net.drawDelay(s.prepared.wakeupDelays[to], stream)
 	d := s.net.machines.HandleResponse(int(to), now, txnRequestBytes, wake).Sub(now) + 2*wake // the request passes through three threads
-	d += s.net.drawOneWayDelay(from, to, stream) + s.net.drawOneWayDelay(to, from, stream) + s.net.drawRoundTripPenalty(from, to, stream)
+	d += s.net.drawOneWayDelay(from, to, stream) + s.net.drawOneWayDelay(to, from, stream) + s.net.drawRoundTripFaultDelay(from, to, stream)
 	if s.net.isClient(from) {
 		d += s.net.drawClientDelay(to, stream) + s.net.drawClientDelay(to, stream)
 	}
@@ -219,34 +219,34 @@ func (s *servers) drawReplicationDelay(leader *replica) time.Duration {
 			continue
 		}
 		stream := int32(f.broker)
-		d := s.net.drawOneWayDelay(leader.broker, f.broker, stream) + s.net.drawOneWayDelay(f.broker, leader.broker, stream) + s.net.drawRoundTripPenalty(f.broker, leader.broker, stream) +
+		d := s.net.drawOneWayDelay(leader.broker, f.broker, stream) + s.net.drawOneWayDelay(f.broker, leader.broker, stream) + s.net.drawRoundTripFaultDelay(f.broker, leader.broker, stream) +
 			s.net.drawDelay(s.prepared.fetcherDelays[f.broker], stream) + s.net.drawDelay(s.prepared.wakeupDelays[f.broker], stream) + 3*s.net.drawDelay(s.prepared.wakeupDelays[leader.broker], stream)
 		longest = max(longest, d)
 	}
 	return longest
 }
 
-// addPartitionsToTxn has the coordinator add the partitions of a produce request to the producer's
-// transaction before anything is appended. It returns true if the request was delayed for that or
-// rejected (transaction version 2, KIP-890: AddPartitionsToTxnManager,
-// ReplicaManager.handleProduceAppend).
+// addPartitionsToTxn makes the coordinator add the partitions of a produce request to the
+// producer's transaction before anything is appended. It returns true if the produce request must
+// wait for the coordinator or was rejected (transaction version 2, KIP-890:
+// AddPartitionsToTxnManager, ReplicaManager.handleProduceAppend).
 func (s *servers) addPartitionsToTxn(now sim.Time, id msgID) bool {
 	m := &s.net.messages[id]
 	i := s.producerOf(m.from)
-	if !s.cluster.producers[i].config.Transactional || m.addedToTxn || s.arePartitionsInTxn(i, m) || s.hasStaleTxnEpoch(&s.cluster.batches[m.parts[0].batch]) {
+	if !s.cluster.producers[i].config.Transactional || m.addedToTxn || s.arePartitionsInTxn(i, m) || s.hasStaleTxnEpoch(&s.cluster.batches[m.partitions[0].batch]) {
 		return false
 	}
 	leader, status := s.txnCoordinator(now, i, m.to)
 	wait := txnRetryBackoff
 	switch {
 	case status == txnCoordinatorUnresponsive:
-	case status == txnCoordinatorUnavailable, s.cluster.transactions.byProducer[i].completing && m.deadline > 0 && now >= m.deadline:
-		for k := range m.parts {
-			m.parts[k].errorCode = uint8(producer.ProduceNotEnoughReplicas)
+	case status == txnCoordinatorUnavailable, s.cluster.transactions.byProducer[i].markersPending && m.deadline > 0 && now >= m.deadline:
+		for k := range m.partitions {
+			m.partitions[k].errorCode = uint8(producer.ProduceNotEnoughReplicas)
 		}
 		s.sendProduceResponse(id, now)
 		return true
-	case s.cluster.transactions.byProducer[i].completing: // CONCURRENT_TRANSACTIONS: the previous transaction is completing
+	case s.cluster.transactions.byProducer[i].markersPending: // CONCURRENT_TRANSACTIONS: the previous transaction is completing
 		if wait = concurrentTxnBackoff; m.deadline == 0 {
 			m.deadline = now.Add(concurrentTxnTimeout)
 		}
@@ -255,19 +255,19 @@ func (s *servers) addPartitionsToTxn(now sim.Time, id msgID) bool {
 		s.cluster.transactions.byProducer[i].begin(now)
 		wait = s.drawRequestRoundTrip(now, m.to, leader.broker) + s.drawReplicationDelay(leader)
 	}
-	s.engine.Schedule(now.Add(wait), evProcess, m.to, int64(id))
+	s.engine.Schedule(now.Add(wait), evHandleMessage, m.to, int64(id))
 	return true
 }
 
 // arePartitionsInTxn reports whether all partitions of a request are already part of the producer's
 // transaction.
 func (s *servers) arePartitionsInTxn(i producerID, m *message) bool {
-	if s.cluster.transactions.byProducer[i].completing {
+	if s.cluster.transactions.byProducer[i].markersPending {
 		return false
 	}
-	for k := range m.parts {
+	for k := range m.partitions {
 		found := false
-		for _, first := range s.cluster.transactions.openStarts[m.parts[k].partition] {
+		for _, first := range s.cluster.transactions.openTxnStartsByPartition[m.partitions[k].partition] {
 			found = found || first.producer == i
 		}
 		if !found {
@@ -311,7 +311,7 @@ func (s *servers) isAbandonedTxnBatch(b *batchState) bool {
 // yet.
 func (s *servers) commitTransaction(now sim.Time, i producerID) (respondAt sim.Time, ok bool) {
 	leader, status := s.txnCoordinator(now, i, s.producerNode(i))
-	if status != txnCoordinatorReady || s.cluster.transactions.byProducer[i].completing {
+	if status != txnCoordinatorReady || s.cluster.transactions.byProducer[i].markersPending {
 		return 0, false
 	}
 	respondAt = now.Add(s.drawRequestRoundTrip(now, s.producerNode(i), leader.broker) + s.drawReplicationDelay(leader))
@@ -319,11 +319,11 @@ func (s *servers) commitTransaction(now sim.Time, i producerID) (respondAt sim.T
 	return respondAt, true
 }
 
-// beginWritingMarkers decides a transaction and schedules its markers, starting at from. Consumers
-// see the outcome once the last marker is committed.
+// beginWritingMarkers commits or aborts a transaction and schedules the writing of its markers,
+// which starts at the time from. Consumers see the outcome once the last marker is committed.
 func (s *servers) beginWritingMarkers(now, from sim.Time, i producerID, commit bool) {
 	t := &s.cluster.transactions.byProducer[i]
-	t.completing, t.committing = true, commit
+	t.markersPending, t.isCommitDecision = true, commit
 	t.epoch++
 	longest := time.Duration(0)
 	if coordinator, known := s.cluster.leaderOf(s.topology.producers[i].txnStatePartition); known {
@@ -361,20 +361,20 @@ func (s *servers) onTxnMarkers(now sim.Time, i producerID) {
 		s.engine.Schedule(now.Add(retryDelay), evTxnMarkers, sim.Entity(i), 0)
 		return
 	}
-	t.startedAt, t.completing = sim.Never, false
+	t.startedAt, t.markersPending = sim.Never, false
 }
 
 // onTxnTimeoutCheck aborts a producer's transaction if it is older than transaction.timeout.ms
 // (TransactionCoordinator.abortTimedOutTransactions).
 func (s *servers) onTxnTimeoutCheck(now sim.Time, i producerID) {
 	s.engine.Schedule(now.Add(s.topology.cluster.Config.TransactionCheckInterval), evTxnTimeoutCheck, sim.Entity(i), 0)
-	if t := &s.cluster.transactions.byProducer[i]; t.startedAt == sim.Never || t.completing || t.startedAt.Add(s.cluster.producers[i].config.TransactionTimeout) >= now {
+	if t := &s.cluster.transactions.byProducer[i]; t.startedAt == sim.Never || t.markersPending || t.startedAt.Add(s.cluster.producers[i].config.TransactionTimeout) >= now {
 		return
 	}
 	if _, status := s.txnCoordinator(now, i, noNode); status == txnCoordinatorReady {
 		s.warnIfPollOutlastsTxn(i)
 		if r := s.recorder; r != nil {
-			r.TransactionTimeouts = append(r.TransactionTimeouts, eventlog.TransactionTimeout{At: sinceStart(now), Producer: int32(i), Epoch: s.cluster.transactions.byProducer[i].openEpoch})
+			r.TransactionTimeouts = append(r.TransactionTimeouts, eventlog.TransactionTimeout{At: timeSinceScenarioStart(now), Producer: int32(i), Epoch: s.cluster.transactions.byProducer[i].epochAtBegin})
 		}
 		s.abortTransaction(now, i)
 	}
@@ -387,7 +387,7 @@ func (s *servers) warnIfPollOutlastsTxn(i producerID) {
 	if member < 0 {
 		return
 	}
-	if m := &s.cluster.consumers.members[member]; m.isCommitDue && m.processing && !s.net.processes[m.node].paused {
+	if m := &s.cluster.consumers.members[member]; m.isTxnCommitDue && m.isProcessing && !s.net.processes[m.node].paused {
 		s.warn("group " + m.config.Name + " took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
 			"and the records were processed again; lower max.poll.records or raise transaction.timeout.ms")
 	}
@@ -396,7 +396,7 @@ func (s *servers) warnIfPollOutlastsTxn(i producerID) {
 // abortTransaction aborts a producer's open transaction, whose records read_committed consumers then skip. A producer that
 // is still running is fenced, and finds out with its next request.
 func (s *servers) abortTransaction(now sim.Time, i producerID) {
-	if !s.cluster.transactions.isOpen(i) || s.cluster.transactions.byProducer[i].completing {
+	if !s.cluster.transactions.isOpen(i) || s.cluster.transactions.byProducer[i].markersPending {
 		return
 	}
 	for _, id := range s.cluster.transactions.byProducer[i].batches {
@@ -420,7 +420,7 @@ func (s *servers) exactlyOnceMember(i producerID) memberID {
 func (s *servers) skipAbortedRecords(m *memberState, o *ownedPartition, end kafka.Offset) {
 	if o.processedOffset == o.polledOffset {
 		o.processedOffset = max(o.processedOffset, end)
-		processed := &s.cluster.consumers.groups[m.group].processedOffsets[o.flatPartition]
+		processed := &s.cluster.consumers.groups[m.groupIndex].processedOffsets[o.groupPartitionIndex]
 		*processed = max(*processed, end)
 	}
 	o.polledOffset = max(o.polledOffset, end)
@@ -442,8 +442,8 @@ func (p *topology) addTransactionStateTopic() {
 		return
 	}
 	p.addTopic(topicInfo{
-		name: "__transaction_state", internal: true, partitionCount: len(usedPartitions), initialPartitions: len(usedPartitions), replicationFactor: min(config.TransactionsReplicated, len(p.cluster.InitialBrokers())),
-		usedPartitions: usedPartitions, configuredPartitions: config.TransactionsPartitions,
+		name: "__transaction_state", internal: true, partitionCount: len(usedPartitions), initialPartitionCount: len(usedPartitions), replicationFactor: min(config.TransactionsReplicated, len(p.cluster.InitialBrokers())),
+		usedInternalPartitions: usedPartitions, configuredPartitionCount: config.TransactionsPartitions,
 		config: scenario.TopicConfig{
 			MinInsyncReplicas: config.TransactionsMinISR, RetentionTime: scenario.Forever, RetentionBytes: scenario.Unbounded,
 			SegmentBytes: 100 << 20, SegmentTime: scenario.Forever, FlushMessages: scenario.Unbounded, FlushTime: scenario.Forever,

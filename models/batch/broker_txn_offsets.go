@@ -23,11 +23,11 @@ const (
 // partition or been replaced is rejected (KIP-447).
 func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.Duration, outcome txnOffsetResult) {
 	m := &s.cluster.consumers.members[i]
-	g := &s.cluster.consumers.groups[m.group]
+	g := &s.cluster.consumers.groups[m.groupIndex]
 	backoff := max(m.config.Config.RetryBackoff, concurrentTxnBackoff)
 	request, err := m.stateMachine.CommitRequest()
 	switch {
-	case m.mustAbort || m.hasFailed || m.stateMachine.HasStaleAssignment(): // kgo's GroupTransactSession aborts when partitions are revoked
+	case m.mustAbortTxn || m.hasForwardingFailed || m.stateMachine.HasStaleAssignment(): // kgo's GroupTransactSession aborts when partitions are revoked
 		return 0, txnOffsetsRejected
 	case err == groups.RebalanceInProgress, err == groups.NoGroupError && (g.coordinator < 0 || s.isUnresponsiveTo(g.coordinator, m.node) || !s.net.processes[g.coordinator].up):
 		return backoff, txnOffsetsRetry
@@ -36,21 +36,21 @@ func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.
 	}
 	// The offsets partition is added to the transaction like any other partition
 	// (CoordinatorRuntime.maybeStartTransactionVerification).
-	t := &s.cluster.transactions.byProducer[m.producer]
-	if t.completing { // CONCURRENT_TRANSACTIONS: the previous transaction is completing
+	t := &s.cluster.transactions.byProducer[m.forwardingProducer]
+	if t.markersPending { // CONCURRENT_TRANSACTIONS: the previous transaction is completing
 		return concurrentTxnBackoff, txnOffsetsRetry
 	}
 	if t.startedAt == sim.Never {
-		if _, status := s.txnCoordinator(now, m.producer, g.coordinator); status != txnCoordinatorReady {
+		if _, status := s.txnCoordinator(now, m.forwardingProducer, g.coordinator); status != txnCoordinatorReady {
 			return backoff, txnOffsetsRetry
 		}
 		t.begin(now)
 	}
-	s.stepCoordinator(now, m.group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
-		err, out = machine.OnCommit(now, request, out)
+	s.runCoordinatorStateMachine(now, m.groupIndex, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+		err, out = machine.OnOffsetCommit(now, request, out)
 		return out
 	})
-	leader := &s.cluster.replicas[s.cluster.replicaOn(g.offsetsPartition, int(g.coordinator))]
+	leader := &s.cluster.replicas[s.cluster.replicaOnBroker(g.offsetsPartition, int(g.coordinator))]
 	switch {
 	case err == groups.RebalanceInProgress, err == groups.CoordinatorLoading, err == groups.NotCoordinator, err == groups.CoordinatorNotAvailable,
 		err == groups.NoGroupError && !s.canCommitWrites(leader):
@@ -67,28 +67,28 @@ func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.
 // there, and OffsetFetch requests wait until then (hasUnstableOffsets).
 func (s *servers) completeTxnOffsets(now sim.Time, i producerID) (retryDelay time.Duration) {
 	t := &s.cluster.transactions.byProducer[i]
-	if !t.committing {
+	if !t.isCommitDecision {
 		t.offsets = t.offsets[:0]
 		return 0
 	}
-	group := s.cluster.consumers.members[s.topology.producers[i].member].group
+	group := s.cluster.consumers.members[s.topology.producers[i].member].groupIndex
 	g := &s.cluster.consumers.groups[group]
 	leader, hasLeader := s.cluster.leaderOf(g.offsetsPartition)
 	switch {
 	case !hasLeader || !s.canCommitWrites(leader):
 		return txnRetryBackoff
-	case t.offsetsLocation.end == 0 || t.offsetsLocation.epoch != leader.leaderEpoch:
-		content := commitRecord{group: int32(group), offsets: slices.Clone(t.offsets), version: -1}
-		s.appendToOffsetsTopic(now, s.cluster.replicaOn(g.offsetsPartition, int(leader.broker)), content, commitBatchBytes+offsetRecordBytes*int32(len(t.offsets)))
+	case t.offsetsLocation.endOffset == 0 || t.offsetsLocation.leaderEpoch != leader.leaderEpoch:
+		content := commitRecord{groupIndex: int32(group), offsets: slices.Clone(t.offsets), groupMetadataVersion: -1}
+		s.appendToOffsetsTopic(now, s.cluster.replicaOnBroker(g.offsetsPartition, int(leader.broker)), content, commitBatchBytes+offsetRecordBytes*int32(len(t.offsets)))
 		s.completeReplicaFetches(now)
-		t.offsetsLocation = txnOffsetsLocation{leader.leaderEpoch, leader.log.end}
+		t.offsetsLocation = txnOffsetsLocation{leader.leaderEpoch, leader.log.endOffset}
 		return s.drawReplicationDelay(leader)
-	case leader.leaderState.HW < t.offsetsLocation.end:
+	case leader.leaderState.HW < t.offsetsLocation.endOffset:
 		return concurrentTxnBackoff
 	}
 	if g.coordinator == leader.broker {
 		for _, f := range t.offsets {
-			g.committedOffsets[f.flatPartition] = f.offset
+			g.committedOffsets[f.groupPartitionIndex] = f.offset
 		}
 	}
 	t.offsets = t.offsets[:0]
@@ -103,11 +103,11 @@ func (s *servers) hasUnstableOffsets(m *message) bool {
 	if len(s.cluster.transactions.byProducer) == 0 || !requester.config.Config.ReadCommitted {
 		return false
 	}
-	gp := &s.topology.groups[requester.group]
+	gp := &s.topology.groups[requester.groupIndex]
 	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers; i++ {
-		if producer := s.cluster.consumers.members[i].producer; producer >= 0 {
+		if producer := s.cluster.consumers.members[i].forwardingProducer; producer >= 0 {
 			for _, f := range s.cluster.transactions.byProducer[producer].offsets {
-				if slices.ContainsFunc(m.parts, func(p partitionData) bool { return p.groupPartition == f.flatPartition }) {
+				if slices.ContainsFunc(m.partitions, func(p partitionData) bool { return p.groupPartition == f.groupPartitionIndex }) {
 					return true
 				}
 			}

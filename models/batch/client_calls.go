@@ -20,11 +20,11 @@ func (cl *clients) sendGroupRequest(now sim.Time, i memberID, r *groups.GroupReq
 	if m.coordinator < 0 {
 		return
 	}
-	call := cl.servers.newGroupCall()
-	cl.cluster.consumers.calls[call] = groupCall{request: *r}
-	id := cl.net.newMessage(msgGroup, m.node, m.coordinator)
+	call := cl.servers.newGroupPayload()
+	cl.cluster.consumers.coordinatorCalls[call] = coordinatorCall{request: *r}
+	id := cl.net.newMessage(msgGroupRequest, m.node, m.coordinator)
 	msg := &cl.net.messages[id]
-	msg.subtype, msg.call, msg.bytes = groupMembershipRequest, call, groupRequestBytes
+	msg.subtype, msg.groupPayloadID, msg.bytes = groupMembershipRequest, call, groupRequestBytes
 	cl.addressToCoordinator(m, msg)
 	if r.Kind != groups.JoinGroup && r.Kind != groups.SyncGroup { // franz-go sends JoinGroup and SyncGroup on a separate connection
 		cl.attachToKgoConn(now, i, id)
@@ -46,20 +46,20 @@ func (cl *clients) fetchCommittedOffsets(now sim.Time, i memberID) {
 	if m.coordinator < 0 {
 		return
 	}
-	id := cl.net.newMessage(msgOffsets, m.node, m.coordinator)
+	id := cl.net.newMessage(msgOffsetFetch, m.node, m.coordinator)
 	msg := &cl.net.messages[id]
-	for k := range m.owned {
-		if o := &m.owned[k]; o.fetchOffset == positionUnknown {
-			msg.parts = append(msg.parts, partitionData{groupPartition: o.flatPartition, pid: o.assignmentID})
+	for k := range m.ownedPartitions {
+		if o := &m.ownedPartitions[k]; o.fetchOffset == positionUnknown {
+			msg.partitions = append(msg.partitions, partitionData{groupPartition: o.groupPartitionIndex, kafkaProducerID: o.assignmentID})
 		}
 	}
-	if len(msg.parts) == 0 {
+	if len(msg.partitions) == 0 {
 		cl.net.freeMessage(id)
 		return
 	}
 	cl.addressToCoordinator(m, msg)
 	cl.attachToKgoConn(now, i, id)
-	msg.bytes = 100 + 20*int64(len(msg.parts))
+	msg.bytes = 100 + 20*int64(len(msg.partitions))
 	cl.net.send(id, now)
 }
 
@@ -73,45 +73,45 @@ func (cl *clients) commitPositions(now sim.Time, i memberID, awaited bool) int64
 		return 0
 	}
 	m.dropAutoCommit()
-	parts := m.appendUncommitted(cl.cluster.consumers.commitPartsBuf[:0])
-	cl.cluster.consumers.commitPartsBuf = parts
+	parts := m.appendUncommittedPositions(cl.cluster.consumers.commitPartitionsBuffer[:0])
+	cl.cluster.consumers.commitPartitionsBuffer = parts
 	if len(parts) == 0 {
 		return 0
 	}
 	for k := range parts {
-		m.owned[m.ownedIndex[parts[k].groupPartition]].committedOffset = parts[k].from
+		m.ownedPartitions[m.ownedIndexByPartition[parts[k].groupPartition]].committedOffset = parts[k].fromOffset
 	}
-	ticket := cl.sendCommit(now, i, &request, parts)
+	requestID := cl.sendCommit(now, i, &request, parts)
 	if awaited {
-		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node, ticket)
+		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node, requestID)
 	}
-	return ticket
+	return requestID
 }
 
 // sendCommit sends an OffsetCommit to the consumer's coordinator, which must be known, and returns
 // the request's ID.
 func (cl *clients) sendCommit(now sim.Time, i memberID, request *groups.GroupRequest, parts []partitionData) int64 {
 	m := &cl.cluster.consumers.members[i]
-	id := cl.net.newMessage(msgCommit, m.node, m.coordinator)
+	id := cl.net.newMessage(msgOffsetCommit, m.node, m.coordinator)
 	msg := &cl.net.messages[id]
-	msg.parts = append(msg.parts, parts...)
-	cl.net.lastTicket++
-	call := cl.servers.newGroupCall()
-	cl.cluster.consumers.calls[call] = groupCall{request: *request}
-	msg.call, msg.requestNumber = call, cl.net.lastTicket
+	msg.partitions = append(msg.partitions, parts...)
+	cl.net.lastRequestID++
+	call := cl.servers.newGroupPayload()
+	cl.cluster.consumers.coordinatorCalls[call] = coordinatorCall{request: *request}
+	msg.groupPayloadID, msg.requestNumber = call, cl.net.lastRequestID
 	cl.addressToCoordinator(m, msg)
-	msg.bytes = groupRequestBytes + 20*int64(len(msg.parts))
+	msg.bytes = groupRequestBytes + 20*int64(len(msg.partitions))
 	cl.attachToKgoConn(now, i, id)
-	ticket := cl.net.lastTicket
+	requestID := cl.net.lastRequestID
 	cl.net.send(id, now)
-	return ticket
+	return requestID
 }
 
 // closeUnlistedFetchConns closes a franz-go consumer's idle fetch connections to brokers that are
-// missing from the metadata of broker from (client.go updateBrokers, stopForever).
-func (cl *clients) closeUnlistedFetchConns(m *memberState, from nodeID) {
-	for b := range m.fetchSources {
-		if s := &m.fetchSources[b]; !s.inFlight && !cl.listsBroker(from, nodeID(b)) {
+// missing from the metadata sent by metadataBroker (client.go updateBrokers, stopForever).
+func (cl *clients) closeUnlistedFetchConns(m *memberState, metadataBroker nodeID) {
+	for b := range m.fetchStateByBroker {
+		if s := &m.fetchStateByBroker[b]; !s.inFlight && !cl.isBrokerInMetadata(metadataBroker, nodeID(b)) {
 			s.conn.incarnation = notConnected
 		}
 	}

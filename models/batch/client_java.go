@@ -20,13 +20,13 @@ type javaClient struct {
 
 // A javaConn is the state of a Java consumer's connection to one broker.
 type javaConn struct {
-	incarnation     incarnation // incarnation of the connected broker, or notConnected
-	hasResponded    bool        // a response has arrived on this connection
-	isUnlisted      bool        // the broker is missing from the client's metadata
-	lastAttemptAt   sim.Time    // time of the last connection attempt or disconnect
-	retryAt         sim.Time    // earliest time of the next connection attempt
-	failures        int32       // consecutive connections that closed without a response
-	connectFailures int32       // consecutive connection attempts that failed
+	incarnation           incarnation // incarnation of the connected broker, or notConnected
+	hasResponded          bool        // a response has arrived on this connection
+	isUnlisted            bool        // the broker is missing from the client's metadata
+	lastAttemptAt         sim.Time    // time of the last connection attempt or disconnect
+	retryAt               sim.Time    // earliest time of the next connection attempt
+	reconnectBackoffCount int32       // consecutive connections that closed without a response
+	failedConnectCount    int32       // consecutive connection attempts that failed
 }
 
 // reset clears all connection state, as when the consumer's process starts.
@@ -40,7 +40,7 @@ func (j *javaClient) reset() {
 // onResponse marks the connection to broker b as ready and clears its failure counts.
 func (j *javaClient) onResponse(b nodeID) {
 	if n := &j.conns[b]; n.incarnation != notConnected {
-		n.hasResponded, n.failures, n.connectFailures = true, 0, 0
+		n.hasResponded, n.reconnectBackoffCount, n.failedConnectCount = true, 0, 0
 	}
 }
 
@@ -52,13 +52,13 @@ func (j *javaClient) onDisconnect(now sim.Time, b nodeID, c *scenario.ConsumerCo
 		return
 	}
 	if n.hasResponded {
-		n.connectFailures = 0
+		n.failedConnectCount = 0
 	} else {
-		n.connectFailures++
+		n.failedConnectCount++
 	}
 	n.incarnation, n.hasResponded, n.lastAttemptAt = notConnected, false, now
-	n.retryAt = now.Add(producer.BackOff(&j.random, scenario.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.failures))
-	n.failures++
+	n.retryAt = now.Add(producer.ExponentialBackoff(&j.random, scenario.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.reconnectBackoffCount))
+	n.reconnectBackoffCount++
 }
 
 // detectDisconnect closes a Java consumer's connection to broker b if the broker's process has
@@ -73,26 +73,26 @@ func (cl *clients) detectDisconnect(now sim.Time, m *memberState, b nodeID) {
 // answer, or -1 if all brokers are unlisted or in reconnect backoff.
 func (cl *clients) leastLoadedBroker(now sim.Time, m *memberState) nodeID {
 	j := &m.java
-	return nodeID(kafka.LeastLoadedNode(len(j.conns), j.random.IntN(len(j.conns)), func(i int) kafka.NodeView {
+	return nodeID(kafka.LeastLoadedNode(len(j.conns), j.random.IntN(len(j.conns)), func(i int) kafka.NodeConnectionState {
 		cl.detectDisconnect(now, m, nodeID(i))
 		n := &j.conns[i]
 		if n.isUnlisted {
-			return kafka.NodeView{Unavailable: true}
+			return kafka.NodeConnectionState{Unavailable: true}
 		}
-		v := kafka.NodeView{Ready: n.hasResponded, Connecting: n.incarnation != notConnected && !n.hasResponded, LastAttempt: n.lastAttemptAt, Unavailable: now < n.retryAt}
-		if m.fetchSources[i].inFlight {
-			v.InFlight = 1
+		v := kafka.NodeConnectionState{Ready: n.hasResponded, Connecting: n.incarnation != notConnected && !n.hasResponded, LastConnectAttempt: n.lastAttemptAt, Unavailable: now < n.retryAt}
+		if m.fetchStateByBroker[i].inFlight {
+			v.InFlightRequests = 1
 		}
 		return v
 	}))
 }
 
-// useJavaConn returns a Java consumer's connection to broker b, and opens it if necessary. A new
+// getOrOpenJavaConn returns a Java consumer's connection to broker b, and opens it if necessary. A new
 // connection costs two round trips: the TCP handshake and ApiVersions.
-func (cl *clients) useJavaConn(now sim.Time, m *memberState, b nodeID) brokerConn {
+func (cl *clients) getOrOpenJavaConn(now sim.Time, m *memberState, b nodeID) brokerConn {
 	cl.detectDisconnect(now, m, b)
 	n := &m.java.conns[b]
-	to := brokerConn{broker: b, conn: -1, readyAt: now, requestTimeout: m.config.Config.RequestTimeout}
+	to := brokerConn{broker: b, connectionID: -1, readyAt: now, requestTimeout: m.config.Config.RequestTimeout}
 	if n.incarnation == notConnected {
 		n.incarnation, n.lastAttemptAt = cl.net.incarnationOf(b), now
 		for range 4 {
@@ -101,20 +101,20 @@ func (cl *clients) useJavaConn(now sim.Time, m *memberState, b nodeID) brokerCon
 	}
 	if !n.hasResponded && cl.wouldDialTimeOut(m.node, b) {
 		c := &m.config.Config
-		to.dialTimeout = producer.BackOff(&m.java.random, scenario.Java, c.ConnectTimeout, c.ConnectTimeoutMax, n.connectFailures)
+		to.dialTimeout = producer.ExponentialBackoff(&m.java.random, scenario.Java, c.ConnectTimeout, c.ConnectTimeoutMax, n.failedConnectCount)
 		to.requestTimeout = min(to.requestTimeout, to.dialTimeout)
 	}
 	to.incarnation = n.incarnation
 	return to
 }
 
-// useFetchConn returns the connection on which a consumer fetches from broker b, and opens it if
+// getOrOpenFetchConn returns the connection on which a consumer fetches from broker b, and opens it if
 // necessary.
-func (cl *clients) useFetchConn(now sim.Time, m *memberState, b nodeID) brokerConn {
+func (cl *clients) getOrOpenFetchConn(now sim.Time, m *memberState, b nodeID) brokerConn {
 	if m.isFranzGo() {
-		return cl.useKgoConn(now, m.node, b, &m.fetchSources[b].conn)
+		return cl.getOrOpenKgoConn(now, m.node, b, &m.fetchStateByBroker[b].conn)
 	}
-	return cl.useJavaConn(now, m, b)
+	return cl.getOrOpenJavaConn(now, m, b)
 }
 
 // onJavaConnLost closes a Java consumer's connection to broker b and fails the requests in flight
@@ -132,18 +132,18 @@ func (cl *clients) onJavaConnLost(now sim.Time, i memberID, b nodeID) {
 	}
 }
 
-// updateJavaBrokers updates a Java consumer's broker list from a metadata response sent by broker
-// from. The first response comes from a bootstrap server, whose connection is not reused as a
-// broker connection.
-func (cl *clients) updateJavaBrokers(m *memberState, from nodeID) {
-	m.java.onResponse(from)
+// updateJavaBrokers updates a Java consumer's broker list from the metadata response that the
+// broker responder sent. The first response comes from a bootstrap server, whose connection is not
+// reused as a broker connection.
+func (cl *clients) updateJavaBrokers(m *memberState, responder nodeID) {
+	m.java.onResponse(responder)
 	m.java.metadataBroker = -1
 	if m.metadata.lastResponseAt < 0 {
 		m.java.reset()
 	}
-	none := cl.listsNoBrokers(from)
+	isBrokerListEmpty := cl.isBrokerListEmpty(responder)
 	for b := range m.java.conns {
-		m.java.conns[b].isUnlisted = !none && !cl.listsBroker(from, nodeID(b))
+		m.java.conns[b].isUnlisted = !isBrokerListEmpty && !cl.isBrokerInMetadata(responder, nodeID(b))
 	}
 }
 

@@ -29,8 +29,8 @@ type kgoClient struct {
 }
 
 // reset clears the broker rotation and all connections, as when the client's process starts.
-func (k *kgoClient) reset(brokers int) {
-	k.brokerRotation.reset(brokers)
+func (k *kgoClient) reset(brokerCount int) {
+	k.brokerRotation.reset(brokerCount)
 	for b := range k.conns {
 		k.conns[b].incarnation = notConnected
 	}
@@ -62,12 +62,12 @@ func (p *kgoConn) isOpen(now sim.Time) bool {
 	return p.incarnation != notConnected && now.Sub(p.lastUsedAt) <= kgoConnIdleTimeout
 }
 
-// useKgoConn returns a franz-go client's connection to broker b, and opens it if necessary. A new
+// getOrOpenKgoConn returns a franz-go client's connection to broker b, and opens it if necessary. A new
 // connection costs two round trips: the TCP handshake and ApiVersions. franz-go tries to connect
 // twice before it fails the request (broker.go handleReq), so an unresponsive machine costs twice
 // the timeout. A paused process accepts the connection but does not answer ApiVersions.
-func (cl *clients) useKgoConn(now sim.Time, node, b nodeID, p *kgoConn) brokerConn {
-	to := brokerConn{broker: b, conn: -1, readyAt: now, requestTimeout: cl.kgoClientOf(node).requestTimeout}
+func (cl *clients) getOrOpenKgoConn(now sim.Time, node, b nodeID, p *kgoConn) brokerConn {
+	to := brokerConn{broker: b, connectionID: -1, readyAt: now, requestTimeout: cl.kgoClientOf(node).requestTimeout}
 	if !p.isOpen(now) {
 		p.incarnation = cl.net.incarnationOf(b)
 		for range 4 {
@@ -114,17 +114,17 @@ func (cl *clients) kgoConnID(now sim.Time, m *memberState, b nodeID) connID {
 	return cl.net.connectionTo(m.node, b)
 }
 
-// useNextBrokerConn returns a franz-go client's connection to the next broker in its rotation.
-func (cl *clients) useNextBrokerConn(now sim.Time, node nodeID, k *kgoClient) brokerConn {
+// getOrOpenNextBrokerConn returns a franz-go client's connection to the next broker in its rotation.
+func (cl *clients) getOrOpenNextBrokerConn(now sim.Time, node nodeID, k *kgoClient) brokerConn {
 	b, seed := k.next(cl.topology.brokerCount)
 	if seed {
-		return cl.useKgoConn(now, node, b, &kgoConn{incarnation: notConnected})
+		return cl.getOrOpenKgoConn(now, node, b, &kgoConn{incarnation: notConnected})
 	}
 	conn := int32(-1)
 	if int(node) >= cl.topology.firstMemberNode {
 		conn = int32(cl.kgoConnID(now, &cl.cluster.consumers.members[cl.memberOf(node)], b))
 	}
-	to := cl.useKgoConn(now, node, b, &k.conns[b])
-	to.conn = connID(conn)
+	to := cl.getOrOpenKgoConn(now, node, b, &k.conns[b])
+	to.connectionID = connID(conn)
 	return to
 }

@@ -13,7 +13,7 @@ import (
 type brokerConn struct {
 	broker         nodeID
 	incarnation    incarnation
-	conn           connID        // connection that keeps the client's requests in order, or -1
+	connectionID   connID        // connection that keeps the client's requests in order, or -1
 	readyAt        sim.Time      // earliest time at which the request can be written
 	requestTimeout time.Duration // how long the client waits for the response
 	dialTimeout    time.Duration // connect timeout to set on the message, or 0
@@ -36,7 +36,7 @@ func (cl *clients) sendMetadataRequest(now sim.Time, node nodeID, chosen kafka.B
 	cl.metadataRequestNumbers[node]++
 	to := cl.chooseMetadataConn(now, node, chosen)
 	id := cl.net.newMessage(msgMetadata, node, to.broker)
-	cl.net.attachToConnection(id, to.conn)
+	cl.net.attachToConnection(id, to.connectionID)
 	m := &cl.net.messages[id]
 	m.toIncarnation, m.connectTimeout = to.incarnation, to.dialTimeout
 	m.bytes = metadataRequestBytes
@@ -50,7 +50,7 @@ func (cl *clients) sendMetadataRequest(now sim.Time, node nodeID, chosen kafka.B
 // connected broker, and falls back to a bootstrap server if all brokers have failed.
 func (cl *clients) chooseMetadataConn(now sim.Time, node nodeID, chosen kafka.BrokerID) brokerConn {
 	if k := cl.kgoClientOf(node); k != nil {
-		to := cl.useNextBrokerConn(now, node, k)
+		to := cl.getOrOpenNextBrokerConn(now, node, k)
 		k.metadataBroker = to.broker
 		return to
 	}
@@ -60,21 +60,21 @@ func (cl *clients) chooseMetadataConn(now sim.Time, node nodeID, chosen kafka.Br
 		if m.java.metadataBroker < 0 {
 			return cl.bootstrapConn(now, node, min(m.config.Config.ConnectTimeout, m.config.Config.RequestTimeout))
 		}
-		return cl.useJavaConn(now, m, m.java.metadataBroker)
+		return cl.getOrOpenJavaConn(now, m, m.java.metadataBroker)
 	}
 	p := &cl.cluster.producers[cl.producerOf(node)]
 	if chosen == kafka.NoBroker {
 		return cl.bootstrapConn(now, node, min(p.config.ConnectTimeout, p.config.RequestTimeout))
 	}
 	b := nodeID(chosen) - 1
-	return brokerConn{broker: b, incarnation: p.connectedIncarnation[b], conn: cl.net.connectionTo(node, b), readyAt: now, requestTimeout: p.config.RequestTimeout}
+	return brokerConn{broker: b, incarnation: p.connectedIncarnationByBroker[b], connectionID: cl.net.connectionTo(node, b), readyAt: now, requestTimeout: p.config.RequestTimeout}
 }
 
 // bootstrapConn returns a Java client's connection to a bootstrap server. It is separate from the
 // connections to the brokers listed in metadata.
 func (cl *clients) bootstrapConn(now sim.Time, node nodeID, timeout time.Duration) brokerConn {
 	b := cl.nextBootstrapBroker(node)
-	return brokerConn{broker: b, incarnation: cl.net.incarnationOf(b), conn: -1, readyAt: now, requestTimeout: timeout}
+	return brokerConn{broker: b, incarnation: cl.net.incarnationOf(b), connectionID: -1, readyAt: now, requestTimeout: timeout}
 }
 
 // nextBootstrapBroker returns the next bootstrap server, in round-robin order, that accepts
@@ -83,13 +83,13 @@ func (cl *clients) bootstrapConn(now sim.Time, node nodeID, timeout time.Duratio
 func (cl *clients) nextBootstrapBroker(node nodeID) nodeID {
 	n := nodeID(cl.topology.brokerCount)
 	for range n {
-		cl.nextBroker[node] = (cl.nextBroker[node] + 1) % n
-		b := cl.nextBroker[node]
+		cl.nextBrokerByClient[node] = (cl.nextBrokerByClient[node] + 1) % n
+		b := cl.nextBrokerByClient[node]
 		if cl.net.processes[b].up && cl.net.isServing(b) {
 			return b
 		}
 	}
-	return cl.nextBroker[node]
+	return cl.nextBrokerByClient[node]
 }
 
 // findCoordinator sends a FindCoordinator request for a consumer's group, and schedules retries
@@ -114,12 +114,12 @@ func (cl *clients) findCoordinator(now sim.Time, i memberID) {
 			return
 		}
 		m.java.findCoordinatorBroker = b
-		to = cl.useJavaConn(now, m, b)
+		to = cl.getOrOpenJavaConn(now, m, b)
 	}
-	id := cl.net.newMessage(msgGroup, m.node, to.broker)
+	id := cl.net.newMessage(msgGroupRequest, m.node, to.broker)
 	msg := &cl.net.messages[id]
 	msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
-	msg.subtype, msg.call, msg.bytes = groupFindCoordinator, cl.servers.newGroupCall(), 100
+	msg.subtype, msg.groupPayloadID, msg.bytes = groupFindCoordinator, cl.servers.newGroupPayload(), 100
 	msg.requestNumber = m.findCoordinatorID
 	cl.engine.Schedule(now.Add(to.requestTimeout), evFindCoordinatorRetry, m.node, m.findCoordinatorID)
 	cl.net.send(id, to.readyAt)
@@ -140,7 +140,7 @@ func (cl *clients) onMetadataRequest(now sim.Time, id msgID) {
 	partitions := 0
 	m.topicMetadata = m.topicMetadata[:0]
 	for _, t := range cl.requestedTopics(m.from) {
-		view := cl.topicMetadata(int(b), t)[:cl.visiblePartitions[t]]
+		view := cl.topicMetadata(int(b), t)[:cl.createdPartitionCountByTopic[t]]
 		partitions += len(view)
 		m.topicMetadata = append(m.topicMetadata, view)
 	}
@@ -151,19 +151,19 @@ func (cl *clients) onMetadataRequest(now sim.Time, id msgID) {
 // slice is built on demand and never modified, because responses in flight share it. It is rebuilt
 // after the broker applies a partition change.
 func (cl *clients) topicMetadata(b, topic int) []producer.PartitionMetadata {
-	known := &cl.cluster.metadataCache[b*len(cl.topology.topics)+topic]
-	if *known != nil {
-		return *known
+	cached := &cl.cluster.metadataCache[b*len(cl.topology.topics)+topic]
+	if *cached != nil {
+		return *cached
 	}
 	t := &cl.topology.topics[topic]
-	*known = make([]producer.PartitionMetadata, t.partitionCount)
-	for k := range *known {
+	*cached = make([]producer.PartitionMetadata, t.partitionCount)
+	for k := range *cached {
 		q := partitionData{partition: t.firstPartition + kafka.PartitionID(k)}
 		cl.servers.setLeaderHint(&q, b)
 		s := &cl.cluster.partitionStates[b*len(cl.topology.partitions)+int(q.partition)]
-		(*known)[k] = producer.PartitionMetadata{Leader: q.leader, Epoch: q.leaderEpoch, InSync: s.ISR.Len() >= t.replicationFactor}
+		(*cached)[k] = producer.PartitionMetadata{Leader: q.leader, Epoch: q.leaderEpoch, AllReplicasInSync: s.ISR.Len() >= t.replicationFactor}
 	}
-	return *known
+	return *cached
 }
 
 // requestedTopics returns the topics for which the client on node requests metadata.
@@ -196,18 +196,19 @@ func (cl *clients) onMetadataReply(now sim.Time, id msgID) {
 	i := cl.producerOf(node)
 	view := m.topicMetadata[0]
 	cl.net.freeMessage(id)
-	cl.cluster.producers[i].knownPartitions = len(view)
+	cl.cluster.producers[i].knownPartitionCount = len(view)
 	cl.updateProducerBrokers(i, from)
 	cl.closeUnlistedProducerConns(now, i, from)
 	cl.applyProducerEffects(now, i, cl.cluster.producers[i].stateMachine.OnMetadata(now, view, cl.effects[:0]))
 }
 
-// updateKgoBrokers updates a franz-go client's broker list from a metadata response sent by broker
-// from, and closes its connections to unlisted brokers (client.go updateBrokers).
-func (cl *clients) updateKgoBrokers(k *kgoClient, from nodeID) {
+// updateKgoBrokers updates a franz-go client's broker list from the metadata response that the
+// broker responder sent, and closes the client's connections to unlisted brokers (client.go
+// updateBrokers).
+func (cl *clients) updateKgoBrokers(k *kgoClient, responder nodeID) {
 	k.brokers = k.brokers[:0]
 	for b := range nodeID(cl.topology.brokerCount) {
-		if cl.listsBroker(from, b) {
+		if cl.isBrokerInMetadata(responder, b) {
 			k.brokers = append(k.brokers, b)
 		} else {
 			k.conns[b].incarnation = notConnected
@@ -216,30 +217,31 @@ func (cl *clients) updateKgoBrokers(k *kgoClient, from nodeID) {
 	k.shuffle()
 }
 
-// updateProducerBrokers updates a producer's broker list from a metadata response sent by broker
-// from.
-func (cl *clients) updateProducerBrokers(i producerID, from nodeID) {
-	none := cl.listsNoBrokers(from)
+// updateProducerBrokers updates a producer's broker list from the metadata response that the broker
+// responder sent.
+func (cl *clients) updateProducerBrokers(i producerID, responder nodeID) {
+	isListEmpty := cl.isBrokerListEmpty(responder)
 	for b := range nodeID(cl.topology.brokerCount) {
-		cl.cluster.producers[i].stateMachine.SetBrokerInMetadata(kafka.BrokerID(b+1), none || cl.listsBroker(from, b))
+		cl.cluster.producers[i].stateMachine.SetBrokerInMetadata(kafka.BrokerID(b+1), isListEmpty || cl.isBrokerInMetadata(responder, b))
 	}
 }
 
-// listsNoBrokers reports whether the metadata of broker from has an empty broker list. A Java
-// client ignores such a response (DefaultMetadataUpdater.handleSuccessfulResponse).
-func (cl *clients) listsNoBrokers(from nodeID) bool {
+// isBrokerListEmpty reports whether a metadata response from the broker responder would list no
+// brokers. A Java client ignores such a response (DefaultMetadataUpdater.handleSuccessfulResponse).
+func (cl *clients) isBrokerListEmpty(responder nodeID) bool {
 	for b := range nodeID(cl.topology.brokerCount) {
-		if cl.listsBroker(from, b) {
+		if cl.isBrokerInMetadata(responder, b) {
 			return false
 		}
 	}
 	return true
 }
 
-// listsBroker reports whether the metadata of broker from lists broker b, which it does unless it
-// has b marked as fenced (KRaftMetadataCache.getAliveBrokerNodes).
-func (cl *clients) listsBroker(from, b nodeID) bool {
-	return !cl.cluster.brokerViews[int(from)*cl.topology.brokerCount+int(b)].fenced
+// isBrokerInMetadata reports whether a metadata response from the broker responder would list
+// broker b. A broker is listed unless the responder has it marked as fenced
+// (KRaftMetadataCache.getAliveBrokerNodes).
+func (cl *clients) isBrokerInMetadata(responder, b nodeID) bool {
+	return !cl.cluster.brokerViews[int(responder)*cl.topology.brokerCount+int(b)].fenced
 }
 
 // onMetadataFailed handles a Metadata request that failed or timed out.
@@ -274,7 +276,7 @@ const kgoMetadataRetries = 3
 // returns false if the retries are exhausted (client.go retryable.Request).
 func (cl *clients) scheduleMetadataRetry(now sim.Time, node nodeID, k *kgoClient) bool {
 	k.conns[k.metadataBroker].incarnation = notConnected
-	wait := producer.BackOff(&k.random, scenario.FranzGo, k.retryBackoff, k.retryBackoffMax, k.metadataFailures)
+	wait := producer.ExponentialBackoff(&k.random, scenario.FranzGo, k.retryBackoff, k.retryBackoffMax, k.metadataFailures)
 	k.metadataFailures++
 	if k.metadataFailures > kgoMetadataRetries || now.Add(wait).Sub(k.firstAttemptAt) > kgoRetryTimeout {
 		return false

@@ -7,34 +7,35 @@ import "github.com/kafkasim/kafkasim/sim/rng"
 // cycle repeats. Every metadata response restarts the cycle (client.go broker, updateBrokers). All
 // brokers serve as seeds, whether or not they are alive.
 type brokerRotation struct {
-	brokers   []nodeID
-	remaining []nodeID // brokers to use before the next seed, taken from the end
-	lastSeed  nodeID
-	random    rng.Stream
+	brokers            []nodeID
+	brokersLeftInCycle []nodeID // brokers to use before the next seed (bootstrap) broker, last element first
+	lastSeedBroker     nodeID
+	random             rng.Stream
 }
 
 // reset clears the broker list and picks a random seed broker, as when the client's process starts.
-func (r *brokerRotation) reset(brokers int) {
-	r.brokers, r.remaining = r.brokers[:0], r.remaining[:0]
-	r.lastSeed = nodeID(r.random.IntN(brokers))
+func (r *brokerRotation) reset(brokerCount int) {
+	r.brokers, r.brokersLeftInCycle = r.brokers[:0], r.brokersLeftInCycle[:0]
+	r.lastSeedBroker = nodeID(r.random.IntN(brokerCount))
 }
 
-// next returns the next broker to use and whether it is used as a seed. franz-go keeps a seed
-// connection separate from its connection to the same broker as listed in metadata.
-func (r *brokerRotation) next(brokers int) (b nodeID, seed bool) {
-	if n := len(r.remaining); n > 0 {
-		b, r.remaining = r.remaining[n-1], r.remaining[:n-1]
+// next returns the next broker to use, and whether franz-go contacts it as a seed (bootstrap)
+// broker. The connection to a seed broker is separate from the regular connection to the same
+// broker.
+func (r *brokerRotation) next(brokerCount int) (b nodeID, seed bool) {
+	if n := len(r.brokersLeftInCycle); n > 0 {
+		b, r.brokersLeftInCycle = r.brokersLeftInCycle[n-1], r.brokersLeftInCycle[:n-1]
 		return b, false
 	}
-	r.lastSeed = (r.lastSeed + 1) % nodeID(brokers)
+	r.lastSeedBroker = (r.lastSeedBroker + 1) % nodeID(brokerCount)
 	r.shuffle()
-	return r.lastSeed, true
+	return r.lastSeedBroker, true
 }
 
 func (r *brokerRotation) shuffle() {
-	r.remaining = append(r.remaining[:0], r.brokers...)
-	for k := len(r.remaining) - 1; k > 0; k-- {
+	r.brokersLeftInCycle = append(r.brokersLeftInCycle[:0], r.brokers...)
+	for k := len(r.brokersLeftInCycle) - 1; k > 0; k-- {
 		other := r.random.IntN(k + 1)
-		r.remaining[k], r.remaining[other] = r.remaining[other], r.remaining[k]
+		r.brokersLeftInCycle[k], r.brokersLeftInCycle[other] = r.brokersLeftInCycle[other], r.brokersLeftInCycle[k]
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// replicaOn returns the ID of a partition's replica on broker b (counted from 0), or -1 if it has
+// replicaOnBroker returns the ID of a partition's replica on broker b (counted from 0), or -1 if it has
 // none there.
-func (c *cluster) replicaOn(p kafka.PartitionID, b int) replicaID {
+func (c *cluster) replicaOnBroker(p kafka.PartitionID, b int) replicaID {
 	for i, id := range c.assignments[p] {
 		if int(id) == b+1 {
 			return replicaID(c.topology.partitions[p].firstReplica + i)
@@ -29,7 +29,7 @@ func (c *cluster) partitionStateOn(b nodeID, p kafka.PartitionID) *kafka.Partiti
 // controller has registered. A dead or starting broker remains a nominal ISR member until its new
 // registration removes it.
 func (c *cluster) isRegisteredProcess(b nodeID) bool {
-	return c.net.processes[b].up && c.net.isServing(b) && c.net.brokers[b].epoch == c.controlPlane.brokers[b].epoch
+	return c.net.processes[b].up && c.net.isServing(b) && c.net.brokers[b].epoch == c.controlPlane.brokerRegistrations[b].epoch
 }
 
 // isFollowerStateCurrent reports whether a leader's view of a follower describes the follower's
@@ -37,8 +37,8 @@ func (c *cluster) isRegisteredProcess(b nodeID) bool {
 // leader learns of the broker's new registration.
 func (c *cluster) isFollowerStateCurrent(leader, follower *replica) bool {
 	b := follower.broker
-	return !c.lostData[b] || (c.isRegisteredProcess(b) && c.brokerViews[int(leader.broker)*c.topology.brokerCount+int(b)].epoch == c.net.brokers[b].epoch &&
-		leader.leaderState.ISR.PartitionEpoch >= c.controlPlane.image[leader.partition].PartitionEpoch)
+	return !c.lostDataByBroker[b] || (c.isRegisteredProcess(b) && c.brokerViews[int(leader.broker)*c.topology.brokerCount+int(b)].epoch == c.net.brokers[b].epoch &&
+		leader.leaderState.ISR.PartitionEpoch >= c.controlPlane.committedPartitionStates[leader.partition].PartitionEpoch)
 }
 
 // isResponsive reports whether a broker's process is up and not paused.
@@ -49,35 +49,35 @@ func (c *cluster) isResponsive(b nodeID) bool {
 // leaderOf returns a partition's leader replica according to the controller, and whether it has a
 // leader.
 func (c *cluster) leaderOf(p kafka.PartitionID) (*replica, bool) {
-	s := &c.controlPlane.image[p]
+	s := &c.controlPlane.committedPartitionStates[p]
 	if s.Leader == kafka.NoReplica {
 		return nil, false
 	}
 	return &c.replicas[c.topology.partitions[p].firstReplica+int(s.Leader)], true
 }
 
-// readableEnd returns the offset up to which a consumer may read from a leader: the last stable
+// readableEndOffset returns the offset up to which a consumer may read from a leader: the last stable
 // offset for read_committed, and otherwise the high watermark.
-func (c *cluster) readableEnd(rep *replica, config *scenario.ConsumerConfig) kafka.Offset {
+func (c *cluster) readableEndOffset(rep *replica, config *scenario.ConsumerConfig) kafka.Offset {
 	if config.ReadCommitted {
 		return c.transactions.lastStableOffset(rep.partition, rep.leaderState.HW)
 	}
 	return rep.leaderState.HW
 }
 
-// eventLogState converts a partition's state to its event log representation.
-func (c *cluster) eventLogState(p kafka.PartitionID, s *kafka.PartitionState) eventlog.PartitionState {
-	out := eventlog.PartitionState{Leader: eventlog.None, Epoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR)}
+// eventLogPartitionState converts a partition's state to its event log representation.
+func (c *cluster) eventLogPartitionState(p kafka.PartitionID, s *kafka.PartitionState) eventlog.PartitionState {
+	out := eventlog.PartitionState{Leader: eventlog.NoIndex, Epoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR)}
 	if s.Leader != kafka.NoReplica {
 		out.Leader = int32(c.assignments[p][s.Leader]) - 1
 	}
 	return out
 }
 
-// isNextLeader reports whether a broker would be elected if the partition's leader died, that is,
-// whether it holds the first other replica in the ISR.
+// isNextLeader reports whether a broker would be elected if the partition's leader died. The
+// successor is the first in-sync follower in assignment order.
 func (c *cluster) isNextLeader(p kafka.PartitionID, broker nodeID) bool {
-	s := &c.controlPlane.image[p]
+	s := &c.controlPlane.committedPartitionStates[p]
 	for i, id := range c.assignments[p] {
 		if r := kafka.ReplicaIndex(i); r != s.Leader && s.ISR.Has(r) {
 			return nodeID(id)-1 == broker
@@ -86,8 +86,8 @@ func (c *cluster) isNextLeader(p kafka.PartitionID, broker nodeID) bool {
 	return false
 }
 
-// runningMembers returns the number of members of a group that are up.
-func (c *cluster) runningMembers(g int) int {
+// runningMemberCount returns the number of members of a group that are up.
+func (c *cluster) runningMemberCount(g int) int {
 	gp := &c.topology.groups[g]
 	up := 0
 	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers; i++ {
@@ -100,15 +100,15 @@ func (c *cluster) runningMembers(g int) int {
 
 // processedOffset returns the offset up to which a group has processed a partition, or 0 if it has
 // not started yet.
-func (c *cluster) processedOffset(g *groupState, flat int32) kafka.Offset {
-	return max(g.processedOffsets[flat], 0)
+func (c *cluster) processedOffset(g *groupState, partitionIndex int32) kafka.Offset {
+	return max(g.processedOffsets[partitionIndex], 0)
 }
 
 // committedLag returns a partition's high watermark minus the group's committed offset.
-func (c *cluster) committedLag(group, flat int) int64 {
-	rep, hasLeader := c.leaderOf(c.topology.groups[group].partitions[flat].partition)
-	if committed := max(c.consumers.groups[group].committedOffsets[flat], 0); hasLeader && rep.hw > committed {
-		return int64(rep.hw - committed)
+func (c *cluster) committedLag(group, partitionIndex int) int64 {
+	rep, hasLeader := c.leaderOf(c.topology.groups[group].partitions[partitionIndex].partition)
+	if committed := max(c.consumers.groups[group].committedOffsets[partitionIndex], 0); hasLeader && rep.highWatermark > committed {
+		return int64(rep.highWatermark - committed)
 	}
 	return 0
 }
@@ -118,13 +118,13 @@ func (c *cluster) committedLag(group, flat int) int64 {
 // topic is excluded.
 func (c *cluster) currentLag(now sim.Time, group int) (lag int64, oldest time.Duration) {
 	g := &c.consumers.groups[group]
-	for flat := range c.topology.groups[group].sourcePartitions {
-		rep, hasLeader := c.leaderOf(c.topology.groups[group].partitions[flat].partition)
+	for partitionIndex := range c.topology.groups[group].nonRetryPartitionCount {
+		rep, hasLeader := c.leaderOf(c.topology.groups[group].partitions[partitionIndex].partition)
 		if !hasLeader {
 			continue
 		}
-		if at := c.processedOffset(g, int32(flat)); rep.hw > at {
-			lag += int64(rep.hw - at)
+		if at := c.processedOffset(g, int32(partitionIndex)); rep.highWatermark > at {
+			lag += int64(rep.highWatermark - at)
 			oldest = max(oldest, c.recordAge(now, rep, at))
 		}
 	}
@@ -133,16 +133,16 @@ func (c *cluster) currentLag(now sim.Time, group int) (lag int64, oldest time.Du
 
 // recordAge returns the time since the record at offset was created.
 func (c *cluster) recordAge(now sim.Time, rep *replica, offset kafka.Offset) time.Duration {
-	offset = max(offset, rep.log.start)
-	if offset >= rep.log.end {
+	offset = max(offset, rep.log.startOffset)
+	if offset >= rep.log.endOffset {
 		return 0
 	}
-	at := rep.log.positionOf(offset, rep.readHint)
-	rep.readHint = at
+	at := rep.log.positionOf(offset, rep.lastLookupPosition)
+	rep.lastLookupPosition = at
 	e := rep.log.entryAt(at)
 	r := c.batches[e.batch].firstRecord
 	for n := offset - e.baseOffset; n > 0 && r >= 0; n-- {
-		r = c.records[r].next
+		r = c.records[r].nextInBatch
 	}
 	if r < 0 {
 		return 0

@@ -9,70 +9,71 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A lossWindow is a time span in which a leader may have acknowledged acks=1 records that its
+// A electionLossWindow is a time span in which a leader may have acknowledged acks=1 records that its
 // successor does not have.
-type lossWindow struct {
+type electionLossWindow struct {
 	from, to       sim.Time
 	oldLeader      replicaID         // replica that may still accept writes; -1 once the window is closed
 	successorEpoch kafka.LeaderEpoch // the old leader stops accepting writes when it learns of this epoch
 }
 
-// A degradedPeriod is a time span in which replica.lag.time.max.ms does not bound the lag of an
-// election winner. It lasts while a partition's committed ISR is below min ISR, so that its high
-// watermark cannot advance (KAFKA-15583), or while no controller is active. Its effect persists
-// until the ISR check has had time to examine the members that rejoined.
-type degradedPeriod struct {
+// An unboundedLagPeriod is a period in which replica.lag.time.max.ms does not limit how far a newly
+// elected leader can be behind the old one. That is the case while no controller is active. It is
+// also the case while a partition's committed ISR is below min ISR, because its high watermark
+// cannot advance (KAFKA-15583). The period still affects elections after it ends, until the
+// leader's ISR check has examined the replicas that rejoined.
+type unboundedLagPeriod struct {
 	startedAt sim.Time // Never if the period has not begun
 	endedAt   sim.Time // Never while the period is ongoing
 }
 
-func noDegradedPeriod() degradedPeriod { return degradedPeriod{sim.Never, sim.Never} }
+func noUnboundedLagPeriod() unboundedLagPeriod { return unboundedLagPeriod{sim.Never, sim.Never} }
 
-// update starts or ends the period according to degraded. A period that starts within slack of the
-// previous one's end is merged with it.
-func (f *degradedPeriod) update(now sim.Time, degraded bool, slack time.Duration) {
-	ongoing := f.startedAt != sim.Never && f.endedAt == sim.Never
+// update starts the period if degraded is true and ends it otherwise. If a period starts within
+// slack after the previous period ended, the two are merged.
+func (p *unboundedLagPeriod) update(now sim.Time, degraded bool, slack time.Duration) {
+	ongoing := p.startedAt != sim.Never && p.endedAt == sim.Never
 	switch {
 	case degraded && !ongoing:
-		if !f.affectsElection(now, slack) {
-			f.startedAt = now
+		if !p.affectsElection(now, slack) {
+			p.startedAt = now
 		}
-		f.endedAt = sim.Never
+		p.endedAt = sim.Never
 	case !degraded && ongoing:
-		f.endedAt = now
+		p.endedAt = now
 	}
 }
 
 // affectsElection reports whether an election at now could be won by a replica that has only the
 // records committed before the period began.
-func (f *degradedPeriod) affectsElection(now sim.Time, slack time.Duration) bool {
-	return f.startedAt != sim.Never && (f.endedAt == sim.Never || now.Sub(f.endedAt) <= slack)
+func (p *unboundedLagPeriod) affectsElection(now sim.Time, slack time.Duration) bool {
+	return p.startedAt != sim.Never && (p.endedAt == sim.Never || now.Sub(p.endedAt) <= slack)
 }
 
 // effectiveStart returns the start of the period if it still affects elections at now, and Never
 // otherwise.
-func (f *degradedPeriod) effectiveStart(now sim.Time, slack time.Duration) sim.Time {
-	if f.affectsElection(now, slack) {
-		return f.startedAt
+func (p *unboundedLagPeriod) effectiveStart(now sim.Time, slack time.Duration) sim.Time {
+	if p.affectsElection(now, slack) {
+		return p.startedAt
 	}
 	return sim.Never
 }
 
-// A lossSpan is a range of append times whose records may have been lost.
-type lossSpan struct{ from, to sim.Time }
+// A lossTimeRange is a range of append times whose records may have been lost.
+type lossTimeRange struct{ from, to sim.Time }
 
-// emptyLossSpan returns a span that contains no instant.
-func emptyLossSpan() lossSpan { return lossSpan{from: sim.Never, to: -1} }
+// emptyLossTimeRange returns a time range that contains no instant.
+func emptyLossTimeRange() lossTimeRange { return lossTimeRange{from: sim.Never, to: -1} }
 
-// mayContain reports whether a batch may have been appended within the span. A batch that was
-// resent, because it was truncated or its response was lost, may have been appended at any time
-// between its first and last append.
-func (s lossSpan) mayContain(b *batchState) bool {
-	return s.from <= b.lastAppendAt && b.firstAppendAt <= s.to
+// mayContain reports whether a batch may have been appended within the time range. A batch is
+// resent if it was truncated or its response was lost. Such a batch may have been appended at any
+// time between its first and last append.
+func (r lossTimeRange) mayContain(b *batchState) bool {
+	return r.from <= b.lastAppendAt && b.firstAppendAt <= r.to
 }
 
-// extend widens the span to include [from, to].
-func (s *lossSpan) extend(from, to sim.Time) { s.from, s.to = min(s.from, from), max(s.to, to) }
+// extend widens the time range to include [from, to].
+func (r *lossTimeRange) extend(from, to sim.Time) { r.from, r.to = min(r.from, from), max(r.to, to) }
 
 // maxFollowerLag returns the longest time by which the winner of a clean election can be behind the
 // old leader.
@@ -112,7 +113,7 @@ func (c *cluster) openLossWindow(now sim.Time, p kafka.PartitionID, before, afte
 	from := min(now, v.underMinISRPeriod.effectiveStart(now, slack), c.controllerOutage.effectiveStart(now, slack), v.isrProposedAt)
 	v.isrProposedAt = sim.Never
 	old := replicaID(c.topology.partitions[p].firstReplica + int(before.Leader))
-	window := lossWindow{from: from - sim.Time(slack), to: now, oldLeader: old, successorEpoch: after.LeaderEpoch}
+	window := electionLossWindow{from: from - sim.Time(slack), to: now, oldLeader: old, successorEpoch: after.LeaderEpoch}
 	if !c.net.processes[c.replicas[old].broker].up {
 		window.oldLeader = -1
 	}
@@ -122,46 +123,47 @@ func (c *cluster) openLossWindow(now sim.Time, p kafka.PartitionID, before, afte
 // trackISRProposal stores the time since which a partition's current leader has been proposing an
 // ISR change.
 func (c *cluster) trackISRProposal(now sim.Time, rep *replica) {
-	if v := &c.metrics.partitions[rep.partition]; c.controlPlane.image[rep.partition].Leader == rep.index {
+	if v := &c.metrics.partitions[rep.partition]; c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.index {
 		v.isrProposedAt = min(v.isrProposedAt, now)
 		v.outOfSyncSince = min(v.outOfSyncSince, now)
 	}
 }
 
-// trackUncleanElection widens a partition's loss span for an unclean election, whose winner may
-// lack anything appended since replicas first fell out of sync. Before that, all replicas were in
-// the ISR, so each had everything appended maxFollowerLag earlier. Data lost with a machine or disk
-// is covered by trackReplicaDataLoss.
+// trackUncleanElection widens the range of append times whose records a partition may have lost in
+// unclean elections. The new leader may lack anything appended since replicas first fell out of
+// sync. Until then all replicas were in the ISR, so each was at most maxFollowerLag behind. Data
+// lost with a machine or disk is covered by trackReplicaDataLoss.
 func (c *cluster) trackUncleanElection(now sim.Time, p kafka.PartitionID) {
 	v := &c.metrics.partitions[p]
 	c.hadUncleanElection[p] = true
-	v.uncleanLoss.extend(min(v.outOfSyncSince, c.controllerOutage.effectiveStart(now, c.maxFollowerLag()), now)-sim.Time(c.maxFollowerLag()), now)
+	v.uncleanElectionLossRange.extend(min(v.outOfSyncSince, c.controllerOutage.effectiveStart(now, c.maxFollowerLag()), now)-sim.Time(c.maxFollowerLag()), now)
 }
 
-// trackReplicaDataLoss stores that a replica lost records first appended between from and now.
-// Later records are not at risk from this loss: the replica is known not to have them, and any
-// election that it wins has its own loss window.
+// trackReplicaDataLoss notes that a replica has lost the records appended between from and now.
+// This loss does not put later records at risk. The leader knows that the replica lacks them, and
+// an election that the replica wins opens its own loss window.
 func (c *cluster) trackReplicaDataLoss(p kafka.PartitionID, from, now sim.Time) {
 	v := &c.metrics.partitions[p]
-	v.replicaLosses = append(v.replicaLosses, lossSpan{from, now})
+	v.replicaDataLossRanges = append(v.replicaDataLossRanges, lossTimeRange{from, now})
 }
 
-// mayBeLostWithReplica reports whether a batch may have been appended during a span whose records a
-// replica lost.
+// mayBeLostWithReplica reports whether a batch may be among the records that a replica lost with
+// its machine or disk, judging by the batch's append times.
 func (v *partitionMetrics) mayBeLostWithReplica(b *batchState) bool {
-	return slices.ContainsFunc(v.replicaLosses, func(s lossSpan) bool { return s.mayContain(b) })
+	return slices.ContainsFunc(v.replicaDataLossRanges, func(s lossTimeRange) bool { return s.mayContain(b) })
 }
 
-// trackISRInSync clears the pending proposal time of a partition whose current leader has no
+// clearISRProposalTime clears the pending proposal time of a partition whose current leader has no
 // proposal in flight and has found all ISR members in sync.
-func (c *cluster) trackISRInSync(rep *replica) {
-	if c.controlPlane.image[rep.partition].Leader == rep.index {
+func (c *cluster) clearISRProposalTime(rep *replica) {
+	if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.index {
 		c.metrics.partitions[rep.partition].isrProposedAt = sim.Never
 	}
 }
 
-// closeLossWindows closes the windows of former leader r whose successor epochs are at most
-// knownEpoch, the leader epoch that its broker has just learned.
+// closeLossWindows ends the periods in which former leader r could acknowledge records that its
+// successor lacks. knownEpoch is the leader epoch that the broker of r has just learned. Only
+// windows whose successor epoch is at most knownEpoch are closed.
 func (c *cluster) closeLossWindows(now sim.Time, r replicaID, knownEpoch kafka.LeaderEpoch) {
 	v := &c.metrics.partitions[c.replicas[r].partition]
 	for i := range v.lossWindows {
@@ -171,9 +173,9 @@ func (c *cluster) closeLossWindows(now sim.Time, r replicaID, knownEpoch kafka.L
 	}
 }
 
-// lossBound returns, for each producer, the maximum number of acknowledged records that the faults
+// maxAckedLossByProducer returns, for each producer, the maximum number of acknowledged records that the faults
 // in this replication could have lost (loss.bound.acked).
-func (c *cluster) lossBound() []int64 {
+func (c *cluster) maxAckedLossByProducer() []int64 {
 	bound := make([]int64, len(c.topology.spec.Producers))
 	now := c.engine.Now()
 	for i := range c.batches {
@@ -182,15 +184,15 @@ func (c *cluster) lossBound() []int64 {
 			continue
 		}
 		if c.mayBeLost(now, b) {
-			c.topology.attributeRecords(bound, c.topology.producers[b.producer].specIndex, int64(b.recordCount))
+			c.topology.addRecordsToSourceProducers(bound, c.topology.producers[b.producer].specIndex, int64(b.recordCount))
 		}
 	}
 	return bound
 }
 
-// checkLossIsExplained asserts that a fault in this replication can explain why an acknowledged
-// batch is missing from the final log. It is the per-batch form of the check that total losses stay
-// within lossBound.
+// checkLossIsExplained asserts that an injected fault can explain why an acknowledged batch is
+// missing from the final log. It is the per-batch form of the check that total losses do not exceed
+// maxAckedLossByProducer.
 func (c *cluster) checkLossIsExplained(b *batchState) {
 	if !c.mayBeLost(c.engine.Now(), b) {
 		c.failInvariant("%d acknowledged records of %s, appended at %s, are gone, and no fault of the replication can have cost them",
@@ -207,21 +209,21 @@ func (c *cluster) mayBeLost(now sim.Time, b *batchState) bool {
 	}
 	v, unclean := &c.metrics.partitions[b.partition], c.hadUncleanElection[b.partition]
 	fate := guarantee.RecordHistory{
-		UncleanElection: v.uncleanLoss.mayContain(b), ReplicaLost: v.mayBeLostWithReplica(b), AllCommittedReplicasLost: c.metrics.invariants.replicaLosses[b.partition].everExceededTolerance || unclean,
+		UncleanElection: v.uncleanElectionLossRange.mayContain(b), ReplicaLost: v.mayBeLostWithReplica(b), AllCommittedReplicasLost: c.metrics.invariants.replicaLosses[b.partition].mayEverHaveLostCommittedRecords || unclean,
 		LeaderReplaced: c.isInLossWindow(now, b), AllElectionsClean: !unclean,
 	}
 	return fate.CanLoseAcked(c.producers[b.producer].config.Acks)
 }
 
-// isInLossWindow reports whether a batch may have been appended within the loss window of an
-// election.
+// isInLossWindow reports whether a batch may have been appended so close to a leader election that
+// the new leader could lack it.
 func (c *cluster) isInLossWindow(now sim.Time, b *batchState) bool {
-	return slices.ContainsFunc(c.metrics.partitions[b.partition].lossWindows, func(window lossWindow) bool {
+	return slices.ContainsFunc(c.metrics.partitions[b.partition].lossWindows, func(window electionLossWindow) bool {
 		to := window.to
 		if window.oldLeader >= 0 {
 			to = c.acceptsWritesUntil(now, window.oldLeader)
 		}
-		return lossSpan{window.from, to}.mayContain(b)
+		return lossTimeRange{window.from, to}.mayContain(b)
 	})
 }
 

@@ -13,7 +13,7 @@ import (
 const twoReplicaTopic = `  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], config: {min.insync.replicas: 2}}
 `
 
-// TestLossBoundBelowMinISR checks that loss.bound.acked covers a clean election below min ISR,
+// TestAckedLossBoundCoversElectionBelowMinISR checks that loss.bound.acked covers a clean election below min ISR,
 // whose winner can lag far more than replica.lag.time.max.ms allows. With acks=1, the leader
 // continues without its follower from 20 s and crashes at 60 s.
 //
@@ -22,13 +22,13 @@ const twoReplicaTopic = `  - {name: events, partitions: 1, replication_factor: 2
 // stalled high watermark and rejoins the ISR (KAFKA-19996), and is elected if it is a member at 60
 // s. The lag limit, session timeout, check period and heartbeat alone would allow a loss of only 3 +
 // 3 + 0.375 + 2 = 8.4 s.
-func TestLossBoundBelowMinISR(t *testing.T) {
+func TestAckedLossBoundCoversElectionBelowMinISR(t *testing.T) {
 	const rate, slack = 100.0, 8.375
 	for _, c := range []struct {
 		name, elr, fault string
 		elected          float64 // minimum number of runs in which the follower is elected
 	}{
-		{"elected from the ELR", "true", "kind: partition, between: [[broker 1], [broker 2]]", float64(scaledRunsForRareEvents(10))},
+		{"elected from the ELR", "true", "kind: partition, between: [[broker 1], [broker 2]]", float64(runCountForRareEvents(10))},
 		{"elected from an ISR joined at a standing high watermark", "false", "kind: network_delay, between: [[broker 1], [broker 2]], delay: 300 ms", 1},
 	} {
 		s := testScenario{
@@ -40,15 +40,15 @@ func TestLossBoundBelowMinISR(t *testing.T) {
 			faults:    "  - {at: 20 s, " + c.fault + "}\n  - {at: 60 s, kind: broker_crash, target: broker 1}\n",
 		}.newRunner(t)
 		elected := 0.0
-		for i := range scaledRunsForRareEvents(10) {
+		for i := range runCountForRareEvents(10) {
 			end := kafka.Offset(0)
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
 				if e.At < simTime(60*time.Second) {
-					end = replicaAt(w, 0, 2).log.end
+					end = replicaAt(w, 0, 2).log.endOffset
 				}
 			})
-			lost, bound := o.value("records.lost.acked"), o.value("loss.bound.acked")
-			if leaderID(&s.runner.world, 0) != 2 {
+			lost, bound := o.metricValue("records.lost.acked"), o.metricValue("loss.bound.acked")
+			if leaderBrokerID(&s.runner.world, 0) != 2 {
 				assertBetween(t, c.name+": lost without a successor", lost, 0, 0)
 				continue
 			}
@@ -57,15 +57,15 @@ func TestLossBoundBelowMinISR(t *testing.T) {
 			// s of load.
 			assertBetween(t, c.name+": lost, less what was not copied", lost-(60*rate-float64(end)), -10, 10)
 			assertBetween(t, c.name+": seconds of records lost", lost/rate, 2*slack, 60)
-			// The ISR falls below min ISR no earlier than 2 s after the fault, and the loss window
-			// starts slack before that.
+			// The ISR falls below min ISR no earlier than 2 s after the fault, at 22 s. The loss
+			// bound also covers the slack seconds before that time.
 			assertBetween(t, c.name+": bound", bound, lost, (60-22+slack)*rate+10)
 		}
 		assertBetween(t, c.name+": elections won", elected, c.elected, 10)
 	}
 }
 
-// TestLossBoundWhileISRShrinkIsPending checks that the loss bound covers a lagging follower that is
+// TestAckedLossBoundCoversElectionDuringPendingISRShrink checks that the loss bound covers a lagging follower that is
 // elected while the leader is still waiting for the controller to remove it from the ISR.
 //
 // The leader is partitioned from its follower at 20 s and proposes a smaller ISR 2 to 3 s later,
@@ -74,7 +74,7 @@ func TestLossBoundBelowMinISR(t *testing.T) {
 // session expires. The follower, still in the ISR, is elected without any records sent since 20 s.
 // The lag limit, session timeout, check period and heartbeat alone would allow only 3 + 9 + 1.125 +
 // 0.5 = 13.6 s. Seven consecutive packets are lost in a third of the runs.
-func TestLossBoundWhileISRShrinkIsPending(t *testing.T) {
+func TestAckedLossBoundCoversElectionDuringPendingISRShrink(t *testing.T) {
 	const rate, slack = 100.0, 13.625
 	s := testScenario{
 		cluster: `kafka: "4.3", brokers: 2, controllers: 1, hardware: container, features: {eligible_leader_replicas: false},
@@ -87,15 +87,15 @@ func TestLossBoundWhileISRShrinkIsPending(t *testing.T) {
 			"  - {at: 36 s, kind: partition, between: [[broker 1], [controller 101]]}\n",
 	}.newRunner(t)
 	beyondLagLimit := 0
-	for i := range scaledRuns(60) {
+	for i := range runCountForTestMode(60) {
 		elected := sim.Never
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
-			if elected == sim.Never && leaderID(w, 0) == 2 {
+			if elected == sim.Never && leaderBrokerID(w, 0) == 2 {
 				elected = e.At
 			}
 		})
-		lost := o.value("records.lost.acked")
-		assertBetween(t, "bound", o.value("loss.bound.acked"), lost, 90*rate)
+		lost := o.metricValue("records.lost.acked")
+		assertBetween(t, "bound", o.metricValue("loss.bound.acked"), lost, 90*rate)
 		// At least one second of the lost records is older than the lag limit allows.
 		if elected != sim.Never && lost > 0 && scenarioTime(elected).Seconds()-slack > 21 {
 			beyondLagLimit++
@@ -104,11 +104,11 @@ func TestLossBoundWhileISRShrinkIsPending(t *testing.T) {
 	assertBetween(t, "elections of what the lag rule does not allow", float64(beyondLagLimit), 1, 60)
 }
 
-// TestLossBoundCoversLeaderWithDelayedMetadata stops two brokers in quick succession, so that
-// leadership moves from the first to the second to the third. If the second broker learns of its
-// election only after the third's has been committed, it accepts writes until it learns of that one
-// too, and the acks=1 records that the third lacks are lost. The bound must cover those records
-// although they were written after both elections; an invariant checks this for each batch.
+// TestLossBoundCoversLeaderWithDelayedMetadata stops brokers 1 and 2 in quick succession, so that
+// leadership moves from broker 1 to 2 and then to 3. Broker 2 may learn of its election only after
+// broker 3 has been elected. It then accepts writes until it learns of the newer election, and the
+// acks=1 records that broker 3 lacks are lost. loss.bound.acked must cover these records although
+// they were written after both elections. An invariant checks this for each batch.
 func TestLossBoundCoversLeaderWithDelayedMetadata(t *testing.T) {
 	s := testScenario{
 		cluster:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, metadata_apply: 100 ms, metadata_apply_p99: 400 ms}`,
@@ -117,17 +117,17 @@ func TestLossBoundCoversLeaderWithDelayedMetadata(t *testing.T) {
 		faults: "  - {at: 2 s, kind: broker_stop, target: broker 1}\n" +
 			"  - {at: 2020 ms, kind: broker_stop, target: broker 2}\n",
 	}.newRunner(t)
-	const second, third = 1, 2 // leader epochs
+	const second, third = 1, 2 // the leader epochs in which brokers 2 and 3 lead
 	lateLosses := 0
 	for i := range effort.ByTestMode(10, 25, 100) {
 		deposed, ledAfter := false, false
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			successor := replicaAt(w, 0, 2)
-			deposed = deposed || w.cluster.controlPlane.image[0].LeaderEpoch >= third && (successor.role != roleLeader || successor.leaderEpoch < second)
+			deposed = deposed || w.cluster.controlPlane.committedPartitionStates[0].LeaderEpoch >= third && (successor.role != roleLeader || successor.leaderEpoch < second)
 			ledAfter = ledAfter || deposed && successor.role == roleLeader && successor.leaderEpoch == second
 		})
-		lost := o.value("records.lost.acked")
-		assertBetween(t, "bound", o.value("loss.bound.acked"), lost, 12_000)
+		lost := o.metricValue("records.lost.acked")
+		assertBetween(t, "bound", o.metricValue("loss.bound.acked"), lost, 12_000)
 		if ledAfter && lost > 0 {
 			lateLosses++
 		}

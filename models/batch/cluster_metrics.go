@@ -20,23 +20,23 @@ const sampleInterval = 50 * time.Millisecond
 type runMetrics struct {
 	warmupEnd sim.Time
 
-	producers         []producerCounts
-	produceLatency    []stats.Sketch      // produce.latency, per producer
-	deliveryLatency   []stats.Sketch      // delivery.latency, per (group, topic) pair
-	consumption       []consumptionCounts // per (group, topic) pair; see groupInfo.firstSubscription
-	failoverTime      []stats.Sketch      // leader.failover, per topic
-	lagRecords        []stats.Sketch      // indexed by group
-	lagTime           []stats.Sketch
-	committedLag      []stats.Sketch
-	groupSize         []stats.Sketch
-	memberTime        []time.Duration // per group: total running time of its members
-	bytesIn, bytesOut []stats.Sketch  // per broker: bytes per second
-	bytesWritten      []stats.Sketch
-	utilization       utilizationMeter
-	lagPeak           []lagPeak // indexed by group
-	ackedRecords      int64
-	series            timeSeries
-	viewAge           []stats.Sketch // view.age of published records, per service caller
+	producers                 []producerCounts
+	produceLatency            []stats.Sketch      // produce.latency, per producer
+	deliveryLatency           []stats.Sketch      // delivery.latency, per (group, topic) pair
+	consumptionBySubscription []consumptionCounts // per (group, topic) pair; see groupInfo.firstSubscriptionIndex
+	failoverTime              []stats.Sketch      // leader.failover, per topic
+	lagRecords                []stats.Sketch      // indexed by group
+	lagTime                   []stats.Sketch
+	committedLag              []stats.Sketch
+	groupSize                 []stats.Sketch
+	memberUptimeByGroup       []time.Duration // per group: total running time of its members
+	bytesIn, bytesOut         []stats.Sketch  // per broker: bytes per second
+	bytesWritten              []stats.Sketch
+	utilization               utilizationMeter
+	lagPeak                   []lagPeak // indexed by group
+	ackedRecords              int64
+	timeSeries                timeSeries
+	viewAgeByCaller           []stats.Sketch // per service caller: time from a request to the processing of its record (view.age)
 
 	partitions   []partitionMetrics
 	topics       []topicCounts
@@ -58,9 +58,9 @@ type topicCounts struct {
 
 // groupCounts holds the rebalance metrics of a consumer group.
 type groupCounts struct {
-	rebalances   int64
-	longestPause time.Duration
-	hadPause     bool
+	rebalances            int64
+	longestRebalancePause time.Duration
+	hadRebalancePause     bool
 }
 
 // consumptionCounts holds the number of records of one topic that a group processed twice,
@@ -69,13 +69,14 @@ type consumptionCounts struct {
 	duplicated, outOfOrder, retried, deadLettered int64
 }
 
-// A lagPeak tracks a group's peak lag in order to measure its drain time.
-type lagPeak = tally.LagPeak
+// A lagPeak tracks a consumer group's peak lag in order to measure how long the group takes to
+// catch up.
+type lagPeak = tally.LagPeakTracker
 
 // A partitionMetrics tracks the availability, stalls and possible data loss of one partition.
 type partitionMetrics struct {
-	leaderFailedAt sim.Time // Never unless a failover is pending
-	healthSince    sim.Time // start of the interval to which the embedded health flags apply
+	leaderFailedAt  sim.Time // Never unless a failover is pending
+	healthUpdatedAt sim.Time // start of the interval to which the embedded health flags apply
 
 	tally.PartitionHealth
 
@@ -87,25 +88,25 @@ type partitionMetrics struct {
 	longestStallStart sim.Time // start of the longest gap between acknowledgements
 	usesAcksAll       bool     // at least one producer of the topic uses acks=all
 
-	underMinISRPeriod degradedPeriod
-	isrProposedAt     sim.Time // when the pending ISR proposal was first made, or Never
-	outOfSyncSince    sim.Time // earliest time at which replicas may have been out of sync, or Never
-	lossWindows       []lossWindow
-	uncleanLoss       lossSpan
-	replicaLosses     []lossSpan
-	lastAckedBatch    batchID // the batch with the highest offset acknowledged with acks=all
-	lastAckedEnd      kafka.Offset
+	underMinISRPeriod        unboundedLagPeriod
+	isrProposedAt            sim.Time // when the pending ISR proposal was first made, or Never
+	outOfSyncSince           sim.Time // earliest time at which replicas may have been out of sync, or Never
+	lossWindows              []electionLossWindow
+	uncleanElectionLossRange lossTimeRange
+	replicaDataLossRanges    []lossTimeRange
+	lastAckedBatch           batchID // the batch with the highest offset acknowledged with acks=all
+	lastAckedEndOffset       kafka.Offset
 }
 
-// countGenerated counts a record that producer instance i has generated.
-func (c *cluster) countGenerated(i producerID) {
+// countGeneratedRecord counts a record that producer instance i has generated.
+func (c *cluster) countGeneratedRecord(i producerID) {
 	c.metrics.producers[c.topology.producers[i].specIndex].generated++
 }
 
-// countDropped counts a record that was lost before it was added to a batch.
-func (c *cluster) countDropped(i producerID, id recordID, outcome producer.Outcome) {
-	c.records[id].next = recordID(recordDropped)
-	c.recordDrop(i, id, outcome)
+// countDroppedRecord counts a record that was lost before it was added to a batch.
+func (c *cluster) countDroppedRecord(i producerID, id recordID, outcome producer.DeliveryOutcome) {
+	c.records[id].nextInBatch = recordID(droppedRecordMarker)
+	c.logDroppedRecord(i, id, outcome)
 	counts := &c.metrics.producers[c.topology.producers[i].specIndex]
 	switch outcome { //nolint:exhaustive // a record outside of batches has no other end
 	case producer.OutcomeCrashed:
@@ -117,11 +118,11 @@ func (c *cluster) countDropped(i producerID, id recordID, outcome producer.Outco
 	}
 }
 
-// recordDropped is stored in record.next to mark a record that never entered a batch.
-const recordDropped int32 = -2
+// droppedRecordMarker is stored in record.nextInBatch to mark a record that never entered a batch.
+const droppedRecordMarker int32 = -2
 
-// trackUnacked adds n records to those waiting for an acknowledgement from a partition.
-func (c *cluster) trackUnacked(now sim.Time, p kafka.PartitionID, n int64) {
+// addUnackedRecords adds n records to those waiting for an acknowledgement from a partition.
+func (c *cluster) addUnackedRecords(now sim.Time, p kafka.PartitionID, n int64) {
 	v := &c.metrics.partitions[p]
 	if v.unackedRecords == 0 {
 		v.ackGapStart = now
@@ -153,69 +154,69 @@ func (c *cluster) closeAckGap(now sim.Time, v *partitionMetrics) {
 	v.ackGapStart = now
 }
 
-// countAcked counts the records of an acknowledged batch and adds their produce latencies to the
+// countAckedBatch counts the records of an acknowledged batch and adds their produce latencies to the
 // metrics.
-func (c *cluster) countAcked(now sim.Time, i producerID, id batchID) {
+func (c *cluster) countAckedBatch(now sim.Time, i producerID, id batchID) {
 	s := &c.metrics.produceLatency[c.topology.producers[i].specIndex]
 	warmupEnd := c.metrics.warmupEnd
 	if c.topology.producers[i].member < 0 {
 		c.metrics.ackedRecords += int64(c.batches[id].recordCount)
 		c.scraper.onAcked(c.topology.producers[i].specIndex, c.batches[id].recordCount)
 	}
-	for r := c.batches[id].firstRecord; r >= 0; r = c.records[r].next {
+	for r := c.batches[id].firstRecord; r >= 0; r = c.records[r].nextInBatch {
 		if at := c.records[r].createdAt; at >= warmupEnd {
 			s.Add(int64(now.Sub(at)), 1)
 		}
 	}
 }
 
-// countProcessed updates the delivery, duplicate and ordering metrics for a record that a group has
+// countProcessedRecord updates the delivery, duplicate and ordering metrics for a record that a group has
 // processed.
-func (c *cluster) countProcessed(at sim.Time, group int, p *polledRecord) {
+func (c *cluster) countProcessedRecord(at sim.Time, group int, p *polledRecord) {
 	r := &c.records[p.record]
-	subscribed := &c.topology.groups[group].partitions[p.flatPartition]
-	counts := &c.metrics.consumption[subscribed.subscription]
-	bit := uint32(1) << c.topology.groups[group].bit
-	if r.processedBy&bit != 0 {
+	subscribed := &c.topology.groups[group].partitions[p.groupPartitionIndex]
+	counts := &c.metrics.consumptionBySubscription[subscribed.subscriptionIndex]
+	bit := uint32(1) << c.topology.groups[group].processedByBitIndex
+	if r.processedByGroupMask&bit != 0 {
 		counts.duplicated++
 		return
 	}
-	r.processedBy |= bit
-	if mask := c.topology.topics[c.topology.partitions[c.batches[p.batch].partition].topic].groupMask; r.processedBy&mask == mask && c.topology.producers[c.batches[p.batch].producer].member < 0 {
-		c.metrics.series.countDelivered(at)
+	r.processedByGroupMask |= bit
+	if mask := c.topology.topics[c.topology.partitions[c.batches[p.batch].partition].topic].subscriberGroupMask; r.processedByGroupMask&mask == mask && c.topology.producers[c.batches[p.batch].producer].member < 0 {
+		c.metrics.timeSeries.countDelivered(at)
 	}
 	if r.createdAt >= c.metrics.warmupEnd {
-		c.metrics.deliveryLatency[subscribed.subscription].Add(int64(at.Sub(r.createdAt)), 1)
-		c.partitionMeter.onDelivered(group, p.flatPartition, r.createdAt, at)
-		if int(p.record) < len(c.published) {
-			if x := &c.published[p.record]; x.requestStartedAt > 0 {
-				c.metrics.viewAge[x.caller].Add(int64(at.Sub(x.requestStartedAt)), 1)
+		c.metrics.deliveryLatency[subscribed.subscriptionIndex].Add(int64(at.Sub(r.createdAt)), 1)
+		c.partitionMeter.onDelivered(group, p.groupPartitionIndex, r.createdAt, at)
+		if int(p.record) < len(c.servicePublishedRecords) {
+			if x := &c.servicePublishedRecords[p.record]; x.requestStartedAt > 0 {
+				c.metrics.viewAgeByCaller[x.requestLoadIndex].Add(int64(at.Sub(x.requestStartedAt)), 1)
 			}
 		}
 	}
 	c.inFlightMeter.onProcessed(group, p.batch, at)
 	g := &c.consumers.groups[group]
-	last := &g.lastDelivered[subscribed.firstOrderingPair+c.topology.producers[c.batches[p.batch].producer].indexInTopic]
+	last := &g.lastDeliveredRecords[subscribed.firstProducerPairIndex+c.topology.producers[c.batches[p.batch].producer].indexInTopic]
 	if p.record < *last {
 		counts.outOfOrder++
-		c.partitionMeter.onOutOfOrder(group, p.flatPartition)
+		c.partitionMeter.onOutOfOrder(group, p.groupPartitionIndex)
 	} else {
 		*last = p.record
 	}
 }
 
-// trackPartitionChange updates the metrics for a newly committed partition change. A failover ends
-// at the commit, which is one append linger later than the record's timestamp in a real metadata
-// log.
-func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
+// trackPartitionChange updates the metrics for a newly committed partition change. A failover is
+// counted as ended when the change is committed. In a real metadata log, the record's timestamp is
+// earlier than the commit by the controller's append linger time.
+func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.MetadataChange, before *kafka.PartitionState) {
 	topic := c.topology.partitions[change.Partition].topic
 	counts := &c.metrics.topics[topic]
 	after := &change.State
-	c.recordMetadataChange(now, change, before)
+	c.logMetadataChange(now, change, before)
 	c.partitionMeter.onPartitionChange(now, change, before)
 	c.scraper.onPartitionChange(now, change, before)
 	c.checkPartitionChange(change.Partition, before, after)
-	if c.isNotYetAdded(change.Partition) {
+	if c.isPartitionNotYetCreated(change.Partition) {
 		counts = &topicCounts{}
 	}
 	switch change.Election {
@@ -235,7 +236,7 @@ func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.Change, befor
 		counts.isrExpansions++
 	}
 	v := &c.metrics.partitions[change.Partition]
-	if v.leaderFailedAt != sim.Never && !c.isNotYetAdded(change.Partition) && after.Leader != kafka.NoReplica && after.LeaderEpoch != before.LeaderEpoch {
+	if v.leaderFailedAt != sim.Never && !c.isPartitionNotYetCreated(change.Partition) && after.Leader != kafka.NoReplica && after.LeaderEpoch != before.LeaderEpoch {
 		c.metrics.failoverTime[topic].Add(int64(now.Sub(v.leaderFailedAt)), 1)
 		c.partitionMeter.onFailover(change.Partition, now.Sub(v.leaderFailedAt))
 		v.leaderFailedAt = sim.Never
@@ -246,7 +247,7 @@ func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.Change, befor
 	c.updateAvailability(now, change.Partition)
 }
 
-// trackBrokerFailure starts the failover clock of each partition that broker b leads.
+// trackBrokerFailure starts measuring the failover time of each partition that broker b leads.
 func (c *cluster) trackBrokerFailure(now sim.Time, b nodeID) {
 	if int(b) >= c.topology.brokerCount {
 		return
@@ -254,18 +255,18 @@ func (c *cluster) trackBrokerFailure(now sim.Time, b nodeID) {
 	for _, r := range c.brokerReplicas[b] {
 		rep := &c.replicas[r]
 		v := &c.metrics.partitions[rep.partition]
-		if c.controlPlane.image[rep.partition].Leader == rep.index && v.leaderFailedAt == sim.Never {
+		if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.index && v.leaderFailedAt == sim.Never {
 			v.leaderFailedAt = now
 		}
 	}
 }
 
-// trackBrokerRecovery cancels the failover clock of each partition that broker b still leads after
-// recovering.
+// trackBrokerRecovery stops measuring the failover time of each partition that broker b still leads
+// after recovering.
 func (c *cluster) trackBrokerRecovery(b nodeID) {
 	for _, r := range c.brokerReplicas[b] {
 		rep := &c.replicas[r]
-		if c.controlPlane.image[rep.partition].Leader == rep.index {
+		if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.index {
 			c.metrics.partitions[rep.partition].leaderFailedAt = sim.Never
 		}
 	}
@@ -283,16 +284,16 @@ func (c *cluster) updateBrokerAvailability(now sim.Time, b nodeID) {
 // health.
 func (c *cluster) updateAvailability(now sim.Time, p kafka.PartitionID) {
 	v := &c.metrics.partitions[p]
-	if elapsed := now.Sub(v.healthSince); elapsed > 0 {
-		v.addHealthTime(elapsed)
-		if until := min(now, c.loadEnd); v.Unavailable && until > v.healthSince {
-			v.unavailableTime += until.Sub(v.healthSince)
+	if elapsed := now.Sub(v.healthUpdatedAt); elapsed > 0 {
+		v.addUnhealthyTime(elapsed)
+		if until := min(now, c.loadEndTime); v.Unavailable && until > v.healthUpdatedAt {
+			v.unavailableTime += until.Sub(v.healthUpdatedAt)
 		}
 	}
-	v.healthSince = max(now, sim.Time(prologueDuration)) // time before the scenario's start is not counted
-	s := &c.controlPlane.image[p]
+	v.healthUpdatedAt = max(now, sim.Time(prologueDuration)) // time before the scenario's start is not counted
+	s := &c.controlPlane.committedPartitionStates[p]
 	status := tally.PartitionState{
-		Replicas: len(c.assignments[p]) - s.Absent.Len(), AddingReplicas: s.Adding.Len(), InSync: s.ISR.Len(), MinISR: c.controlPlane.minISR[c.topology.partitions[p].topic], AcksAll: v.usesAcksAll,
+		ReplicaCount: len(c.assignments[p]) - s.AbsentReplicas.Len(), AddingReplicaCount: s.AddingReplicas.Len(), ISRSize: s.ISR.Len(), MinISR: c.controlPlane.minISR[c.topology.partitions[p].topic], AcksAll: v.usesAcksAll,
 	}
 	if s.Leader != kafka.NoReplica {
 		leader := nodeID(c.assignments[p][s.Leader]) - 1
@@ -308,8 +309,8 @@ func (c *cluster) updateAvailability(now sim.Time, p kafka.PartitionID) {
 	v.underMinISRPeriod.update(now, v.UnderMinISR, c.maxFollowerLag())
 }
 
-// addHealthTime adds d to the timer of each unhealthy condition that the partition is in.
-func (v *partitionMetrics) addHealthTime(d time.Duration) {
+// addUnhealthyTime adds d to the timer of each unhealthy condition that the partition is in.
+func (v *partitionMetrics) addUnhealthyTime(d time.Duration) {
 	if v.Leaderless {
 		v.leaderlessTime += d
 	}
@@ -328,18 +329,18 @@ func (c *cluster) trackRebalancePause(group int, since, now sim.Time) {
 		return
 	}
 	counts := &c.metrics.groups[group]
-	counts.hadPause = true
-	counts.longestPause = max(counts.longestPause, now.Sub(since))
+	counts.hadRebalancePause = true
+	counts.longestRebalancePause = max(counts.longestRebalancePause, now.Sub(since))
 }
 
 // countRebalances updates the number of rebalances that a group has completed since the load began.
 func (c *cluster) countRebalances(now sim.Time, group int) {
 	g := &c.consumers.groups[group]
 	if now < sim.Time(prologueDuration) {
-		g.initialRebalances = g.stateMachine.RebalanceCount()
+		g.rebalancesBeforeLoadStart = g.stateMachine.RebalanceCount()
 		return
 	}
-	c.metrics.groups[group].rebalances = int64(g.stateMachine.RebalanceCount() - g.initialRebalances)
+	c.metrics.groups[group].rebalances = int64(g.stateMachine.RebalanceCount() - g.rebalancesBeforeLoadStart)
 }
 
 // trackLastAckedBatch stores the partition's highest batch that was acknowledged with acks=all, for
@@ -347,13 +348,13 @@ func (c *cluster) countRebalances(now sim.Time, group int) {
 func (c *cluster) trackLastAckedBatch(p *partitionData, epoch kafka.LeaderEpoch) {
 	v := &c.metrics.partitions[p.partition]
 	if c.batches[p.batch].appendCount == 0 {
-		return // mistaken for a duplicate of an abandoned batch, so it is in no log
+		return // the broker mistook the batch for a duplicate of an abandoned batch, so it is in no log
 	}
-	if (c.hadUncleanElection[p.partition] || c.metrics.invariants.replicaLosses[p.partition].everExceededTolerance) && epoch < c.controlPlane.image[p.partition].LeaderEpoch {
+	if (c.hadUncleanElection[p.partition] || c.metrics.invariants.replicaLosses[p.partition].mayEverHaveLostCommittedRecords) && epoch < c.controlPlane.committedPartitionStates[p.partition].LeaderEpoch {
 		return // acknowledged by a former leader, and the partition has lost data
 	}
-	if end := p.from + kafka.Offset(c.batches[p.batch].recordCount); v.lastAckedBatch == noBatch || end > v.lastAckedEnd {
-		v.lastAckedBatch, v.lastAckedEnd = p.batch, end
+	if end := p.fromOffset + kafka.Offset(c.batches[p.batch].recordCount); v.lastAckedBatch == noBatch || end > v.lastAckedEndOffset {
+		v.lastAckedBatch, v.lastAckedEndOffset = p.batch, end
 	}
 }
 
@@ -361,14 +362,14 @@ func (c *cluster) trackLastAckedBatch(p *partitionData, epoch kafka.LeaderEpoch)
 // replication.
 func (c *cluster) resetPartitionMetrics() {
 	c.resetInvariantState()
-	c.controllerOutage = noDegradedPeriod()
+	c.controllerOutage = noUnboundedLagPeriod()
 	for i := range c.metrics.partitions {
 		v := &c.metrics.partitions[i]
 		v.leaderFailedAt = sim.Never
-		v.underMinISRPeriod = noDegradedPeriod()
+		v.underMinISRPeriod = noUnboundedLagPeriod()
 		v.isrProposedAt, v.outOfSyncSince = sim.Never, sim.Never
-		v.uncleanLoss = emptyLossSpan()
-		v.healthSince = sim.Time(prologueDuration)
+		v.uncleanElectionLossRange = emptyLossTimeRange()
+		v.healthUpdatedAt = sim.Time(prologueDuration)
 		v.lastAckedBatch = noBatch
 	}
 	for i := range c.topology.spec.Producers {

@@ -11,21 +11,21 @@ import (
 // clientQuotas holds the quota state of each producer and group. An entry is nil if the client has
 // no quota.
 type clientQuotas struct {
-	registry  *quota.Manager
+	manager   *quota.Manager
 	producers []*quota.Client // indexed like Spec.Producers
 	groups    []*quota.Client
 }
 
 func newClientQuotas(p *topology) clientQuotas {
-	q := clientQuotas{registry: quota.NewManager(p.cluster), producers: make([]*quota.Client, len(p.spec.Producers)), groups: make([]*quota.Client, len(p.spec.Groups))}
+	q := clientQuotas{manager: quota.NewManager(p.cluster), producers: make([]*quota.Client, len(p.spec.Producers)), groups: make([]*quota.Client, len(p.spec.Groups))}
 	for i := range q.producers {
 		if limits := &p.spec.Producers[i].Config.Quota; limits.LimitsProducers() {
-			q.producers[i] = q.registry.NewClient(limits)
+			q.producers[i] = q.manager.NewClient(limits)
 		}
 	}
 	for i := range q.groups {
 		if limits := &p.spec.Groups[i].Config.Quota; limits.LimitsConsumers() {
-			q.groups[i] = q.registry.NewClient(limits)
+			q.groups[i] = q.manager.NewClient(limits)
 		}
 	}
 	return q
@@ -49,8 +49,8 @@ func (c *cluster) throttleProduce(m *message, ready sim.Time) bool {
 		return false
 	}
 	b, now := int(m.to), c.engine.Now()
-	m.throttleTime = client.RecordProduce(now, b, m.bytes+produceOverheadBytes+producePartitionOverheadBytes*int64(len(m.parts)), c.net.machines.threadTime(b, m.bytes), scenario.Acks(m.acks) != scenario.AcksNone)
-	c.recordThrottle(now, client.Entity(), m.throttleTime)
+	m.throttleTime = client.RecordProduce(now, b, m.bytes+produceOverheadBytes+producePartitionOverheadBytes*int64(len(m.partitions)), c.net.machines.requestThreadTime(b, m.bytes), scenario.Acks(m.acks) != scenario.AcksNone)
+	c.logThrottling(now, client.QuotaEntity(), m.throttleTime)
 	c.net.connections.all[m.conn].throttledUntil = ready.Add(m.throttleTime)
 	return true
 }
@@ -59,29 +59,29 @@ func (c *cluster) throttleProduce(m *message, ready sim.Time) bool {
 // the quota is exceeded, it removes the records from the response and returns true.
 func (c *cluster) throttleFetch(now sim.Time, client *quota.Client, m *message, bytes int64) bool {
 	b := int(m.to)
-	for k := range m.parts {
-		if m.parts[k].endEntry > m.parts[k].firstEntry {
+	for k := range m.partitions {
+		if m.partitions[k].endEntryIndex > m.partitions[k].firstEntryIndex {
 			bytes += fetchPartitionOverheadBytes
 		}
 	}
-	m.throttleTime = client.RecordFetch(now, b, fetchOverheadBytes+bytes, func(bytes int64) time.Duration { return c.net.machines.threadTime(b, bytes) })
+	m.throttleTime = client.RecordFetch(now, b, fetchOverheadBytes+bytes, func(bytes int64) time.Duration { return c.net.machines.requestThreadTime(b, bytes) })
 	if m.throttleTime == 0 {
 		return false
 	}
-	c.recordThrottle(now, client.Entity(), m.throttleTime)
-	m.entries = m.entries[:0]
-	for k := range m.parts {
-		p := &m.parts[k]
-		if p.endEntry > p.firstEntry {
-			p.to = 0
+	c.logThrottling(now, client.QuotaEntity(), m.throttleTime)
+	m.logEntries = m.logEntries[:0]
+	for k := range m.partitions {
+		p := &m.partitions[k]
+		if p.endEntryIndex > p.firstEntryIndex {
+			p.toOffset = 0
 		}
-		p.firstEntry, p.endEntry = 0, 0
+		p.firstEntryIndex, p.endEntryIndex = 0, 0
 	}
 	return true
 }
 
-// threadTime returns the time that the network and I/O threads spend on a request and its response.
-func (m *machines) threadTime(b int, bytes int64) time.Duration {
-	fixed, inline, _ := m.splitCPUCost(b, bytes)
+// requestThreadTime returns the time that the network and I/O threads spend on a request and its response.
+func (m *machines) requestThreadTime(b int, bytes int64) time.Duration {
+	fixed, inline, _ := m.splitRequestCPUTime(b, bytes)
 	return fixed + inline
 }

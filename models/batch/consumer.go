@@ -14,64 +14,66 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Sentinel values for a consumer position that is not an offset yet. Except for positionUnknown,
-// the leader resolves them at the first fetch, as ListOffsets does.
+// Sentinel values for a consumer position that is not an offset yet. The partition leader resolves
+// each of them, except positionUnknown, to an offset at the first fetch, as a ListOffsets request
+// would.
 const (
-	positionEarliest kafka.Offset = -2
-	positionLatest   kafka.Offset = -1
-	positionUnknown  kafka.Offset = -3 // the committed offset is being fetched
-	positionSince    kafka.Offset = -4 // the first record at or after the time in positionHint
-	positionLookback kafka.Offset = -5 // the first record at most positionHint older than the newest
+	positionEarliest          kafka.Offset = -2
+	positionLatest            kafka.Offset = -1
+	positionUnknown           kafka.Offset = -3 // the committed offset is being fetched
+	positionAtTimestamp       kafka.Offset = -4 // the first record at or after the time in positionHint
+	positionAtAgeBeforeNewest kafka.Offset = -5 // the first record whose age, relative to the newest record, is at most positionHint
 )
 
 // consumers holds the state of all consumer groups and their members.
 type consumers struct {
-	groups         []groupState
-	members        []memberState
-	commits        []commitRecord
-	commitPartsBuf []partitionData // reusable buffer for building an OffsetCommit
-	calls          []groupCall
-	freeCalls      []groupCallID // unused indices of calls
-	effects        []groups.GroupEffect
-	effectsPool    [][]groups.MemberEffect
-	scaling        []groupScaler // autoscaler state, indexed by group
-	nodePools      *nodes.Pools  // node pools that the consumers run on
+	groups                 []groupState
+	members                []memberState
+	offsetsTopicRecords    []commitRecord
+	commitPartitionsBuffer []partitionData // reusable buffer for building an OffsetCommit
+	coordinatorCalls       []coordinatorCall
+	freeCallIDs            []groupCallID // indices of unused entries in coordinatorCalls
+	effects                []groups.GroupEffect
+	effectsPool            [][]groups.MemberEffect
+	scalerByGroup          []groupScaler // autoscaler state, indexed by group
+	nodePools              *nodes.Pools  // node pools that the consumers run on
 }
 
-// A groupState holds one consumer group's coordinator state and the offsets that the ledger needs.
+// A groupState holds one consumer group's coordinator state, and the committed and processed
+// offsets used to detect lost and duplicated records.
 type groupState struct {
-	stateMachine      *groups.Group
-	coordinator       nodeID // broker that coordinates the group, or -1
-	loadGeneration    int64  // identifies the coordinator load in progress
-	offsetsPartition  kafka.PartitionID
-	pendingRequests   []msgID // requests that the coordinator has not answered yet
-	committedOffsets  []kafka.Offset
-	processedOffsets  []kafka.Offset // next offset to process, by flat partition
-	owners            []memberID     // owning consumer by flat partition, or -1
-	stoppedAt         []sim.Time     // when consumption of each partition stopped; Never while it is consumed
-	lastDelivered     []recordID     // latest record delivered, indexed by producer and partition pair
-	initialRebalances int            // number of rebalances before the load began
-	failedRecords     map[recordID]retryState
+	stateMachine              *groups.Group
+	coordinator               nodeID // broker that coordinates the group, or -1
+	coordinatorLoadID         int64  // identifies the coordinator's current load of the group's state
+	offsetsPartition          kafka.PartitionID
+	pendingRequests           []msgID // requests that the coordinator has not answered yet
+	committedOffsets          []kafka.Offset
+	processedOffsets          []kafka.Offset // next offset to process, indexed by groupPartitionID
+	ownerByPartition          []memberID     // owning consumer, or -1, indexed by groupPartitionID
+	consumptionStoppedAt      []sim.Time     // when consumption of each partition stopped; Never while it is consumed
+	lastDeliveredRecords      []recordID     // latest record delivered, indexed by producer and partition pair
+	rebalancesBeforeLoadStart int            // number of rebalances before the producers started
+	failedRecords             map[recordID]failedRecordState
 }
 
 // A commitRecord is the content of one record in __consumer_offsets: committed offsets or group
 // metadata.
 type commitRecord struct {
-	group   int32
-	offsets []partitionOffset
-	version int32 // version of a group metadata record; -1 for an offset commit
+	groupIndex           int32
+	offsets              []partitionOffset
+	groupMetadataVersion int32 // version of a group metadata record; -1 for an offset commit
 }
 
-// A partitionOffset is an offset in one partition, which is identified by its index in a group's
-// flat partition list.
+// A partitionOffset is an offset in one partition. The partition is identified by its index among
+// all partitions that the consumer group subscribes to.
 type partitionOffset struct {
-	flatPartition groupPartitionID
-	offset        kafka.Offset
+	groupPartitionIndex groupPartitionID
+	offset              kafka.Offset
 }
 
-// A groupCall holds a request to a group coordinator, or its response, while the message is in
-// flight.
-type groupCall struct {
+// A coordinatorCall holds a request to a group coordinator, or its response, while the message is
+// in flight.
+type coordinatorCall struct {
 	request  groups.GroupRequest
 	response groups.GroupResponse
 }
@@ -79,43 +81,43 @@ type groupCall struct {
 // A memberState is the state of one consumer instance in a group, covering both the Kafka client
 // and the application.
 type memberState struct {
-	group             int
-	number            int
-	node              nodeID
-	stateMachine      *groups.Member
-	config            *scenario.Group
-	down              bool
-	stopStage         stopStage
-	leaveSequence     int64 // sequence number of the pending LeaveGroup, or 0
-	restartAfterClose bool  // the consumer restarts as soon as it has closed
+	groupIndex           int
+	indexInGroup         int
+	node                 nodeID
+	stateMachine         *groups.Member
+	config               *scenario.Group
+	down                 bool
+	stopStage            shutdownStage
+	pendingLeaveSequence int64 // sequence number of the pending LeaveGroup, or 0
+	restartAfterClose    bool  // the consumer restarts as soon as it has closed
 
-	owned        []ownedPartition
-	ownedIndex   []int32  // index into owned by flat partition, or -1
-	leaders      []nodeID // leader known to the client by flat partition, or -1
-	leaderEpochs []kafka.LeaderEpoch
-	fetchSources []fetchSource
-	fetchBuffer  []fetchedChunk
-	bufferHead   int // index of the first unconsumed chunk in fetchBuffer
+	ownedPartitions       []ownedPartition
+	ownedIndexByPartition []int32  // index into ownedPartitions, or -1, for each groupPartitionID
+	leaderByPartition     []nodeID // leader known to the client, or -1, indexed by groupPartitionID
+	leaderEpochs          []kafka.LeaderEpoch
+	fetchStateByBroker    []brokerFetchState
+	fetchBuffer           []fetchedChunk
+	fetchBufferHead       int // index of the first unconsumed chunk in fetchBuffer
 
-	polling                        bool // the application is blocked in poll, waiting for records
-	processing                     bool
-	isReturningRecords             bool  // poll is in the middle of returning records
-	pollGeneration                 int64 // identifies the current poll, so that stale events are ignored
-	polledRecords                  []polledRecord
-	nextCallIndex, unfinishedCalls int // service calls: next polled record to start, and records not finished
-	callLimit                      int // polled records from this index on are postponed
-	backoff                        retrySleep
-	processingStart                sim.Time         // when processing of the current poll began
-	priorWork                      processingTotals // work completed before processingStart
-	downstream                     downstream
-	processingRandom               rng.Stream
-	backoffRandom                  rng.Stream
-	nextAutoCommitAt               sim.Time // when the next automatic commit is due
-	syncCommitID                   int64    // ID of the commit that the application waits for, or 0
-	revokeCommitID                 int64    // ID of the commit that a revocation waits for, or 0
-	autoCommit                     autoCommitState
-	groupRequestCount              int64 // number of group requests sent
-	lastResponseSequence           int64 // sequence number of the latest group response
+	isWaitingInPoll                              bool // the application is blocked in poll, waiting for records
+	isProcessing                                 bool
+	isReturningRecords                           bool  // poll is in the middle of returning records
+	pollGeneration                               int64 // identifies the current poll, so that stale events are ignored
+	polledRecords                                []polledRecord
+	nextServiceCallIndex, unfinishedServiceCalls int // for downstream service calls: next polled record to start, and number of unfinished records
+	firstPostponedRecordIndex                    int // polled records from this index on are postponed
+	backoff                                      retrySleep
+	processingStart                              sim.Time         // when processing of the current poll began
+	workBeforeCurrentPoll                        processingTotals // work completed before processingStart
+	downstream                                   downstreamDependency
+	processingRandom                             rng.Stream
+	backoffRandom                                rng.Stream
+	nextAutoCommitAt                             sim.Time // when the next automatic commit is due
+	syncCommitID                                 int64    // ID of the commit that the application waits for, or 0
+	revokeCommitID                               int64    // ID of the commit that a revocation waits for, or 0
+	autoCommit                                   autoCommitState
+	groupRequestCount                            int64 // number of group requests sent
+	lastResponseSequence                         int64 // sequence number of the latest group response
 
 	latestCommit appendedCommit // the consumer's newest commit that a coordinator has appended
 
@@ -126,80 +128,80 @@ type memberState struct {
 	findCoordinatorAttempts int64
 	kgo                     kgoClient
 	java                    javaClient
-	lookup                  coordinatorLookup // used only by franz-go
+	coordinatorLookup       coordinatorLookup // used only by franz-go
 	wakeAt                  sim.Time
 
-	metadata        metadataState
-	knownPartitions int // number of partitions in the client's metadata
+	metadata            metadataState
+	knownPartitionCount int // number of partitions in the client's metadata
 
-	producer  producerID        // producer that forwards the consumed records, or -1
-	forwarded []forwardedRecord // forwarded records, sorted by record ID
-	hasFailed bool              // a forwarded record failed permanently
+	forwardingProducer  producerID        // producer that forwards the consumed records, or -1
+	forwardedRecords    []forwardedRecord // forwarded records, sorted by record ID
+	hasForwardingFailed bool              // a forwarded record failed permanently
 
 	// The remaining fields are used only for exactly-once processing.
-	isCommitDue     bool              // the transaction is committed after the current poll
-	mustAbort       bool              // the consumer lost a partition with records in the open transaction
-	txnOffsets      []partitionOffset // offsets that are committed with the transaction
-	txnRecords      []polledRecord    // records that are processed but not committed yet
-	committingCount int               // number of txnRecords covered by the commit in progress
+	isTxnCommitDue        bool              // the transaction is committed after the current poll
+	mustAbortTxn          bool              // the consumer lost a partition with records in the open transaction
+	txnOffsets            []partitionOffset // offsets that are committed with the transaction
+	txnRecords            []polledRecord    // records that are processed but not committed yet
+	committingRecordCount int               // number of txnRecords covered by the commit in progress
 }
 
 // An ownedPartition is a consumer's state for one of its assigned partitions.
 type ownedPartition struct {
-	flatPartition      groupPartitionID
-	partition          kafka.PartitionID
-	fetchOffset        kafka.Offset            // next offset to fetch
-	polledOffset       kafka.Offset            // next offset that poll returns
-	processedOffset    kafka.Offset            // next offset to process
-	committedOffset    kafka.Offset            // offset last sent in a commit, or -1
-	firstUnackedOffset kafka.Offset            // first offset whose forwarded copy was unacknowledged when last checked, or -1
-	fetchedEpoch       kafka.LeaderEpoch       // leader epoch of the last fetched batch
-	polledEpoch        kafka.LeaderEpoch       // leader epoch of the last record returned by poll
-	validation         validationState         // used only by franz-go
-	validationID       int64                   // ID of the pending OffsetForLeaderEpoch request
-	retryAt            sim.Time                // earliest time of the next fetch
-	positionHint       int64                   // lookup hint for the leader's log, or a time for positionSince
-	lastPolledRecord   recordID                // last record returned by poll
-	bufferedChunks     int32                   // number of this partition's chunks in the fetch buffer
-	fetchingFrom       nodeID                  // broker whose fetch response is expected, or -1
-	positionReason     eventlog.PositionSource // why the position is being reset
-	stopped            bool                    // poll returns no more records, as during a revocation
-	assignmentID       int64
+	groupPartitionIndex  groupPartitionID
+	partition            kafka.PartitionID
+	fetchOffset          kafka.Offset            // next offset to fetch
+	polledOffset         kafka.Offset            // next offset that poll returns
+	processedOffset      kafka.Offset            // next offset to process
+	committedOffset      kafka.Offset            // offset last sent in a commit, or -1
+	firstUnackedOffset   kafka.Offset            // first offset whose forwarded copy was unacknowledged when last checked, or -1
+	fetchedEpoch         kafka.LeaderEpoch       // leader epoch of the last fetched batch
+	polledEpoch          kafka.LeaderEpoch       // leader epoch of the last record returned by poll
+	validation           positionValidationState // used only by franz-go
+	validationID         int64                   // ID of the pending OffsetForLeaderEpoch request
+	retryAt              sim.Time                // earliest time of the next fetch
+	positionHint         int64                   // hint for searching the leader's log, or the time argument of a time-based position
+	lastPolledRecord     recordID                // last record returned by poll
+	bufferedChunkCount   int32                   // number of this partition's chunks in the fetch buffer
+	pendingFetchBroker   nodeID                  // broker whose fetch response is expected, or -1
+	positionResetReason  eventlog.PositionSource // why the position is being reset
+	isConsumptionStopped bool                    // poll returns no more records, as during a revocation
+	assignmentID         int64
 }
 
-// A fetchSource is a consumer's fetch state for one broker.
-type fetchSource struct {
-	inFlight        bool
-	parkedFetch     msgID // fetch request that is waiting for data at the broker
-	hasTimer        bool
-	requestID       int64
-	sentAt          sim.Time
-	retryAt         sim.Time
-	failures        int32         // number of consecutive failed fetches
-	timeoutAt       sim.Time      // time of the scheduled fetch timeout event, or Never
-	hasBufferedData bool          // data from a partition that this broker leads is buffered
-	requestTimeout  time.Duration // timeout of the fetch in flight
-	conn            kgoConn       // franz-go's fetch connection
+// A brokerFetchState is a consumer's fetch state for one broker.
+type brokerFetchState struct {
+	inFlight            bool
+	delayedFetchRequest msgID // fetch request that is waiting for data at the broker
+	hasTimer            bool
+	requestID           int64
+	sentAt              sim.Time
+	retryAt             sim.Time
+	consecutiveFailures int32         // number of consecutive failed fetches
+	timeoutAt           sim.Time      // time of the scheduled fetch timeout event, or Never
+	hasBufferedData     bool          // data from a partition that this broker leads is buffered
+	requestTimeout      time.Duration // timeout of the fetch in flight
+	conn                kgoConn       // franz-go's fetch connection
 
-	// sessionOrder is the order of the partitions in the broker's fetch session. It is empty as
-	// long as every response has had room for all of them.
-	sessionOrder []kafka.PartitionID
+	// sessionPartitionOrder is the order of the partitions in the broker's fetch session. It stays
+	// empty until a fetch response is too small to hold the data of every partition.
+	sessionPartitionOrder []kafka.PartitionID
 }
 
 // A fetchedChunk is one partition's data from a fetch response, buffered until poll returns it.
 type fetchedChunk struct {
-	message       msgID
-	partIndex     int32
-	entryIndex    int32
-	nextRecord    recordID // next record to return, or -1 for the first of the current entry
-	indexInBatch  int32    // index of nextRecord in its batch
-	flatPartition groupPartitionID
-	assignmentID  int64
+	message             msgID
+	partitionDataIndex  int32
+	logEntryIndex       int32
+	nextRecord          recordID // next record to return, or -1 for the first record of the current log entry
+	indexInBatch        int32    // index of nextRecord in its batch
+	groupPartitionIndex groupPartitionID
+	assignmentID        int64
 }
 
-// stepMember passes one input to a consumer's group state machine and applies the resulting
+// stepMemberStateMachine passes one input to a consumer's group state machine and applies the resulting
 // effects.
-func (cl *clients) stepMember(now sim.Time, i memberID, input func(m *groups.Member, out []groups.MemberEffect) []groups.MemberEffect) {
+func (cl *clients) stepMemberStateMachine(now sim.Time, i memberID, input func(m *groups.Member, out []groups.MemberEffect) []groups.MemberEffect) {
 	var out []groups.MemberEffect
 	if n := len(cl.cluster.consumers.effectsPool); n > 0 {
 		out = cl.cluster.consumers.effectsPool[n-1][:0]
@@ -219,43 +221,43 @@ func (cl *clients) applyMemberEffect(now sim.Time, i memberID, e *groups.MemberE
 	switch e.Kind {
 	case groups.SendToCoordinator:
 		if e.Request.Kind == groups.LeaveGroup && m.stopStage == leavingGroup && m.coordinator >= 0 {
-			m.leaveSequence = int64(e.Request.Sequence)
+			m.pendingLeaveSequence = int64(e.Request.Sequence)
 		}
 		cl.sendGroupRequest(now, i, &e.Request)
 	case groups.FindCoordinator:
 		cl.findCoordinator(now, i)
 	case groups.CommitBeforeRevoke:
-		cl.commitBeforeRevoke(now, i, e.Partitions, e.Stop)
+		cl.commitBeforeRevoke(now, i, e.Partitions, e.StopDelivery)
 	case groups.RevokePartitions, groups.LosePartitions:
-		for _, flat := range e.Partitions {
-			cl.releasePartition(now, i, flat)
+		for _, groupPartition := range e.Partitions {
+			cl.releasePartition(now, i, groupPartition)
 		}
 	case groups.AssignPartitions:
 		cl.assignPartitions(now, i, e.Partitions)
 	case groups.WakeMember:
-		m.wakeAt = e.At
-		cl.engine.Schedule(max(now, e.At), evMemberWake, m.node, int64(e.At))
+		m.wakeAt = e.WakeAt
+		cl.engine.Schedule(max(now, e.WakeAt), evMemberWake, m.node, int64(e.WakeAt))
 	case groups.MemberFailed:
 		cl.warn("a member of group " + m.config.Name + " left for good: " + e.Error.String())
 	}
 }
 
 // assignPartitions adds partitions to a consumer's assignment and fetches their committed offsets.
-func (cl *clients) assignPartitions(now sim.Time, i memberID, flats []groupPartitionID) {
+func (cl *clients) assignPartitions(now sim.Time, i memberID, partitionIndexes []groupPartitionID) {
 	m := &cl.cluster.consumers.members[i]
-	g := &cl.cluster.consumers.groups[m.group]
-	for _, flat := range flats {
-		cl.net.lastTicket++
-		m.ownedIndex[flat] = int32(len(m.owned))
-		m.owned = append(m.owned, ownedPartition{
-			flatPartition: flat, partition: cl.topology.groups[m.group].partitions[flat].partition,
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	for _, groupPartition := range partitionIndexes {
+		cl.net.lastRequestID++
+		m.ownedIndexByPartition[groupPartition] = int32(len(m.ownedPartitions))
+		m.ownedPartitions = append(m.ownedPartitions, ownedPartition{
+			groupPartitionIndex: groupPartition, partition: cl.topology.groups[m.groupIndex].partitions[groupPartition].partition,
 			fetchOffset: positionUnknown, polledOffset: positionUnknown, processedOffset: positionUnknown, committedOffset: -1,
-			fetchedEpoch: replication.NoEpoch, polledEpoch: replication.NoEpoch, assignmentID: cl.net.lastTicket, fetchingFrom: -1, firstUnackedOffset: -1, stopped: m.hasFailed,
+			fetchedEpoch: replication.NoEpoch, polledEpoch: replication.NoEpoch, assignmentID: cl.net.lastRequestID, pendingFetchBroker: -1, firstUnackedOffset: -1, isConsumptionStopped: m.hasForwardingFailed,
 		})
-		g.owners[flat] = i
-		cl.recordOwnership(now, i, cl.topology.groups[m.group].partitions[flat].partition, true)
-		if m.leaders[flat] < 0 && m.isFranzGo() { // a new partition, so far known only to the group leader
-			cl.refreshMetadata(now, i, refreshLater)
+		g.ownerByPartition[groupPartition] = i
+		cl.logOwnershipChange(now, i, cl.topology.groups[m.groupIndex].partitions[groupPartition].partition, true)
+		if m.leaderByPartition[groupPartition] < 0 && m.isFranzGo() { // a newly created partition that only the group leader has seen so far
+			cl.refreshMetadata(now, i, refreshMetadataLater)
 		}
 	}
 	cl.fetchCommittedOffsets(now, i)
@@ -263,43 +265,43 @@ func (cl *clients) assignPartitions(now sim.Time, i memberID, flats []groupParti
 
 // releasePartition removes a partition from a consumer's assignment. Records that poll has already
 // returned stay with the application.
-func (cl *clients) releasePartition(now sim.Time, i memberID, flat groupPartitionID) {
+func (cl *clients) releasePartition(now sim.Time, i memberID, groupPartition groupPartitionID) {
 	m := &cl.cluster.consumers.members[i]
-	at := m.ownedIndex[flat]
+	at := m.ownedIndexByPartition[groupPartition]
 	if at < 0 {
 		return
 	}
-	m.mustAbort = m.mustAbort || m.isExactlyOnce() && cl.cluster.producers[m.producer].txnProgress.open
-	cl.dropBufferedData(i, flat)
-	cl.recordOwnership(now, i, m.owned[at].partition, false)
-	last := len(m.owned) - 1
-	m.owned[at] = m.owned[last]
-	m.ownedIndex[m.owned[at].flatPartition] = at
-	m.owned = m.owned[:last]
-	m.ownedIndex[flat] = -1
-	g := &cl.cluster.consumers.groups[m.group]
-	if g.owners[flat] == i {
-		g.owners[flat] = -1
-		cl.markUnconsumed(now, m.group, flat)
+	m.mustAbortTxn = m.mustAbortTxn || m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.isOpen
+	cl.dropBufferedData(i, groupPartition)
+	cl.logOwnershipChange(now, i, m.ownedPartitions[at].partition, false)
+	last := len(m.ownedPartitions) - 1
+	m.ownedPartitions[at] = m.ownedPartitions[last]
+	m.ownedIndexByPartition[m.ownedPartitions[at].groupPartitionIndex] = at
+	m.ownedPartitions = m.ownedPartitions[:last]
+	m.ownedIndexByPartition[groupPartition] = -1
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	if g.ownerByPartition[groupPartition] == i {
+		g.ownerByPartition[groupPartition] = -1
+		cl.markConsumptionStopped(now, m.groupIndex, groupPartition)
 	}
 }
 
-// markUnconsumed records the time at which consumption of a partition stopped, unless it had
+// markConsumptionStopped records the time at which consumption of a partition stopped, unless it had
 // already stopped.
-func (cl *clients) markUnconsumed(now sim.Time, group int, flat groupPartitionID) {
+func (cl *clients) markConsumptionStopped(now sim.Time, group int, groupPartition groupPartitionID) {
 	g := &cl.cluster.consumers.groups[group]
-	if g.stoppedAt[flat] == sim.Never {
-		g.stoppedAt[flat] = now
+	if g.consumptionStoppedAt[groupPartition] == sim.Never {
+		g.consumptionStoppedAt[groupPartition] = now
 	}
 }
 
 // dropBufferedData discards a consumer's fetched data for one partition.
-func (cl *clients) dropBufferedData(i memberID, flat groupPartitionID) {
+func (cl *clients) dropBufferedData(i memberID, groupPartition groupPartitionID) {
 	m := &cl.cluster.consumers.members[i]
-	kept := m.fetchBuffer[:m.bufferHead]
-	for _, c := range m.fetchBuffer[m.bufferHead:] {
-		if c.flatPartition == flat {
-			cl.freeChunk(c)
+	kept := m.fetchBuffer[:m.fetchBufferHead]
+	for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
+		if c.groupPartitionIndex == groupPartition {
+			cl.releaseFetchedChunk(c)
 			continue
 		}
 		kept = append(kept, c)
@@ -307,11 +309,11 @@ func (cl *clients) dropBufferedData(i memberID, flat groupPartitionID) {
 	m.fetchBuffer = kept
 }
 
-// freeChunk releases a chunk, and frees its fetch response if no other chunk refers to it.
-func (cl *clients) freeChunk(c fetchedChunk) {
+// releaseFetchedChunk releases a chunk, and frees its fetch response if no other chunk refers to it.
+func (cl *clients) releaseFetchedChunk(c fetchedChunk) {
 	msg := &cl.net.messages[c.message]
-	msg.pendingParts--
-	if msg.pendingParts == 0 {
+	msg.pendingPartitionCount--
+	if msg.pendingPartitionCount == 0 {
 		cl.net.freeMessage(c.message)
 	}
 }
@@ -328,65 +330,65 @@ func (cl *clients) freeChunk(c fetchedChunk) {
 func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	java := m.config.Client == scenario.Java
-	if m.down || m.stopStage == leavingGroup || (java && m.processing && !m.isReturningRecords) {
+	if m.down || m.stopStage == leavingGroup || (java && m.isProcessing && !m.isReturningRecords) {
 		return
 	}
 	missingLeader := false
-	for b := range m.fetchSources {
-		m.fetchSources[b].hasBufferedData = false
+	for b := range m.fetchStateByBroker {
+		m.fetchStateByBroker[b].hasBufferedData = false
 	}
-	for k := range m.owned {
-		if o := &m.owned[k]; o.bufferedChunks > 0 && m.leaders[o.flatPartition] >= 0 {
-			m.fetchSources[m.leaders[o.flatPartition]].hasBufferedData = true
+	for k := range m.ownedPartitions {
+		if o := &m.ownedPartitions[k]; o.bufferedChunkCount > 0 && m.leaderByPartition[o.groupPartitionIndex] >= 0 {
+			m.fetchStateByBroker[m.leaderByPartition[o.groupPartitionIndex]].hasBufferedData = true
 		}
 	}
-	for k := range m.owned {
-		o := &m.owned[k]
-		b := m.leaders[o.flatPartition]
-		if !o.isFetchable(now) || b == o.fetchingFrom && b >= 0 {
+	for k := range m.ownedPartitions {
+		o := &m.ownedPartitions[k]
+		b := m.leaderByPartition[o.groupPartitionIndex]
+		if !o.isFetchable(now) || b == o.pendingFetchBroker && b >= 0 {
 			continue
 		}
 		if b < 0 {
 			missingLeader = true
 			continue
 		}
-		if s := &m.fetchSources[b]; !s.inFlight && !s.hasBufferedData && s.retryAt <= now {
+		if s := &m.fetchStateByBroker[b]; !s.inFlight && !s.hasBufferedData && s.retryAt <= now {
 			cl.sendConsumerFetch(now, i, b)
 			m = &cl.cluster.consumers.members[i]
 		}
 	}
 	if missingLeader && java {
-		cl.refreshMetadata(now, i, refreshIfOld)
+		cl.refreshMetadata(now, i, refreshMetadataIfOld)
 	}
 }
 
 // isFetchable reports whether the partition may be included in a fetch at time now.
 func (o *ownedPartition) isFetchable(now sim.Time) bool {
-	return o.bufferedChunks == 0 && o.fetchOffset != positionUnknown && !o.stopped && o.validation == validated && o.retryAt <= now
+	return o.bufferedChunkCount == 0 && o.fetchOffset != positionUnknown && !o.isConsumptionStopped && o.validation == positionValidated && o.retryAt <= now
 }
 
 // sendConsumerFetch sends one fetch request to broker b for all fetchable partitions that b leads.
 func (cl *clients) sendConsumerFetch(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.fetchSources[b]
+	s := &m.fetchStateByBroker[b]
 	id := cl.net.newMessage(msgConsumerFetch, m.node, b)
 	msg := &cl.net.messages[id]
-	for k := range m.owned {
-		o := &m.owned[k]
-		if !o.isFetchable(now) || o.fetchingFrom == b || m.leaders[o.flatPartition] != b {
+	for k := range m.ownedPartitions {
+		o := &m.ownedPartitions[k]
+		if !o.isFetchable(now) || o.pendingFetchBroker == b || m.leaderByPartition[o.groupPartitionIndex] != b {
 			continue
 		}
-		o.fetchingFrom = b
-		msg.parts = append(msg.parts, partitionData{
-			partition: o.partition, groupPartition: o.flatPartition, from: o.fetchOffset, position: o.positionHint,
-			leaderEpoch: m.leaderEpochs[o.flatPartition], lastEpoch: o.fetchedEpoch, pid: o.assignmentID,
+		o.pendingFetchBroker = b
+		msg.partitions = append(msg.partitions, partitionData{
+			partition: o.partition, groupPartition: o.groupPartitionIndex, fromOffset: o.fetchOffset, logPosition: o.positionHint,
+			leaderEpoch: m.leaderEpochs[o.groupPartitionIndex], lastFetchedEpoch: o.fetchedEpoch, kafkaProducerID: o.assignmentID,
 		})
 	}
-	cl.net.lastTicket++
-	s.inFlight, s.requestID, s.sentAt = true, cl.net.lastTicket, now
+	cl.net.lastRequestID++
+	s.inFlight, s.requestID, s.sentAt = true, cl.net.lastRequestID, now
 	msg.requestNumber = s.requestID
-	msg.bytes = 100 + 40*int64(len(msg.parts))
-	to := cl.useFetchConn(now, m, b)
+	msg.bytes = 100 + 40*int64(len(msg.partitions))
+	to := cl.getOrOpenFetchConn(now, m, b)
 	msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
 	s.requestTimeout = m.fetchTimeout()
 	if to.dialTimeout > 0 {
@@ -399,7 +401,7 @@ func (cl *clients) sendConsumerFetch(now sim.Time, i memberID, b nodeID) {
 // scheduleFetchTimeout schedules a check at time at for whether broker b has answered a consumer's
 // fetch, unless an earlier check is already scheduled.
 func (cl *clients) scheduleFetchTimeout(m *memberState, b nodeID, at sim.Time) {
-	if s := &m.fetchSources[b]; at < s.timeoutAt {
+	if s := &m.fetchStateByBroker[b]; at < s.timeoutAt {
 		s.timeoutAt = at
 		cl.engine.Schedule(at, evConsumerFetchTimeout, m.node, int64(b))
 	}
@@ -418,7 +420,7 @@ func (m *memberState) fetchTimeout() time.Duration {
 // onConsumerFetchTimeout fails a consumer's fetch from broker b if its timeout has expired.
 func (cl *clients) onConsumerFetchTimeout(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.fetchSources[b]
+	s := &m.fetchStateByBroker[b]
 	if now != s.timeoutAt {
 		return // superseded by an earlier timeout event
 	}
@@ -437,16 +439,16 @@ func (cl *clients) onConsumerFetchTimeout(now sim.Time, i memberID, b nodeID) {
 // from whichever broker leads them by then.
 func (cl *clients) onConsumerFetchFailed(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.fetchSources[b]
+	s := &m.fetchStateByBroker[b]
 	if !s.inFlight {
 		return
 	}
 	s.inFlight = false
 	s.requestID = 0
 	s.conn.incarnation = notConnected
-	for k := range m.owned {
-		if m.owned[k].fetchingFrom == b {
-			m.owned[k].fetchingFrom = -1
+	for k := range m.ownedPartitions {
+		if m.ownedPartitions[k].pendingFetchBroker == b {
+			m.ownedPartitions[k].pendingFetchBroker = -1
 		}
 	}
 	if !m.isFranzGo() {
@@ -459,16 +461,16 @@ func (cl *clients) onConsumerFetchFailed(now sim.Time, i memberID, b nodeID) {
 // requests a metadata refresh.
 func (cl *clients) backOffFetches(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.fetchSources[b]
+	s := &m.fetchStateByBroker[b]
 	c := &m.config.Config
-	s.retryAt = now.Add(producer.BackOff(&m.backoffRandom, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.failures))
+	s.retryAt = now.Add(producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.consecutiveFailures))
 	if !m.isFranzGo() && c.RetryBackoffMax < c.ReconnectBackoffMax {
 		// Java does not fetch from a broker before the reconnect backoff ends
 		// (AbstractFetch.prepareFetchRequests). This matters only if the maximum retry backoff is
 		// shorter than the maximum reconnect backoff.
 		s.retryAt = max(s.retryAt, m.java.conns[b].retryAt)
 	}
-	s.failures++
+	s.consecutiveFailures++
 	cl.engine.Schedule(s.retryAt, evConsumerFetchRetry, m.node, int64(b))
-	cl.refreshMetadata(now, i, refreshIfOld)
+	cl.refreshMetadata(now, i, refreshMetadataIfOld)
 }

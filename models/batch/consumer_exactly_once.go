@@ -13,18 +13,18 @@ import (
 // transaction.
 func (m *memberState) isExactlyOnce() bool { return m.config.Delivery == scenario.ExactlyOnce }
 
-// stillOwns reports whether the consumer has owned the partition of a polled record without
+// stillOwnsPartitionOf reports whether the consumer has owned the partition of a polled record without
 // interruption since the poll.
-func (m *memberState) stillOwns(r *polledRecord) bool {
-	at := m.ownedIndex[r.flatPartition]
-	return at >= 0 && m.owned[at].assignmentID == r.assignmentID
+func (m *memberState) stillOwnsPartitionOf(r *polledRecord) bool {
+	at := m.ownedIndexByPartition[r.groupPartitionIndex]
+	return at >= 0 && m.ownedPartitions[at].assignmentID == r.assignmentID
 }
 
 // onTxnCommitDue handles the end of an exactly-once consumer's commit interval. The commit happens
 // between two polls, so it is deferred while a poll is being processed.
 func (cl *clients) onTxnCommitDue(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.isCommitDue = true; !m.processing {
+	if m.isTxnCommitDue = true; !m.isProcessing {
 		cl.commitConsumerTxn(now, i)
 	}
 }
@@ -34,8 +34,8 @@ func (cl *clients) onTxnCommitDue(now sim.Time, i memberID) {
 func (cl *clients) commitConsumerTxn(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if m.syncCommitID == 0 {
-		cl.net.lastTicket++
-		m.syncCommitID, m.polling = cl.net.lastTicket, false
+		cl.net.lastRequestID++
+		m.syncCommitID, m.isWaitingInPoll = cl.net.lastRequestID, false
 	}
 	cl.startTxnCommit(now, i)
 }
@@ -43,15 +43,15 @@ func (cl *clients) commitConsumerTxn(now sim.Time, i memberID) {
 // startTxnCommit collects the consumer's processed offsets and starts committing its transaction.
 func (cl *clients) startTxnCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.isCommitDue, m.txnOffsets = false, m.txnOffsets[:0]
-	for k := range m.owned {
-		if o := &m.owned[k]; o.processedOffset >= 0 && o.processedOffset != o.committedOffset {
-			m.txnOffsets = append(m.txnOffsets, partitionOffset{o.flatPartition, o.processedOffset})
+	m.isTxnCommitDue, m.txnOffsets = false, m.txnOffsets[:0]
+	for k := range m.ownedPartitions {
+		if o := &m.ownedPartitions[k]; o.processedOffset >= 0 && o.processedOffset != o.committedOffset {
+			m.txnOffsets = append(m.txnOffsets, partitionOffset{o.groupPartitionIndex, o.processedOffset})
 			o.committedOffset = o.processedOffset
 		}
 	}
-	m.committingCount = len(m.txnRecords)
-	cl.commitTransaction(now, m.producer)
+	m.committingRecordCount = len(m.txnRecords)
+	cl.commitTransaction(now, m.forwardingProducer)
 }
 
 // onConsumerTxnCommitted counts the records of a committed transaction as processed and resumes the
@@ -61,41 +61,42 @@ func (cl *clients) onConsumerTxnCommitted(now sim.Time, i memberID) {
 	cl.resumeAfterTxn(now, i)
 }
 
-// countCommittedRecords counts as processed the records covered by the transaction that the
-// coordinator has just decided to commit.
+// countCommittedRecords marks an exactly-once consumer's records as processed once the transaction
+// coordinator has decided to commit their transaction.
 func (cl *clients) countCommittedRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	for k := range m.committingCount {
-		cl.recordProcessed(now, i, &m.txnRecords[k])
-		cl.cluster.countProcessed(now, m.group, &m.txnRecords[k])
+	for k := range m.committingRecordCount {
+		cl.logRecordProcessed(now, i, &m.txnRecords[k])
+		cl.cluster.countProcessedRecord(now, m.groupIndex, &m.txnRecords[k])
 	}
-	m.txnRecords, m.committingCount = slices.Delete(m.txnRecords, 0, m.committingCount), 0
+	m.txnRecords, m.committingRecordCount = slices.Delete(m.txnRecords, 0, m.committingRecordCount), 0
 }
 
-// settleTxnOnExit settles the open transaction of a consumer whose process exits. Its records count
-// as processed only if the coordinator has already decided to commit them.
-func (cl *clients) settleTxnOnExit(now sim.Time, i memberID) {
+// resolveOpenTxnOnExit resolves the open transaction of a consumer whose process exits. The
+// transaction's records count as processed only if the coordinator has already decided to commit
+// them.
+func (cl *clients) resolveOpenTxnOnExit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.isExactlyOnce() && cl.cluster.producers[m.producer].txnProgress.stage == txnEnded {
+	if m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.stage == txnEnded {
 		cl.countCommittedRecords(now, i)
 	}
 	cl.discardUncommittedRecords(i)
-	m.committingCount, m.isCommitDue, m.mustAbort = 0, false, false
+	m.committingRecordCount, m.isTxnCommitDue, m.mustAbortTxn = 0, false, false
 }
 
 // discardUncommittedRecords discards the records that a consumer has processed but not committed.
 // They count as lag again, unless another consumer has processed them since.
 func (cl *clients) discardUncommittedRecords(i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	g := &cl.cluster.consumers.groups[m.group]
+	g := &cl.cluster.consumers.groups[m.groupIndex]
 	for k := range m.txnRecords {
 		r := &m.txnRecords[k]
-		next := max(r.offset, g.committedOffsets[r.flatPartition])
-		if owner := g.owners[r.flatPartition]; owner >= 0 && owner != i {
+		next := max(r.offset, g.committedOffsets[r.groupPartitionIndex])
+		if owner := g.ownerByPartition[r.groupPartitionIndex]; owner >= 0 && owner != i {
 			other := &cl.cluster.consumers.members[owner]
-			next = max(next, other.owned[other.ownedIndex[r.flatPartition]].processedOffset)
+			next = max(next, other.ownedPartitions[other.ownedIndexByPartition[r.groupPartitionIndex]].processedOffset)
 		}
-		g.processedOffsets[r.flatPartition] = min(g.processedOffsets[r.flatPartition], next)
+		g.processedOffsets[r.groupPartitionIndex] = min(g.processedOffsets[r.groupPartitionIndex], next)
 	}
 	m.txnRecords = m.txnRecords[:0]
 }
@@ -104,12 +105,12 @@ func (cl *clients) discardUncommittedRecords(i memberID) {
 // is aborted.
 func (cl *clients) onConsumerTxnAborted(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.mustAbort, m.isCommitDue, m.committingCount = false, false, 0
-	m.forwarded = m.forwarded[:0]
+	m.mustAbortTxn, m.isTxnCommitDue, m.committingRecordCount = false, false, 0
+	m.forwardedRecords = m.forwardedRecords[:0]
 	cl.discardUncommittedRecords(i)
-	if m.processing && m.syncCommitID == 0 { // franz-go revokes during a poll: the application drops that poll and starts the next
-		cl.net.lastTicket++
-		m.syncCommitID = cl.net.lastTicket
+	if m.isProcessing && m.syncCommitID == 0 { // franz-go revokes during a poll: the application drops that poll and starts the next
+		cl.net.lastRequestID++
+		m.syncCommitID = cl.net.lastRequestID
 	}
 	cl.rewindToCommitted(now, i)
 	cl.resumeAfterTxn(now, i)
@@ -121,17 +122,17 @@ func (cl *clients) resumeAfterTxn(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if m.revokeCommitID != 0 {
 		m.revokeCommitID = 0
-		cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 			return machine.OnRevoked(now, out)
 		})
 		m = &cl.cluster.consumers.members[i]
 	}
 	switch {
-	case m.down || m.processing:
+	case m.down || m.isProcessing:
 	case m.syncCommitID != 0:
 		m.syncCommitID = 0
 		cl.enterPoll(now, i)
-	case m.polling && m.bufferHead < len(m.fetchBuffer):
+	case m.isWaitingInPoll && m.fetchBufferHead < len(m.fetchBuffer):
 		cl.completePoll(now, i)
 	default:
 		cl.maybeFetch(now, i)
@@ -142,27 +143,27 @@ func (cl *clients) resumeAfterTxn(now sim.Time, i memberID) {
 // fetches the committed offsets again.
 func (cl *clients) rewindToCommitted(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.polledRecords, m.processing = m.polledRecords[:0], false
+	m.polledRecords, m.isProcessing = m.polledRecords[:0], false
 	m.pollGeneration++
-	for k := range m.owned {
-		o := &m.owned[k]
-		cl.dropBufferedData(i, o.flatPartition)
-		cl.net.lastTicket++
+	for k := range m.ownedPartitions {
+		o := &m.ownedPartitions[k]
+		cl.dropBufferedData(i, o.groupPartitionIndex)
+		cl.net.lastRequestID++
 		*o = ownedPartition{
-			flatPartition: o.flatPartition, partition: o.partition, fetchOffset: positionUnknown, polledOffset: positionUnknown, processedOffset: positionUnknown, committedOffset: -1,
-			fetchedEpoch: replication.NoEpoch, polledEpoch: replication.NoEpoch, assignmentID: cl.net.lastTicket, fetchingFrom: -1, firstUnackedOffset: -1, stopped: m.hasFailed || o.stopped,
+			groupPartitionIndex: o.groupPartitionIndex, partition: o.partition, fetchOffset: positionUnknown, polledOffset: positionUnknown, processedOffset: positionUnknown, committedOffset: -1,
+			fetchedEpoch: replication.NoEpoch, polledEpoch: replication.NoEpoch, assignmentID: cl.net.lastRequestID, pendingFetchBroker: -1, firstUnackedOffset: -1, isConsumptionStopped: m.hasForwardingFailed || o.isConsumptionStopped,
 		}
 	}
 	cl.fetchCommittedOffsets(now, i)
 }
 
-// commitBeforeProcessing commits the offsets of a poll before the consumer processes it (delivery:
-// at_most_once), and retries until the commit succeeds. If the group has reassigned the partitions
-// in the meantime, the consumer drops the poll and the new owners read its records.
+// commitBeforeProcessing commits the offsets of polled records before the consumer processes them
+// (delivery: at_most_once), and retries until the commit succeeds. If the group has reassigned the
+// partitions in the meantime, the consumer drops the polled records and the new owners read them.
 func (cl *clients) commitBeforeProcessing(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	for k := range m.owned {
-		m.owned[k].committedOffset = -1
+	for k := range m.ownedPartitions {
+		m.ownedPartitions[k].committedOffset = -1
 	}
 	if m.syncCommitID = cl.commitPositions(now, i, true); m.syncCommitID != 0 {
 		return
@@ -178,8 +179,8 @@ func (cl *clients) commitBeforeProcessing(now sim.Time, i memberID) {
 
 // onAtMostOnceCommitRetry retries the commit that precedes processing, unless the poll has been
 // dropped.
-func (cl *clients) onAtMostOnceCommitRetry(now sim.Time, i memberID, polls int64) {
-	if m := &cl.cluster.consumers.members[i]; !m.down && m.pollGeneration == polls && m.syncCommitID == 0 {
+func (cl *clients) onAtMostOnceCommitRetry(now sim.Time, i memberID, pollGeneration int64) {
+	if m := &cl.cluster.consumers.members[i]; !m.down && m.pollGeneration == pollGeneration && m.syncCommitID == 0 {
 		cl.commitBeforeProcessing(now, i)
 	}
 }
@@ -204,11 +205,11 @@ func (cl *clients) onAtMostOnceCommitDone(now sim.Time, i memberID, err groups.G
 // are revoked.
 func (cl *clients) commitTxnBeforeRevoke(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	cl.net.lastTicket++
-	m.revokeCommitID = cl.net.lastTicket
-	switch s := &cl.cluster.producers[m.producer].txnProgress; {
+	cl.net.lastRequestID++
+	m.revokeCommitID = cl.net.lastRequestID
+	switch s := &cl.cluster.producers[m.forwardingProducer].txnProgress; {
 	case s.stage != txnWriting: // the commit in progress will complete the revocation
-	case s.open:
+	case s.isOpen:
 		cl.startTxnCommit(now, i)
 	default:
 		cl.resumeAfterTxn(now, i)

@@ -18,39 +18,39 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 		return
 	}
 	cl.net.startProcess(m.node)
-	cl.recordProcessEvent(now, m.node, eventlog.Started)
-	m.down, m.hasFailed = false, false
-	if m.producer >= 0 {
-		cl.restartProducer(now, m.producer)
+	cl.logProcessEvent(now, m.node, eventlog.Started)
+	m.down, m.hasForwardingFailed = false, false
+	if m.forwardingProducer >= 0 {
+		cl.restartProducer(now, m.forwardingProducer)
 		m = &cl.cluster.consumers.members[i]
 	}
 	m.coordinator, m.coordinatorIncarnation = -1, 0
 	m.findCoordinatorAttempts++
 	m.findCoordinatorID = 0
-	m.lookup.retryID = 0
+	m.coordinatorLookup.retryID = 0
 	m.kgo.reset(cl.topology.brokerCount)
 	m.java.reset()
 	m.syncCommitID, m.revokeCommitID = 0, 0
 	m.metadata = metadataState{lastRequestEnd: -1, lastResponseAt: -1}
 	if now < sim.Time(prologueDuration) {
-		m.metadata.extraAge = cl.drawMetadataAge(entityName("member/"+m.config.Name, m.number), cl.topology.groups[m.group].gainsPartitions, m.config.Config.MetadataMaxAge)
+		m.metadata.extraAge = cl.drawInitialMetadataAge(entityName("member/"+m.config.Name, m.indexInGroup), cl.topology.groups[m.groupIndex].gainsPartitions, m.config.Config.MetadataMaxAge)
 	}
-	for b := range m.fetchSources {
-		m.fetchSources[b].conn.incarnation = notConnected
+	for b := range m.fetchStateByBroker {
+		m.fetchStateByBroker[b].conn.incarnation = notConnected
 	}
-	for k := range m.leaders {
-		m.leaders[k], m.leaderEpochs[k] = -1, replication.NoEpoch
+	for k := range m.leaderByPartition {
+		m.leaderByPartition[k], m.leaderEpochs[k] = -1, replication.NoEpoch
 	}
 	m.nextAutoCommitAt = now.Add(cl.firstAutoCommitDelay(now, m))
 	if m.config.Commit == scenario.CommitAfterProcessing {
-		cl.engine.Schedule(m.nextAutoCommitAt, evCommitDue, m.node, int64(cl.net.processes[m.node].incarnation))
+		cl.engine.Schedule(m.nextAutoCommitAt, evAutoCommitDue, m.node, int64(cl.net.processes[m.node].incarnation))
 	}
-	if now.Sub(sim.Time(prologueDuration)) >= cl.topology.groups[m.group].migratesAt {
-		migrated := cl.topology.spec.MigratedGroup(m.group)
-		m.stateMachine.Migrate(groups.NewMemberConfig(&migrated, m.number, cl.topology.finalPartitionCounts(m.group)))
+	if now.Sub(sim.Time(prologueDuration)) >= cl.topology.groups[m.groupIndex].protocolMigrationAt {
+		migrated := cl.topology.spec.GroupAfterProtocolMigration(m.groupIndex)
+		m.stateMachine.MigrateToConsumerProtocol(groups.NewMemberConfig(&migrated, m.indexInGroup, cl.topology.finalPartitionCounts(m.groupIndex)))
 	}
-	cl.refreshMetadata(now, i, refreshNow)
-	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.refreshMetadata(now, i, refreshMetadataNow)
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.Start(now, out)
 	})
 	cl.enterPoll(now, i)
@@ -65,7 +65,7 @@ func (cl *clients) firstAutoCommitDelay(now sim.Time, m *memberState) time.Durat
 	if now >= sim.Time(prologueDuration) || interval <= 0 {
 		return interval
 	}
-	number := m.number
+	number := m.indexInGroup
 	if m.config.Client == scenario.Java && m.config.Protocol != scenario.ConsumerProtocol {
 		number = 0
 	}
@@ -80,47 +80,47 @@ func (cl *clients) crashMember(now sim.Time, i memberID) {
 	if m.down {
 		return
 	}
-	if m.processing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) { // an at-most-once forwarder never forwards these records
-		cl.settlePolledRecords(now, i)
+	if m.isProcessing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) { // an at-most-once consumer that forwards records loses its whole poll in a crash
+		cl.markPolledRecordsProcessed(now, i)
 	}
-	cl.exitMember(now, i)
+	cl.terminateMemberProcess(now, i)
 }
 
-// exitMember ends a consumer's process and discards all of its client state.
-func (cl *clients) exitMember(now sim.Time, i memberID) {
+// terminateMemberProcess ends a consumer's process and discards all of its client state.
+func (cl *clients) terminateMemberProcess(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	exitKind := eventlog.Killed
 	if m.stopStage == leavingGroup {
 		exitKind = eventlog.Exited
 	}
-	cl.recordProcessEvent(now, m.node, exitKind)
+	cl.logProcessEvent(now, m.node, exitKind)
 	m.down = true
-	m.stopStage, m.leaveSequence, m.restartAfterClose = notStopping, 0, false
+	m.stopStage, m.pendingLeaveSequence, m.restartAfterClose = notStopping, 0, false
 	m.syncCommitID, m.revokeCommitID = 0, 0
 	m.dropAutoCommit()
-	cl.settleTxnOnExit(now, i)
-	if m.forwarded = m.forwarded[:0]; m.producer >= 0 {
-		cl.crashProducer(now, m.producer)
+	cl.resolveOpenTxnOnExit(now, i)
+	if m.forwardedRecords = m.forwardedRecords[:0]; m.forwardingProducer >= 0 {
+		cl.crashProducer(now, m.forwardingProducer)
 	}
-	m.polling, m.processing = false, false
+	m.isWaitingInPoll, m.isProcessing = false, false
 	m.pollGeneration++
-	for len(m.owned) > 0 {
-		cl.releasePartition(now, i, m.owned[len(m.owned)-1].flatPartition)
+	for len(m.ownedPartitions) > 0 {
+		cl.releasePartition(now, i, m.ownedPartitions[len(m.ownedPartitions)-1].groupPartitionIndex)
 	}
-	for _, c := range m.fetchBuffer[m.bufferHead:] {
-		cl.freeChunk(c)
+	for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
+		cl.releaseFetchedChunk(c)
 	}
-	m.fetchBuffer, m.bufferHead = m.fetchBuffer[:0], 0
-	for b := range m.fetchSources {
-		s := &m.fetchSources[b]
+	m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:0], 0
+	for b := range m.fetchStateByBroker {
+		s := &m.fetchStateByBroker[b]
 		s.inFlight, s.requestID = false, 0
-		if s.parkedFetch != noMessage {
-			cl.net.freeMessage(s.parkedFetch)
-			s.parkedFetch = noMessage
+		if s.delayedFetchRequest != noMessage {
+			cl.net.freeMessage(s.delayedFetchRequest)
+			s.delayedFetchRequest = noMessage
 		}
 	}
 	m.stateMachine.Crash()
-	m.findCoordinatorID, m.lookup.retryID = 0, 0
+	m.findCoordinatorID, m.coordinatorLookup.retryID = 0, 0
 	cl.metadataRequestNumbers[m.node]++
 	cl.net.killProcess(now, m.node, false)
 }
@@ -129,12 +129,12 @@ func (cl *clients) exitMember(now sim.Time, i memberID) {
 func (cl *clients) pauseMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	cl.net.pauseProcess(now, m.node)
-	if m.producer >= 0 {
-		cl.net.pauseProcess(now, cl.producerNode(m.producer))
+	if m.forwardingProducer >= 0 {
+		cl.net.pauseProcess(now, cl.producerNode(m.forwardingProducer))
 	}
-	cl.recordProcessEvent(now, m.node, eventlog.Paused)
-	for k := range m.owned {
-		cl.markUnconsumed(now, m.group, m.owned[k].flatPartition)
+	cl.logProcessEvent(now, m.node, eventlog.Paused)
+	for k := range m.ownedPartitions {
+		cl.markConsumptionStopped(now, m.groupIndex, m.ownedPartitions[k].groupPartitionIndex)
 	}
 }
 
@@ -145,19 +145,19 @@ func (cl *clients) resumeMember(now sim.Time, i memberID) {
 		cl.rescheduleProcessing(p.pausedAt, now, i)
 	}
 	cl.net.resumeProcess(now, m.node)
-	if m.producer >= 0 {
-		cl.net.resumeProcess(now, cl.producerNode(m.producer))
+	if m.forwardingProducer >= 0 {
+		cl.net.resumeProcess(now, cl.producerNode(m.forwardingProducer))
 	}
-	cl.recordProcessEvent(now, m.node, eventlog.Resumed)
+	cl.logProcessEvent(now, m.node, eventlog.Resumed)
 }
 
-// onMemberWake handles a timer of a consumer's group state machine.
-func (cl *clients) onMemberWake(now sim.Time, i memberID, at int64) {
+// onMemberTimer handles a timer of a consumer's group state machine.
+func (cl *clients) onMemberTimer(now sim.Time, i memberID, at int64) {
 	m := &cl.cluster.consumers.members[i]
 	if m.down || int64(m.wakeAt) != at {
 		return
 	}
-	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnWake(now, out)
 	})
 	cl.maybeFetch(now, i)
@@ -167,9 +167,10 @@ func (cl *clients) onMemberWake(now sim.Time, i memberID, at int64) {
 // polls. Kafka's own examples use 100 ms.
 const javaPollTimeout = 100 * time.Millisecond
 
-// onAutoCommitDue handles the end of the auto-commit interval: franz-go's commit timer, or the
-// first empty Java poll after the interval. A Java application that is busy processing commits and
-// restarts the interval at its next poll instead (see maybeAutoCommit).
+// onAutoCommitDue handles the end of the auto-commit interval. For franz-go, this is the commit
+// timer firing. For Java, it is the first empty poll after the interval. A Java application that is
+// busy processing records commits at its next poll instead, and restarts the interval then (see
+// maybeAutoCommit).
 func (cl *clients) onAutoCommitDue(now sim.Time, i memberID, inc int64) {
 	m := &cl.cluster.consumers.members[i]
 	if m.down || m.stopStage == leavingGroup || int64(cl.net.processes[m.node].incarnation) != inc {
@@ -177,7 +178,7 @@ func (cl *clients) onAutoCommitDue(now sim.Time, i memberID, inc int64) {
 	}
 	next := now.Add(m.config.Config.AutoCommitInterval)
 	if m.config.Client == scenario.Java {
-		if m.polling {
+		if m.isWaitingInPoll {
 			cl.maybeAutoCommit(now, i)
 		}
 		if m = &cl.cluster.consumers.members[i]; m.autoCommitDueAt() > now {
@@ -187,31 +188,31 @@ func (cl *clients) onAutoCommitDue(now sim.Time, i memberID, inc int64) {
 	} else {
 		cl.onKgoCommitTimer(now, i)
 	}
-	cl.engine.Schedule(next, evCommitDue, m.node, inc)
+	cl.engine.Schedule(next, evAutoCommitDue, m.node, inc)
 }
 
 // onCommitTimeout fails an offset commit whose response has not arrived in time.
-func (cl *clients) onCommitTimeout(now sim.Time, i memberID, ticket int64) {
-	cl.onCommitResult(now, i, ticket, groups.CoordinatorNotAvailable)
+func (cl *clients) onCommitTimeout(now sim.Time, i memberID, requestID int64) {
+	cl.onCommitResult(now, i, requestID, groups.CoordinatorNotAvailable)
 }
 
-// onGroupRequestTimeout treats the coordinator as lost if the group request with sequence number
-// arg is still unanswered.
-func (cl *clients) onGroupRequestTimeout(now sim.Time, i memberID, arg int64) {
+// onGroupRequestTimeout treats the coordinator as lost if the group request with the given sequence
+// number is still unanswered.
+func (cl *clients) onGroupRequestTimeout(now sim.Time, i memberID, sequence int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.lastResponseSequence >= arg || m.lookup.retryID != 0 { // no request is in flight during a coordinator lookup
+	if m.down || m.lastResponseSequence >= sequence || m.coordinatorLookup.retryID != 0 { // no request is in flight during a coordinator lookup
 		return
 	}
 	cl.onCoordinatorLost(now, i)
 }
 
-// resetMembers schedules a connection reset for every consumer that is fetching from broker b or
+// scheduleMemberConnResets schedules a connection reset for every consumer that is fetching from broker b or
 // uses it as coordinator, after the broker's process has died.
-func (cl *clients) resetMembers(now sim.Time, b nodeID) {
+func (cl *clients) scheduleMemberConnResets(now sim.Time, b nodeID) {
 	for i := range cl.cluster.consumers.members {
 		m := &cl.cluster.consumers.members[i]
-		if !m.down && (m.fetchSources[b].inFlight || m.coordinator == b) && cl.net.canReach(b, m.node) {
-			cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(b, m.node, int32(m.node))), evClientReset, m.node, int64(b)<<32|int64(cl.net.processes[b].incarnation))
+		if !m.down && (m.fetchStateByBroker[b].inFlight || m.coordinator == b) && cl.net.canReach(b, m.node) {
+			cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(b, m.node, int32(m.node))), evClientConnectionReset, m.node, int64(b)<<32|int64(cl.net.processes[b].incarnation))
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 // backoffGeneration.
 type autoCommitState struct {
 	request             groups.GroupRequest
-	parts               []partitionData // positions being committed; empty if no commit is in progress
+	positions           []partitionData // positions being committed; empty if no commit is in progress
 	firstAttemptAt      sim.Time        // when the commit was first sent
 	attempts            int
 	requestID           int64 // ID of the unanswered request, or 0 during a backoff
@@ -24,8 +24,8 @@ type autoCommitState struct {
 	hasStaleCoordinator bool  // the next attempt goes to a coordinator found before the backoff
 	wasRejected         bool  // the last attempt failed, so the next one looks up the coordinator again
 
-	nextRequest groups.GroupRequest
-	nextParts   []partitionData // positions of the queued commit; empty if there is none
+	queuedRequest   groups.GroupRequest
+	queuedPositions []partitionData // positions of the queued commit; empty if there is none
 }
 
 // Retry limits of franz-go requests (pkg/kgo/config.go: requestRetries, retryTimeout).
@@ -42,21 +42,21 @@ func (cl *clients) onKgoCommitTimer(now sim.Time, i memberID) {
 	if err != groups.NoGroupError {
 		return
 	}
-	if len(c.parts) > 0 {
-		c.nextRequest, c.nextParts = request, m.appendUncommitted(c.nextParts[:0])
+	if len(c.positions) > 0 {
+		c.queuedRequest, c.queuedPositions = request, m.appendUncommittedPositions(c.queuedPositions[:0])
 		return
 	}
-	c.request, c.parts = request, m.appendUncommitted(c.parts[:0])
+	c.request, c.positions = request, m.appendUncommittedPositions(c.positions[:0])
 	cl.beginAutoCommit(now, i)
 }
 
-// appendUncommitted appends to parts the consumer's positions that changed since its last commit.
-func (m *memberState) appendUncommitted(parts []partitionData) []partitionData {
-	if m.producer >= 0 && m.config.Delivery != scenario.AtMostOnce {
+// appendUncommittedPositions appends to parts the consumer's positions that changed since its last commit.
+func (m *memberState) appendUncommittedPositions(parts []partitionData) []partitionData {
+	if m.forwardingProducer >= 0 && m.config.Delivery != scenario.AtMostOnce {
 		m.updateUnackedOffsets()
 	}
-	for k := range m.owned {
-		o := &m.owned[k]
+	for k := range m.ownedPartitions {
+		o := &m.ownedPartitions[k]
 		at := o.processedOffset
 		if m.config.Commit == scenario.CommitBeforeProcessing {
 			at = o.polledOffset
@@ -65,7 +65,7 @@ func (m *memberState) appendUncommitted(parts []partitionData) []partitionData {
 			at = min(at, o.firstUnackedOffset)
 		}
 		if at >= 0 && at != o.committedOffset {
-			parts = append(parts, partitionData{groupPartition: o.flatPartition, from: at})
+			parts = append(parts, partitionData{groupPartition: o.groupPartitionIndex, fromOffset: at})
 		}
 	}
 	return parts
@@ -73,7 +73,7 @@ func (m *memberState) appendUncommitted(parts []partitionData) []partitionData {
 
 func (cl *clients) beginAutoCommit(now sim.Time, i memberID) {
 	c := &cl.cluster.consumers.members[i].autoCommit
-	if len(c.parts) == 0 {
+	if len(c.positions) == 0 {
 		return
 	}
 	c.firstAttemptAt, c.attempts, c.hasStaleCoordinator, c.wasRejected = now, 0, false, false
@@ -106,7 +106,7 @@ func (cl *clients) tryAutoCommit(now sim.Time, i memberID) {
 		c.hasStaleCoordinator = false
 		cl.onAutoCommitFailed(now, i)
 	case m.coordinator >= 0:
-		c.requestID = cl.sendCommit(now, i, &c.request, c.parts)
+		c.requestID = cl.sendCommit(now, i, &c.request, c.positions)
 		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node, c.requestID)
 	case c.attempts > 1:
 		_, stale, gaveUp := cl.lookUpCoordinator(now, i)
@@ -127,7 +127,7 @@ func (cl *clients) onAutoCommitFailed(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	c, config := &m.autoCommit, &m.config.Config
 	c.requestID = 0
-	wait := producer.BackOff(&m.backoffRandom, m.config.Client, config.RetryBackoff, config.RetryBackoffMax, int32(c.attempts-1))
+	wait := producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, config.RetryBackoff, config.RetryBackoffMax, int32(c.attempts-1))
 	if c.attempts > kgoRequestRetries || now.Add(wait).Sub(c.firstAttemptAt) > kgoRetryTimeout {
 		cl.endAutoCommit(now, i)
 		return
@@ -141,9 +141,9 @@ func (cl *clients) onCommitRetry(now sim.Time, i memberID, timer int64) {
 	m := &cl.cluster.consumers.members[i]
 	switch c := &m.autoCommit; {
 	case m.down || c.backoffGeneration != timer || c.requestID != 0:
-	case len(c.parts) > 0:
+	case len(c.positions) > 0:
 		cl.tryAutoCommit(now, i)
-	case m.polling:
+	case m.isWaitingInPoll:
 		cl.maybeAutoCommit(now, i)
 	}
 }
@@ -162,9 +162,9 @@ func (cl *clients) onAutoCommitResponse(now sim.Time, i memberID, err groups.Gro
 		cl.onAutoCommitFailed(now, i)
 		return
 	case groups.NoGroupError:
-		for k := range c.parts {
-			if at := m.ownedIndex[c.parts[k].groupPartition]; at >= 0 {
-				m.owned[at].committedOffset = c.parts[k].from
+		for k := range c.positions {
+			if at := m.ownedIndexByPartition[c.positions[k].groupPartition]; at >= 0 {
+				m.ownedPartitions[at].committedOffset = c.positions[k].fromOffset
 			}
 		}
 	}
@@ -177,23 +177,23 @@ func (cl *clients) onAutoCommitResponse(now sim.Time, i memberID, err groups.Gro
 func (cl *clients) retryJavaAutoCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	m.dropAutoCommit()
-	for k := range m.owned {
-		m.owned[k].committedOffset = -1
+	for k := range m.ownedPartitions {
+		m.ownedPartitions[k].committedOffset = -1
 	}
 	m.nextAutoCommitAt = now.Add(m.config.Config.RetryBackoff)
 	cl.engine.Schedule(m.nextAutoCommitAt, evCommitRetry, m.node, m.autoCommit.backoffGeneration)
 }
 
-// resumeCommits resumes a Java consumer's automatic commits once it has a coordinator again. A
+// resumeAutoCommits resumes a Java consumer's automatic commits once it has a coordinator again. A
 // commit in flight has failed with the connection to the old coordinator and is retried
 // (AbstractCoordinator.markCoordinatorUnknown). A commit that became due in the meantime is sent
 // now.
-func (cl *clients) resumeCommits(now sim.Time, i memberID) {
+func (cl *clients) resumeAutoCommits(now sim.Time, i memberID) {
 	switch m := &cl.cluster.consumers.members[i]; {
 	case m.isFranzGo():
 	case m.autoCommit.requestID != 0:
 		cl.retryJavaAutoCommit(now, i)
-	case m.polling:
+	case m.isWaitingInPoll:
 		cl.maybeAutoCommit(now, i)
 	}
 }
@@ -203,16 +203,16 @@ func (cl *clients) endAutoCommit(now sim.Time, i memberID) {
 	c := &cl.cluster.consumers.members[i].autoCommit
 	c.requestID = 0
 	c.backoffGeneration++
-	c.request, c.nextRequest = c.nextRequest, groups.GroupRequest{}
-	c.parts, c.nextParts = c.nextParts, c.parts[:0]
+	c.request, c.queuedRequest = c.queuedRequest, groups.GroupRequest{}
+	c.positions, c.queuedPositions = c.queuedPositions, c.positions[:0]
 	cl.beginAutoCommit(now, i)
 }
 
-// dropAutoCommit discards the current and the queued automatic commit, which a later commit
-// supersedes.
+// dropAutoCommit discards both the current and the queued automatic commit. It is used when a later
+// commit supersedes them.
 func (m *memberState) dropAutoCommit() {
 	c := &m.autoCommit
 	c.requestID = 0
 	c.backoffGeneration++
-	c.parts, c.nextParts = c.parts[:0], c.nextParts[:0]
+	c.positions, c.queuedPositions = c.positions[:0], c.queuedPositions[:0]
 }

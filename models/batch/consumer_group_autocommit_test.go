@@ -32,7 +32,7 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 		t.Skip("it takes dozens of runs to meet all cases")
 	}
 	s := kgoAutoCommitScenario("5000", "target: broker 1").newRunner(t)
-	coordinatorCrashes, atOnce, wasted, queues := 0, 0, 0, 0
+	coordinatorCrashes, succeededFirstTry, succeededLater, queues := 0, 0, 0, 0
 	for i := range 60 {
 		var elected sim.Time
 		coordinator, waited, finished, tries, after := int32(-1), false, false, 0, 0
@@ -43,7 +43,7 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 			case e.At < simTime(12*time.Second):
 				coordinator = int32(g.coordinator)
 			case coordinator != 0 || finished:
-			case len(c.parts) == 0 || c.attempts < tries:
+			case len(c.positions) == 0 || c.attempts < tries:
 				finished = tries > 1 // the commit was answered, or the queued one has started
 			default:
 				if elected == 0 && g.coordinator > 0 && m.coordinator > 0 {
@@ -52,7 +52,7 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 				if c.attempts > tries && elected > 0 {
 					after++
 				}
-				tries, waited = c.attempts, waited || len(c.nextParts) > 0
+				tries, waited = c.attempts, waited || len(c.queuedPositions) > 0
 			}
 		})
 		if coordinator != 0 || !finished || elected == 0 {
@@ -63,15 +63,15 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 			queues++
 		}
 		if after > 1 {
-			wasted++
+			succeededLater++
 		} else {
-			atOnce++
+			succeededFirstTry++
 		}
 		assertBetween(t, "tries of a commit", float64(tries), 4, 8)
 	}
-	if coordinatorCrashes < 10 || wasted < 2 || atOnce < 5 || queues < coordinatorCrashes/2 {
+	if coordinatorCrashes < 10 || succeededLater < 2 || succeededFirstTry < 5 || queues < coordinatorCrashes/2 {
 		t.Errorf("of %d coordinators that died %d were found by the first try after the election and %d by a later one, and %d commits had others behind them: too few to show anything",
-			coordinatorCrashes, atOnce, wasted, queues)
+			coordinatorCrashes, succeededFirstTry, succeededLater, queues)
 	}
 }
 
@@ -79,7 +79,7 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 // broker crashes, so a partition's committed offset does not decrease while one consumer owns it.
 func TestAutoCommitsNeverMoveOffsetBackward(t *testing.T) {
 	s := kgoAutoCommitScenario("1000", "target: each, duration: 3 s").newRunner(t)
-	for i := range scaledRuns(10) {
+	for i := range runCountForTestMode(10) {
 		known := int64(-1)
 		s.runWithHook(i, func(w *world, _ *sim.Event) {
 			now := int64(w.cluster.consumers.groups[0].committedOffsets[0])
@@ -101,7 +101,7 @@ func TestJavaAutoCommitsAlignAfterRebalance(t *testing.T) {
 		consumers: "  - {group: g, topics: [events], members: 3, protocol: eager, processing: {time: 0.1 ms}}\n",
 		faults:    "  - {at: 12 s, kind: consumer_stop, target: member 3 of g, duration: 8.7 s}\n",
 	}.newRunner(t)
-	for i := range scaledRuns(10) {
+	for i := range runCountForTestMode(10) {
 		for _, when := range []sim.Time{simTime(11 * time.Second), simTime(39 * time.Second)} {
 			var due []sim.Time
 			s.runWithHook(i, func(w *world, e *sim.Event) {

@@ -15,7 +15,7 @@ type coordinatorLookup struct {
 	firstAttemptAt sim.Time // time of the request's first attempt
 	attempts       int32
 	hasDeadConn    bool   // the next attempt fails on a connection whose closure franz-go has not noticed
-	target         nodeID // broker for the next attempt, or -1 to look up the coordinator first
+	targetBroker   nodeID // broker for the next attempt, or -1 to look up the coordinator first
 }
 
 // queryAnyBrokerForCoordinator simulates a FindCoordinator request to the next broker in the
@@ -36,16 +36,17 @@ func (cl *clients) queryAnyBrokerForCoordinator(now sim.Time, i memberID) (coord
 	case !process.up || !cl.net.isServing(b):
 		return -1, true
 	}
-	return cl.servers.coordinatorFor(b, m.group), false
+	return cl.servers.coordinatorFor(b, m.groupIndex), false
 }
 
 // lookUpCoordinator simulates the coordinator lookup that precedes an attempt of a franz-go
 // request. If the first broker's port is closed, franz-go queries a second broker at once and backs
-// off only afterwards, so the next attempt uses a result from before the backoff (stale).
+// off only afterwards. The next attempt then uses a result from before the backoff, and stale is
+// true.
 //
-// If the second query also fails, for any reason, the request fails for good (gaveUp). franz-go
-// retries only when the target broker changes, and here there is no target before or after
-// (client.go retryable.Request, shouldRetryNext, next != br).
+// If the second query also fails, for any reason, the request fails permanently and gaveUp is true.
+// The reason is that franz-go retries only when the target broker changes, and here both queries
+// leave it without a target (client.go retryable.Request, shouldRetryNext, next != br).
 func (cl *clients) lookUpCoordinator(now sim.Time, i memberID) (coordinator nodeID, stale, gaveUp bool) {
 	coordinator, rejected := cl.queryAnyBrokerForCoordinator(now, i)
 	if !rejected {
@@ -62,24 +63,24 @@ func (cl *clients) startCoordinatorLookup(now sim.Time, i memberID, target nodeI
 	if m.down || m.stopStage == leavingGroup || !m.isFranzGo() {
 		return
 	}
-	at, tries := m.stateMachine.NextAttempt()
+	at, tries := m.stateMachine.NextRequestAttempt()
 	if at == sim.Never {
 		cl.endCoordinatorLookup(now, i)
 		return
 	}
 	at = max(at, now)
-	s := &m.lookup
-	s.target, s.attempts, s.firstAttemptAt = target, int32(tries), at
+	s := &m.coordinatorLookup
+	s.targetBroker, s.attempts, s.firstAttemptAt = target, int32(tries), at
 	s.hasDeadConn = target >= 0 && tries == 0
-	cl.net.lastTicket++
-	s.retryID = cl.net.lastTicket
-	cl.engine.Schedule(at, evGroupRetry, m.node, s.retryID)
+	cl.net.lastRequestID++
+	s.retryID = cl.net.lastRequestID
+	cl.engine.Schedule(at, evGroupRequestRetry, m.node, s.retryID)
 }
 
 // onGroupRetry makes the next attempt of a franz-go group request that has lost its coordinator.
 func (cl *clients) onGroupRetry(now sim.Time, i memberID, number int64) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.lookup
+	s := &m.coordinatorLookup
 	if m.down || s.retryID != number {
 		return
 	}
@@ -90,8 +91,8 @@ func (cl *clients) onGroupRetry(now sim.Time, i memberID, number int64) {
 		s.hasDeadConn = false
 		cl.backOffCoordinatorLookup(now, i)
 		return
-	case s.target >= 0:
-		found, s.target = s.target, -1
+	case s.targetBroker >= 0:
+		found, s.targetBroker = s.targetBroker, -1
 	default:
 		var gaveUp bool
 		if found, stale, gaveUp = cl.lookUpCoordinator(now, i); gaveUp {
@@ -101,7 +102,7 @@ func (cl *clients) onGroupRetry(now sim.Time, i memberID, number int64) {
 	}
 	switch {
 	case stale:
-		s.target = found
+		s.targetBroker = found
 	case found >= 0 && cl.net.processes[found].up && cl.net.isServing(found):
 		cl.endCoordinatorLookup(now, i)
 		return
@@ -113,27 +114,27 @@ func (cl *clients) onGroupRetry(now sim.Time, i memberID, number int64) {
 // the request if the retries are exhausted.
 func (cl *clients) backOffCoordinatorLookup(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	s, c := &m.lookup, &m.config.Config
-	wait := producer.BackOff(&m.kgo.random, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.attempts)
+	s, c := &m.coordinatorLookup, &m.config.Config
+	wait := producer.ExponentialBackoff(&m.kgo.random, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.attempts)
 	s.attempts++
 	if s.attempts > kgoRequestRetries || now.Add(wait).Sub(s.firstAttemptAt) > c.SessionTimeout {
 		cl.onGroupRequestFailed(now, i)
 		return
 	}
-	cl.net.lastTicket++
-	s.retryID = cl.net.lastTicket
-	cl.engine.Schedule(now.Add(wait), evGroupRetry, m.node, s.retryID)
+	cl.net.lastRequestID++
+	s.retryID = cl.net.lastRequestID
+	cl.engine.Schedule(now.Add(wait), evGroupRequestRetry, m.node, s.retryID)
 }
 
 // onGroupRequestFailed handles a franz-go group request that will not be retried: the consumer
 // gives up its partitions, refreshes its metadata and rejoins the group (consumer_group.go
 // heartbeat, manageFailWait).
 func (cl *clients) onGroupRequestFailed(now sim.Time, i memberID) {
-	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnRequestFailed(now, out)
 	})
 	if s := &cl.cluster.consumers.members[i]; now >= s.metadata.lastResponseAt.Add(s.config.Config.MetadataMinAge) {
-		cl.refreshMetadata(now, i, refreshNow)
+		cl.refreshMetadata(now, i, refreshMetadataNow)
 	}
 	cl.startCoordinatorLookup(now, i, -1)
 }
@@ -142,12 +143,12 @@ func (cl *clients) onGroupRequestFailed(now sim.Time, i memberID) {
 // otherwise as soon as it is found.
 func (cl *clients) endCoordinatorLookup(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.lookup.retryID = 0
+	m.coordinatorLookup.retryID = 0
 	if m.coordinator < 0 {
 		cl.findCoordinator(now, i)
 		return
 	}
-	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-		return machine.OnCoordinator(now, out)
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+		return machine.OnCoordinatorFound(now, out)
 	})
 }

@@ -5,13 +5,13 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A stopStage is a stage of a consumer's graceful shutdown.
-type stopStage uint8
+// A shutdownStage is a stage of a consumer's graceful shutdown.
+type shutdownStage uint8
 
 const (
-	notStopping       stopStage = iota
-	finishingLastPoll           // the application finishes its polled records
-	leavingGroup                // the client commits and leaves the group
+	notStopping       shutdownStage = iota
+	finishingLastPoll               // the application finishes its polled records
+	leavingGroup                    // the client commits and leaves the group
 )
 
 // stopMember shuts a consumer down gracefully. The application finishes its polled records and then
@@ -23,7 +23,7 @@ func (cl *clients) stopMember(now sim.Time, i memberID) {
 	}
 	m.stopStage = finishingLastPoll
 	// Spring interrupts a backoff sleep when its container stops (ListenerUtils.stoppableSleep).
-	if (!m.processing || m.isSleeping() && len(m.backoff.remainingRecords) == 0) && m.syncCommitID == 0 {
+	if (!m.isProcessing || m.isSleeping() && len(m.backoff.remainingRecords) == 0) && m.syncCommitID == 0 {
 		cl.closeMember(now, i)
 	}
 }
@@ -35,21 +35,21 @@ func (cl *clients) stopMember(now sim.Time, i memberID) {
 func (cl *clients) closeMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	m.stopStage = leavingGroup
-	if m.lookup.retryID != 0 { // LeaveGroup does its own coordinator lookup
+	if m.coordinatorLookup.retryID != 0 { // LeaveGroup does its own coordinator lookup
 		cl.endCoordinatorLookup(now, i)
 	}
-	m.polling, m.processing = false, false
-	for b := range m.fetchSources {
-		m.fetchSources[b].inFlight, m.fetchSources[b].requestID = false, 0
+	m.isWaitingInPoll, m.isProcessing = false, false
+	for b := range m.fetchStateByBroker {
+		m.fetchStateByBroker[b].inFlight, m.fetchStateByBroker[b].requestID = false, 0
 	}
-	for k := range m.owned {
-		o := &m.owned[k]
-		o.stopped = true
-		cl.dropBufferedData(i, o.flatPartition)
-		o.bufferedChunks = 0
-		cl.markUnconsumed(now, m.group, o.flatPartition)
+	for k := range m.ownedPartitions {
+		o := &m.ownedPartitions[k]
+		o.isConsumptionStopped = true
+		cl.dropBufferedData(i, o.groupPartitionIndex)
+		o.bufferedChunkCount = 0
+		cl.markConsumptionStopped(now, m.groupIndex, o.groupPartitionIndex)
 	}
-	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnClose(now, out)
 	})
 }
@@ -58,14 +58,14 @@ func (cl *clients) closeMember(now sim.Time, i memberID) {
 // coordinator to notify.
 func (cl *clients) exitIfLeftGroup(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.stopStage != leavingGroup || m.leaveSequence != 0 {
+	if m.down || m.stopStage != leavingGroup || m.pendingLeaveSequence != 0 {
 		return
 	}
 	if s := m.stateMachine.State(); s != groups.MemberLeft && s != groups.MemberFenced {
 		return
 	}
 	restart := m.restartAfterClose
-	cl.exitMember(now, i)
+	cl.terminateMemberProcess(now, i)
 	if restart {
 		cl.engine.Schedule(now, evMemberStart, m.node, 0)
 	}
@@ -74,8 +74,8 @@ func (cl *clients) exitIfLeftGroup(now sim.Time, i memberID) {
 // clearPendingLeave marks the pending LeaveGroup request as answered if it has the given sequence
 // number.
 func (m *memberState) clearPendingLeave(sequence int64) {
-	if m.leaveSequence == sequence {
-		m.leaveSequence = 0
+	if m.pendingLeaveSequence == sequence {
+		m.pendingLeaveSequence = 0
 	}
 }
 
@@ -83,18 +83,18 @@ func (m *memberState) clearPendingLeave(sequence int64) {
 // startup time.
 func (cl *clients) restartMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if startup := cl.topology.spec.Groups[m.group].Startup; startup > 0 {
+	if startup := cl.topology.spec.Groups[m.groupIndex].Startup; startup > 0 {
 		cl.engine.Schedule(now.Add(startup), evReconcileMember, m.node, 0)
 		return
 	}
-	cl.startMemberIfWanted(now, i)
+	cl.startMemberUnlessScaledDown(now, i)
 }
 
-// startMemberIfWanted starts a consumer again, unless the group has been scaled down below it. A
-// consumer that is still closing restarts after it exits.
-func (cl *clients) startMemberIfWanted(now sim.Time, i memberID) {
+// startMemberUnlessScaledDown starts a consumer again, unless scaling down the group has removed
+// that consumer. A consumer that is still closing restarts after it exits.
+func (cl *clients) startMemberUnlessScaledDown(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if !cl.cluster.consumers.scaling[m.group].shouldRun(now, m.number) {
+	if !cl.cluster.consumers.scalerByGroup[m.groupIndex].shouldRun(now, m.indexInGroup) {
 		return
 	}
 	if m.down {

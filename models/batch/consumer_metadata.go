@@ -11,49 +11,50 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A refreshUrgency is how urgently a consumer needs new metadata. Java has only one level: the
+// A metadataRefreshUrgency is how urgently a consumer needs new metadata. Java has only one level: the
 // request waits until retry.backoff.ms after the previous one (Metadata.timeToNextUpdate). franz-go
 // has three (pkg/kgo/metadata.go).
-type refreshUrgency uint8
+type metadataRefreshUrgency uint8
 
 const (
-	noRefresh refreshUrgency = iota
-	// refreshIfOld is franz-go's triggerUpdateMetadata(false), used after a failed fetch. If the
+	noMetadataRefresh metadataRefreshUrgency = iota
+	// refreshMetadataIfOld is franz-go's triggerUpdateMetadata(false), used after a failed fetch. If the
 	// last response is younger than metadata_min_age, the refresh is dropped rather than deferred.
 	// Only the next failure triggers another one, and backoffs grow to 5 s.
-	refreshIfOld
-	// refreshLater is franz-go's triggerUpdateMetadata(true), used after a response without a
+	refreshMetadataIfOld
+	// refreshMetadataLater is franz-go's triggerUpdateMetadata(true), used after a response without a
 	// leader. The refresh waits until metadata_min_age after the last request.
-	refreshLater
-	// refreshNow is franz-go's triggerUpdateMetadataNow, used after a leader returns an error.
-	refreshNow
+	refreshMetadataLater
+	// refreshMetadataNow is franz-go's triggerUpdateMetadataNow, used after a leader returns an error.
+	refreshMetadataNow
 )
 
 // For an urgent refresh, franz-go requests metadata at once, and again 250 ms after each incomplete
 // response, up to 8 times in total (metadata.go updateMetadataLoop). Requests are always at least
 // 10 ms apart.
 const (
-	kgoQuickRefreshRounds = 8
-	kgoQuickRefreshWait   = 250 * time.Millisecond
-	kgoMinRefreshInterval = 10 * time.Millisecond
+	kgoUrgentRefreshMaxRequests = 8
+	kgoUrgentRefreshRetryDelay  = 250 * time.Millisecond
+	kgoMinRefreshInterval       = 10 * time.Millisecond
 )
 
-// minMetadataInterval is the shortest simulated interval between age-triggered metadata requests.
-// If metadata.max.age.ms is shorter, each simulated request represents all that a Java client would
-// send in this interval, since almost none of them would return anything new.
+// minMetadataInterval is the shortest simulated interval between metadata requests triggered by
+// metadata.max.age.ms. If that setting is shorter, one simulated request represents all the
+// requests that a Java client would send in this interval. Almost none of them would return
+// anything new.
 const minMetadataInterval = kgoMinRefreshInterval
 
 // A metadataState tracks a consumer's past and scheduled metadata requests.
 type metadataState struct {
-	inFlight       bool           // a metadata request is in flight
-	scheduledID    int64          // ID of the scheduled request, or 0
-	scheduledAt    sim.Time       // time of the scheduled request
-	lastRequestEnd sim.Time       // when the last request completed or failed, or -1
-	lastResponseAt sim.Time       // time of the last response, or -1
-	quickRounds    int            // franz-go: requests made for the current refreshNow, or 0
-	queuedRefresh  refreshUrgency // franz-go: refresh triggered while a request was in flight
-	hasAgeTimer    bool           // a metadata expiry event is scheduled
-	extraAge       time.Duration  // added to the last response's age when checking metadata.max.age.ms
+	inFlight           bool                   // a metadata request is in flight
+	scheduledRequestID int64                  // ID of the scheduled request, or 0
+	scheduledAt        sim.Time               // time of the scheduled request
+	lastRequestEnd     sim.Time               // when the last request completed or failed, or -1
+	lastResponseAt     sim.Time               // time of the last response, or -1
+	urgentRequestCount int                    // franz-go: requests made for the current refreshMetadataNow, or 0
+	queuedRefresh      metadataRefreshUrgency // franz-go: refresh triggered while a request was in flight
+	hasExpiryTimer     bool                   // a metadata expiry event is scheduled
+	extraAge           time.Duration          // added to the last response's age when checking metadata.max.age.ms
 }
 
 // metadataExpiresAt returns the time at which the consumer's metadata reaches metadata.max.age.ms.
@@ -61,16 +62,16 @@ func (m *memberState) metadataExpiresAt() sim.Time {
 	return m.metadata.lastResponseAt.Add(max(m.config.Config.MetadataMaxAge, minMetadataInterval) - m.metadata.extraAge)
 }
 
-// chargeSkippedMetadataRequests charges the responding broker for the additional metadata requests
-// that one simulated request represents (see minMetadataInterval).
-func (cl *clients) chargeSkippedMetadataRequests(now sim.Time, m *memberState, response *message) {
+// addSkippedMetadataRequestLoad adds load to the responding broker for the metadata requests that
+// are not simulated individually, because metadata.max.age.ms is below minMetadataInterval.
+func (cl *clients) addSkippedMetadataRequestLoad(now sim.Time, m *memberState, response *message) {
 	c, s := &m.config.Config, &m.metadata
 	if c.MetadataMaxAge >= minMetadataInterval || s.lastRequestEnd < 0 {
 		return
 	}
 	took, pause := now.Sub(s.scheduledAt), min(s.scheduledAt.Sub(s.lastRequestEnd), minMetadataInterval)
-	if more := float64(took+pause)/float64(took+max(c.MetadataMaxAge, c.RetryBackoff)) - 1; more > 0 {
-		cl.net.addRepeatedRequestLoad(now, int(response.from), more, metadataRequestBytes, float64(response.bytes))
+	if skippedRequests := float64(took+pause)/float64(took+max(c.MetadataMaxAge, c.RetryBackoff)) - 1; skippedRequests > 0 {
+		cl.net.addRepeatedRequestLoad(now, int(response.from), skippedRequests, metadataRequestBytes, float64(response.bytes))
 	}
 }
 
@@ -79,57 +80,57 @@ func (cl *clients) chargeSkippedMetadataRequests(now sim.Time, m *memberState, r
 func (cl *clients) scheduleMetadataExpiry(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
-	if due := m.metadataExpiresAt(); !s.hasAgeTimer && due < cl.loadEnd.Add(cl.topology.spec.Drain) {
-		s.hasAgeTimer = true
-		cl.engine.Schedule(max(now, due), evMetadataAge, m.node, int64(cl.net.processes[m.node].incarnation))
+	if due := m.metadataExpiresAt(); !s.hasExpiryTimer && due < cl.loadEndTime.Add(cl.topology.spec.Drain) {
+		s.hasExpiryTimer = true
+		cl.engine.Schedule(max(now, due), evMetadataMaxAgeCheck, m.node, int64(cl.net.processes[m.node].incarnation))
 	}
 }
 
-// onMetadataAge refreshes a consumer's metadata if it has reached metadata.max.age.ms, and
+// onMetadataMaxAge refreshes a consumer's metadata if it has reached metadata.max.age.ms, and
 // otherwise reschedules the check.
-func (cl *clients) onMetadataAge(now sim.Time, i memberID, inc int64) {
+func (cl *clients) onMetadataMaxAge(now sim.Time, i memberID, inc int64) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
 	if m.down || int64(cl.net.processes[m.node].incarnation) != inc {
 		return
 	}
-	s.hasAgeTimer = false
+	s.hasExpiryTimer = false
 	if now < m.metadataExpiresAt() {
 		cl.scheduleMetadataExpiry(now, i)
 		return
 	}
 	s.extraAge = 0
-	cl.refreshMetadata(now, i, refreshLater)
+	cl.refreshMetadata(now, i, refreshMetadataLater)
 }
 
 // refreshMetadata schedules a consumer's metadata refresh for the earliest time that its client
 // library allows.
-func (cl *clients) refreshMetadata(now sim.Time, i memberID, urgency refreshUrgency) {
+func (cl *clients) refreshMetadata(now sim.Time, i memberID, urgency metadataRefreshUrgency) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
 	if m.down {
 		return
 	}
 	if m.config.Client == scenario.Java {
-		if s.scheduledID == 0 && !s.inFlight {
+		if s.scheduledRequestID == 0 && !s.inFlight {
 			cl.scheduleMetadataRequest(i, s.earliestRequestAt(now, m.config.Config.RetryBackoff))
 		}
 		return
 	}
 	age := m.config.Config.MetadataMinAge
 	switch {
-	case urgency == refreshIfOld && s.lastResponseAt >= 0 && now < s.lastResponseAt.Add(age):
+	case urgency == refreshMetadataIfOld && s.lastResponseAt >= 0 && now < s.lastResponseAt.Add(age):
 	case s.inFlight:
 		s.queuedRefresh = max(s.queuedRefresh, urgency)
-	case urgency == refreshNow && s.scheduledID == 0:
-		s.quickRounds = 1
+	case urgency == refreshMetadataNow && s.scheduledRequestID == 0:
+		s.urgentRequestCount = 1
 		cl.scheduleMetadataRequest(i, s.earliestRequestAt(now, kgoMinRefreshInterval))
-	case urgency == refreshNow && s.quickRounds == 0: // skip the rest of the wait for metadata_min_age
+	case urgency == refreshMetadataNow && s.urgentRequestCount == 0: // skip the rest of the wait for metadata_min_age
 		if at := s.earliestRequestAt(now, kgoMinRefreshInterval); at < s.scheduledAt {
 			cl.scheduleMetadataRequest(i, at)
 		}
-	case s.scheduledID == 0:
-		s.quickRounds = 0
+	case s.scheduledRequestID == 0:
+		s.urgentRequestCount = 0
 		cl.scheduleMetadataRequest(i, s.earliestRequestAt(now, age))
 	}
 }
@@ -146,18 +147,18 @@ func (s *metadataState) earliestRequestAt(now sim.Time, interval time.Duration) 
 // scheduleMetadataRequest sets the time of a consumer's next metadata request.
 func (cl *clients) scheduleMetadataRequest(i memberID, at sim.Time) {
 	m := &cl.cluster.consumers.members[i]
-	cl.net.lastTicket++
-	m.metadata.scheduledID, m.metadata.scheduledAt = cl.net.lastTicket, at
-	cl.engine.Schedule(at, evMemberMetadata, m.node, cl.net.lastTicket)
+	cl.net.lastRequestID++
+	m.metadata.scheduledRequestID, m.metadata.scheduledAt = cl.net.lastRequestID, at
+	cl.engine.Schedule(at, evConsumerMetadataRefresh, m.node, cl.net.lastRequestID)
 }
 
-// onMemberMetadata sends a consumer's scheduled metadata request.
-func (cl *clients) onMemberMetadata(now sim.Time, i memberID, round int64) {
+// onMemberMetadataRequestDue sends a consumer's scheduled metadata request.
+func (cl *clients) onMemberMetadataRequestDue(now sim.Time, i memberID, requestID int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.metadata.scheduledID != round {
+	if m.down || m.metadata.scheduledRequestID != requestID {
 		return
 	}
-	m.metadata.scheduledID, m.metadata.inFlight = 0, true
+	m.metadata.scheduledRequestID, m.metadata.inFlight = 0, true
 	cl.requestMetadata(now, m.node, kafka.NoBroker)
 }
 
@@ -169,29 +170,29 @@ func (cl *clients) applyMemberMetadata(now sim.Time, node nodeID, msg *message) 
 	s.inFlight = false
 	if !m.isFranzGo() {
 		cl.updateJavaBrokers(m, msg.from)
-		cl.chargeSkippedMetadataRequests(now, m, msg)
+		cl.addSkippedMetadataRequestLoad(now, m, msg)
 	}
 	s.lastRequestEnd, s.lastResponseAt = now, now
 	var incomplete, moved bool
 	if m.isFranzGo() {
 		cl.closeUnlistedFetchConns(m, msg.from)
-		incomplete, moved = updateKgoLeaders(m, cl.partitionMetadata(m.group, msg.topicMetadata))
+		incomplete, moved = updateKgoLeaders(m, cl.partitionMetadata(m.groupIndex, msg.topicMetadata))
 	} else {
-		incomplete = updateJavaLeaders(m, cl.partitionMetadata(m.group, msg.topicMetadata))
+		incomplete = updateJavaLeaders(m, cl.partitionMetadata(m.groupIndex, msg.topicMetadata))
 	}
 	cl.scheduleNextRefresh(now, i, incomplete)
 	if moved {
-		cl.restartSession(now, i)
+		cl.restartKgoConsumerSession(now, i)
 	}
-	cl.sendValidations(now, i) // validations may be waiting for this response or for a new leader
+	cl.sendPositionValidations(now, i) // validations may be waiting for this response or for a new leader
 	cl.scheduleMetadataExpiry(now, i)
 	cl.updatePartitionCounts(now, i, msg.topicMetadata)
 	cl.maybeFetch(now, i)
 }
 
-// partitionMetadata iterates over the partitions of a metadata response, keyed by their index in
-// the group's flat partition list. Both the list and the response are in the order of the group's
-// topics.
+// partitionMetadata iterates over the partitions of a metadata response. The key is the partition's
+// index among all partitions that the group subscribes to. Both that index and the response follow
+// the order of the group's topics.
 func (cl *clients) partitionMetadata(group int, views [][]producer.PartitionMetadata) iter.Seq2[int32, *producer.PartitionMetadata] {
 	return func(yield func(int32, *producer.PartitionMetadata) bool) {
 		first := int32(0)
@@ -216,10 +217,10 @@ func updateJavaLeaders(m *memberState, views iter.Seq2[int32, *producer.Partitio
 			continue
 		}
 		m.leaderEpochs[f] = p.Epoch
-		m.leaders[f] = -1
+		m.leaderByPartition[f] = -1
 		if p.Leader > 0 {
-			m.leaders[f] = nodeID(p.Leader) - 1
-		} else if m.ownedIndex[f] >= 0 {
+			m.leaderByPartition[f] = nodeID(p.Leader) - 1
+		} else if m.ownedIndexByPartition[f] >= 0 {
 			incomplete = true
 		}
 	}
@@ -235,7 +236,7 @@ func updateKgoLeaders(m *memberState, views iter.Seq2[int32, *producer.Partition
 			incomplete = true
 			continue
 		}
-		moved = m.moveCursor(f, nodeID(p.Leader)-1, p.Epoch) || moved
+		moved = m.updateKgoPartitionLeader(f, nodeID(p.Leader)-1, p.Epoch) || moved
 	}
 	return incomplete, moved
 }
@@ -246,17 +247,17 @@ func (cl *clients) scheduleNextRefresh(now sim.Time, i memberID, incomplete bool
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
 	next := s.queuedRefresh
-	s.queuedRefresh = noRefresh
-	if incomplete && s.quickRounds > 0 && s.quickRounds < kgoQuickRefreshRounds {
-		s.quickRounds++
-		cl.scheduleMetadataRequest(i, now.Add(min(kgoQuickRefreshWait, m.config.Config.MetadataMinAge)))
+	s.queuedRefresh = noMetadataRefresh
+	if incomplete && s.urgentRequestCount > 0 && s.urgentRequestCount < kgoUrgentRefreshMaxRequests {
+		s.urgentRequestCount++
+		cl.scheduleMetadataRequest(i, now.Add(min(kgoUrgentRefreshRetryDelay, m.config.Config.MetadataMinAge)))
 		return
 	}
 	if incomplete {
-		next = max(next, refreshLater)
+		next = max(next, refreshMetadataLater)
 	}
-	if next != noRefresh {
-		cl.refreshMetadata(now, i, max(next, refreshLater))
+	if next != noMetadataRefresh {
+		cl.refreshMetadata(now, i, max(next, refreshMetadataLater))
 	}
 }
 
@@ -266,7 +267,7 @@ func (cl *clients) onMemberMetadataFailed(now sim.Time, node nodeID) {
 	s := &cl.cluster.consumers.members[i].metadata
 	s.inFlight = false
 	s.lastRequestEnd = now
-	s.quickRounds = 0
+	s.urgentRequestCount = 0
 	cl.scheduleNextRefresh(now, i, true)
 }
 
@@ -278,15 +279,15 @@ func (cl *clients) updatePartitionCounts(now sim.Time, i memberID, views [][]pro
 	for _, view := range views {
 		count += len(view)
 	}
-	if count == m.knownPartitions {
+	if count == m.knownPartitionCount {
 		return
 	}
-	m.knownPartitions = count
-	known := make([]groups.TopicPartitions, len(views))
+	m.knownPartitionCount = count
+	known := make([]groups.PartitionCount, len(views))
 	for k := range views {
-		known[k] = groups.TopicPartitions(len(views[k]))
+		known[k] = groups.PartitionCount(len(views[k]))
 	}
-	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnTopicMetadata(now, known, out)
 	})
 }

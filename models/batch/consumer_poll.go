@@ -15,7 +15,7 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 	i := cl.memberOf(msg.to)
 	b := msg.from
 	m := &cl.cluster.consumers.members[i]
-	s := &m.fetchSources[b]
+	s := &m.fetchStateByBroker[b]
 	if m.down || msg.requestNumber != s.requestID || !s.inFlight {
 		cl.net.freeMessage(id)
 		return
@@ -27,25 +27,25 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 		s.retryAt = now.Add(msg.throttleTime)
 		cl.engine.Schedule(s.retryAt, evConsumerFetchRetry, m.node, int64(b))
 	}
-	msg.pendingParts = 1 // hold a reference while the response is being read
+	msg.pendingPartitionCount = 1 // hold a reference while the response is being read
 	var summary fetchSummary
-	for k := range msg.parts {
-		p := &msg.parts[k]
-		at := m.ownedIndex[p.groupPartition]
-		if at < 0 || m.owned[at].assignmentID != p.pid {
+	for k := range msg.partitions {
+		p := &msg.partitions[k]
+		at := m.ownedIndexByPartition[p.groupPartition]
+		if at < 0 || m.ownedPartitions[at].assignmentID != p.kafkaProducerID {
 			continue
 		}
-		o := &m.owned[at]
-		if o.fetchingFrom != b {
+		o := &m.ownedPartitions[at]
+		if o.pendingFetchBroker != b {
 			continue // leadership moved, and the fetch went to another broker
 		}
-		o.fetchingFrom = -1
+		o.pendingFetchBroker = -1
 		summary.partitionCount++
 		cl.handleFetchedPartition(now, id, int32(k), o, &summary)
 	}
-	cl.freeChunk(fetchedChunk{message: id})
+	cl.releaseFetchedChunk(fetchedChunk{message: id})
 	if summary.needsMetadata {
-		cl.refreshMetadata(now, i, refreshNow)
+		cl.refreshMetadata(now, i, refreshMetadataNow)
 	}
 	// An error affects only its own partition. The consumer fetches from the broker again at once,
 	// including that partition, until metadata shows another leader
@@ -54,9 +54,9 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 	if m.isFranzGo() && summary.errorCount > 0 && summary.errorCount == summary.partitionCount {
 		cl.backOffFetches(now, i, b)
 	} else {
-		m.fetchSources[b].failures = 0
+		m.fetchStateByBroker[b].consecutiveFailures = 0
 	}
-	if summary.hasData && m.polling {
+	if summary.hasData && m.isWaitingInPoll {
 		cl.completePoll(now, i)
 		return
 	}
@@ -74,15 +74,15 @@ type fetchSummary struct {
 func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ownedPartition, summary *fetchSummary) {
 	i := cl.memberOf(cl.net.messages[id].to)
 	m := &cl.cluster.consumers.members[i]
-	p := &cl.net.messages[id].parts[k]
+	p := &cl.net.messages[id].partitions[k]
 	if p.errorCode == fetchOK {
-		cl.partitionMeter.onFetchResponse(m.group, o.flatPartition, now, cl.cluster.metrics.warmupEnd)
+		cl.partitionMeter.onFetchResponse(m.groupIndex, o.groupPartitionIndex, now, cl.cluster.metrics.warmupEnd)
 	}
 	switch {
-	case p.errorCode == fetchOK && p.to == 1 && p.endEntry == p.firstEntry:
+	case p.errorCode == fetchOK && p.toOffset == 1 && p.endEntryIndex == p.firstEntryIndex:
 		cl.onPositionResolved(now, i, o, p)
 	case p.errorCode == fetchOK:
-		if p.endEntry > p.firstEntry {
+		if p.endEntryIndex > p.firstEntryIndex {
 			cl.bufferFetchedData(now, i, o, id, k)
 			summary.hasData = true
 		}
@@ -90,7 +90,7 @@ func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ow
 		cl.onLogTruncated(now, i, o, p)
 	case p.errorCode == fetchOutOfRange:
 		cl.onOffsetOutOfRange(now, i, o, p)
-	case p.from < 0: // the position has not been resolved to an offset yet
+	case p.fromOffset < 0: // the position has not been resolved to an offset yet
 		cl.retryPositionLookup(now, i, o)
 		summary.needsMetadata = true
 	default:
@@ -103,18 +103,18 @@ func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ow
 func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition, id msgID, k int32) {
 	m := &cl.cluster.consumers.members[i]
 	msg := &cl.net.messages[id]
-	p := &msg.parts[k]
-	cl.recordFetch(now, i, msg.from, p)
-	msg.pendingParts++
-	m.fetchBuffer = append(m.fetchBuffer, fetchedChunk{message: id, partIndex: k, entryIndex: p.firstEntry, nextRecord: -1, flatPartition: o.flatPartition, assignmentID: o.assignmentID})
-	o.bufferedChunks++
-	o.positionHint = p.position
-	o.fetchedEpoch = msg.entries[p.endEntry-1].leaderEpoch
-	o.fetchOffset = p.to
-	g := &cl.cluster.consumers.groups[m.group]
-	if since := g.stoppedAt[o.flatPartition]; since != sim.Never {
-		cl.cluster.trackRebalancePause(m.group, since, now)
-		g.stoppedAt[o.flatPartition] = sim.Never
+	p := &msg.partitions[k]
+	cl.logConsumerFetch(now, i, msg.from, p)
+	msg.pendingPartitionCount++
+	m.fetchBuffer = append(m.fetchBuffer, fetchedChunk{message: id, partitionDataIndex: k, logEntryIndex: p.firstEntryIndex, nextRecord: -1, groupPartitionIndex: o.groupPartitionIndex, assignmentID: o.assignmentID})
+	o.bufferedChunkCount++
+	o.positionHint = p.logPosition
+	o.fetchedEpoch = msg.logEntries[p.endEntryIndex-1].leaderEpoch
+	o.fetchOffset = p.toOffset
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	if since := g.consumptionStoppedAt[o.groupPartitionIndex]; since != sim.Never {
+		cl.cluster.trackRebalancePause(m.groupIndex, since, now)
+		g.consumptionStoppedAt[o.groupPartitionIndex] = sim.Never
 	}
 }
 
@@ -126,7 +126,7 @@ func (m *memberState) handleFetchError(o *ownedPartition, p *partitionData, summ
 	switch {
 	case !m.isFranzGo():
 		if p.leader > 0 && p.leaderEpoch > m.leaderEpochs[p.groupPartition] {
-			m.leaders[p.groupPartition], m.leaderEpochs[p.groupPartition] = nodeID(p.leader)-1, p.leaderEpoch
+			m.leaderByPartition[p.groupPartition], m.leaderEpochs[p.groupPartition] = nodeID(p.leader)-1, p.leaderEpoch
 		}
 		summary.needsMetadata = summary.needsMetadata || p.errorCode != fetchUnknownEpoch
 		return
@@ -149,19 +149,19 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 		return
 	}
 	if m.needsBackoff(now) {
-		m.sleep(&cl.engine)
+		m.startBackoffSleep(&cl.engine)
 		return
 	}
-	m.processing = false
-	m.polling = true
-	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	m.isProcessing = false
+	m.isWaitingInPoll = true
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnPoll(now, out)
 	})
-	if m = &cl.cluster.consumers.members[i]; m.processing { // a revocation with nothing to commit has already resumed polling
+	if m = &cl.cluster.consumers.members[i]; m.isProcessing { // a partition revocation with nothing to commit has already resumed polling
 		return
 	}
 	cl.maybeAutoCommit(now, i)
-	if m.bufferHead < len(m.fetchBuffer) {
+	if m.fetchBufferHead < len(m.fetchBuffer) {
 		cl.completePoll(now, i)
 		return
 	}
@@ -200,38 +200,38 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 	}
 	m.polledRecords = m.polledRecords[:0]
 	limit := m.config.Config.MaxPollRecords
-	for m.bufferHead < len(m.fetchBuffer) && int64(len(m.polledRecords)) < limit {
-		c := &m.fetchBuffer[m.bufferHead]
-		at := m.ownedIndex[c.flatPartition]
-		if at < 0 || m.owned[at].assignmentID != c.assignmentID || m.owned[at].stopped {
-			cl.freeChunk(*c)
-			m.bufferHead++
+	for m.fetchBufferHead < len(m.fetchBuffer) && int64(len(m.polledRecords)) < limit {
+		c := &m.fetchBuffer[m.fetchBufferHead]
+		at := m.ownedIndexByPartition[c.groupPartitionIndex]
+		if at < 0 || m.ownedPartitions[at].assignmentID != c.assignmentID || m.ownedPartitions[at].isConsumptionStopped {
+			cl.releaseFetchedChunk(*c)
+			m.fetchBufferHead++
 			continue
 		}
-		if cl.takeRecords(m, c, &m.owned[at], limit) {
-			m.owned[at].bufferedChunks--
-			cl.freeChunk(*c)
-			m.bufferHead++
+		if cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], limit) {
+			m.ownedPartitions[at].bufferedChunkCount--
+			cl.releaseFetchedChunk(*c)
+			m.fetchBufferHead++
 		}
 	}
-	if m.bufferHead == len(m.fetchBuffer) {
-		m.fetchBuffer, m.bufferHead = m.fetchBuffer[:0], 0
-	} else if m.bufferHead > 64 && m.bufferHead > len(m.fetchBuffer)/2 {
-		n := copy(m.fetchBuffer, m.fetchBuffer[m.bufferHead:])
-		m.fetchBuffer, m.bufferHead = m.fetchBuffer[:n], 0
+	if m.fetchBufferHead == len(m.fetchBuffer) {
+		m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:0], 0
+	} else if m.fetchBufferHead > 64 && m.fetchBufferHead > len(m.fetchBuffer)/2 {
+		n := copy(m.fetchBuffer, m.fetchBuffer[m.fetchBufferHead:])
+		m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:n], 0
 	}
 	if len(m.polledRecords) == 0 {
 		cl.maybeFetch(now, i)
 		return
 	}
-	cl.recordPoll(now, i)
-	m.polling, m.processing = false, true
+	cl.logPolledRecords(now, i)
+	m.isWaitingInPoll, m.isProcessing = false, true
 	commitFirst := m.config.Delivery == scenario.AtMostOnce
 	if m.processingStart = sim.Never; !commitFirst {
 		cl.startProcessing(now, i)
 	}
-	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-		return machine.OnProcessing(now, out)
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+		return machine.OnProcessingStarted(now, out)
 	})
 	if m = &cl.cluster.consumers.members[i]; commitFirst {
 		cl.commitBeforeProcessing(now, i)
@@ -243,18 +243,18 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 	cl.cluster.consumers.members[i].isReturningRecords = false
 }
 
-// takeRecords moves records from a chunk into the current poll and reports whether the chunk is
-// exhausted. A fetch returns whole batches, so records before the position are skipped, as in real
-// clients.
-func (cl *clients) takeRecords(m *memberState, c *fetchedChunk, o *ownedPartition, limit int64) bool {
+// moveChunkRecordsToPoll moves records from a chunk of a fetch response into the current poll, and
+// reports whether the chunk is exhausted. A fetch returns whole batches, so records before the
+// consumer's position are skipped, as in real clients.
+func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ownedPartition, limit int64) bool {
 	msg := &cl.net.messages[c.message]
-	p := &msg.parts[c.partIndex]
-	for c.entryIndex < p.endEntry {
-		e := &msg.entries[c.entryIndex]
+	p := &msg.partitions[c.partitionDataIndex]
+	for c.logEntryIndex < p.endEntryIndex {
+		e := &msg.logEntries[c.logEntryIndex]
 		batch := &cl.cluster.batches[e.batch]
 		if batch.aborted && m.config.Config.ReadCommitted {
 			cl.servers.skipAbortedRecords(m, o, e.baseOffset+kafka.Offset(batch.recordCount))
-			c.entryIndex++
+			c.logEntryIndex++
 			continue
 		}
 		if c.nextRecord < 0 {
@@ -266,72 +266,72 @@ func (cl *clients) takeRecords(m *memberState, c *fetchedChunk, o *ownedPartitio
 				if int64(len(m.polledRecords)) >= limit {
 					return false
 				}
-				m.polledRecords = append(m.polledRecords, polledRecord{record: c.nextRecord, flatPartition: c.flatPartition, offset: offset, batch: e.batch, assignmentID: o.assignmentID})
+				m.polledRecords = append(m.polledRecords, polledRecord{record: c.nextRecord, groupPartitionIndex: c.groupPartitionIndex, offset: offset, batch: e.batch, assignmentID: o.assignmentID})
 				o.polledOffset, o.polledEpoch, o.lastPolledRecord = offset+1, e.leaderEpoch, c.nextRecord
 			}
-			c.nextRecord = cl.cluster.records[c.nextRecord].next
+			c.nextRecord = cl.cluster.records[c.nextRecord].nextInBatch
 			c.indexInBatch++
 		}
 		o.polledOffset = max(o.polledOffset, e.baseOffset+kafka.Offset(batch.recordCount))
-		c.entryIndex++
+		c.logEntryIndex++
 		c.nextRecord = -1
 	}
 	return true
 }
 
-// onPollDone handles the end of a poll's processing, or of a backoff sleep.
-func (cl *clients) onPollDone(now sim.Time, i memberID, polls int64) {
+// onPollProcessingDone handles the end of a poll's processing, or of a backoff sleep.
+func (cl *clients) onPollProcessingDone(now sim.Time, i memberID, pollGeneration int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.pollGeneration != polls || !m.processing {
+	if m.down || m.pollGeneration != pollGeneration || !m.isProcessing {
 		return
 	}
 	if m.isSleeping() {
-		if m.wake() {
-			cl.recordPoll(now, i)
+		if m.endBackoffSleep() {
+			cl.logPolledRecords(now, i)
 			cl.startProcessing(now, i)
 			return
 		}
 	} else {
-		cl.forwardPolled(now, i)
+		cl.forwardPolledRecords(now, i)
 		if m.config.Processing.Failing.BackoffBlocksConsumer() {
 			cl.setRetryBackoff(now, i)
 		}
-		cl.settlePolledRecords(now, i)
+		cl.markPolledRecordsProcessed(now, i)
 	}
-	if len(m.backoff.remainingRecords) > 0 && !m.hasFailed {
-		m.sleep(&cl.engine)
+	if len(m.backoff.remainingRecords) > 0 && !m.hasForwardingFailed {
+		m.startBackoffSleep(&cl.engine)
 		return
 	}
-	if m.hasFailed {
-		cl.rewindToUnacked(m)
+	if m.hasForwardingFailed {
+		cl.rewindToFirstUnackedOffsets(m)
 	} else if m.config.Processing.Failing != nil {
 		cl.seekToBlockedRecords(now, i)
 	}
 	if m.isExactlyOnce() {
-		if m.isCommitDue {
+		if m.isTxnCommitDue {
 			cl.commitConsumerTxn(now, i)
 			return
 		}
 	} else if m.config.Commit == scenario.CommitAfterEachPoll {
-		if ticket := cl.commitPositions(now, i, true); ticket != 0 {
-			m.syncCommitID = ticket
+		if requestID := cl.commitPositions(now, i, true); requestID != 0 {
+			m.syncCommitID = requestID
 			return
 		}
 	}
 	cl.enterPoll(now, i)
 }
 
-// settlePolledRecords counts the polled records that have been processed by now and advances the
+// markPolledRecordsProcessed counts the polled records that have been processed by now and advances the
 // positions past them. If the poll is not finished, each position stops at its partition's first
 // unprocessed record.
-func (cl *clients) settlePolledRecords(now sim.Time, i memberID) {
+func (cl *clients) markPolledRecordsProcessed(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.priorWork = m.totalsAt(now)
+	m.workBeforeCurrentPoll = m.processingTotalsAt(now)
 	if m.config.Processing.Failing != nil {
-		cl.settleFailedRecords(now, i)
+		cl.resolveFailedPolledRecords(now, i)
 	}
-	for k := range m.owned {
-		o := &m.owned[k]
+	for k := range m.ownedPartitions {
+		o := &m.ownedPartitions[k]
 		if o.processedOffset < o.polledOffset && o.processedOffset != positionUnknown {
 			o.processedOffset = o.polledOffset
 		}
@@ -340,23 +340,23 @@ func (cl *clients) settlePolledRecords(now sim.Time, i memberID) {
 		r := &m.polledRecords[k]
 		if at := m.processingStart.Add(r.finishDelay); at <= now {
 			if !m.isExactlyOnce() {
-				cl.recordProcessed(at, i, r)
-				cl.cluster.countProcessed(at, m.group, r)
-			} else if m.stillOwns(r) {
+				cl.logRecordProcessed(at, i, r)
+				cl.cluster.countProcessedRecord(at, m.groupIndex, r)
+			} else if m.stillOwnsPartitionOf(r) {
 				m.txnRecords = append(m.txnRecords, *r)
 			}
-		} else if at := m.ownedIndex[r.flatPartition]; at >= 0 {
-			m.owned[at].processedOffset = min(m.owned[at].processedOffset, r.offset)
+		} else if at := m.ownedIndexByPartition[r.groupPartitionIndex]; at >= 0 {
+			m.ownedPartitions[at].processedOffset = min(m.ownedPartitions[at].processedOffset, r.offset)
 		}
 	}
-	g := &cl.cluster.consumers.groups[m.group]
+	g := &cl.cluster.consumers.groups[m.groupIndex]
 	for k := range m.polledRecords {
 		r := &m.polledRecords[k]
-		if at := m.ownedIndex[r.flatPartition]; at >= 0 && g.owners[r.flatPartition] == i {
-			g.processedOffsets[r.flatPartition] = max(g.processedOffsets[r.flatPartition], m.owned[at].processedOffset)
+		if at := m.ownedIndexByPartition[r.groupPartitionIndex]; at >= 0 && g.ownerByPartition[r.groupPartitionIndex] == i {
+			g.processedOffsets[r.groupPartitionIndex] = max(g.processedOffsets[r.groupPartitionIndex], m.ownedPartitions[at].processedOffset)
 		}
 	}
 	m.polledRecords = m.polledRecords[:0]
-	m.processing = false
-	cl.recordPollEnd(now, i)
+	m.isProcessing = false
+	cl.logPollEnd(now, i)
 }

@@ -13,7 +13,7 @@ import (
 func (cl *clients) setPosition(m *memberState, o *ownedPartition, at kafka.Offset) {
 	o.fetchOffset, o.polledOffset, o.processedOffset = at, at, at
 	o.polledEpoch = replication.NoEpoch
-	cl.cluster.consumers.groups[m.group].processedOffsets[o.flatPartition] = at
+	cl.cluster.consumers.groups[m.groupIndex].processedOffsets[o.groupPartitionIndex] = at
 }
 
 // resetPosition applies auto.offset.reset to a partition. With by_duration, Java measures the
@@ -22,15 +22,15 @@ func (cl *clients) setPosition(m *memberState, o *ownedPartition, at kafka.Offse
 func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 	m := &cl.cluster.consumers.members[i]
 	c := &m.config.Config
-	o.fetchedEpoch, o.positionReason = replication.NoEpoch, eventlog.FromReset
+	o.fetchedEpoch, o.positionResetReason = replication.NoEpoch, eventlog.FromAutoOffsetReset
 	switch {
 	case c.ResetNone:
-		o.stopped = true
+		o.isConsumptionStopped = true
 		cl.warn("a member of group " + m.config.Name + " stopped: the log has no position for it, and auto.offset.reset is none")
 	case c.ResetDuration > 0 && m.isFranzGo():
-		o.fetchOffset, o.positionHint = positionLookback, int64(c.ResetDuration)
+		o.fetchOffset, o.positionHint = positionAtAgeBeforeNewest, int64(c.ResetDuration)
 	case c.ResetDuration > 0:
-		o.fetchOffset, o.positionHint = positionSince, int64(now.Add(-c.ResetDuration))
+		o.fetchOffset, o.positionHint = positionAtTimestamp, int64(now.Add(-c.ResetDuration))
 	case c.ResetEarliest:
 		o.fetchOffset = positionEarliest
 	default:
@@ -38,24 +38,24 @@ func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 	}
 }
 
-// onOffsetOutOfRange handles a position that is outside the leader's log. Java applies
-// auto.offset.reset, and so does franz-go if it has not consumed anything yet.
+// onOffsetOutOfRange handles a consumer position that is outside the leader's log. Java applies
+// auto.offset.reset. franz-go applies it only if it has not consumed anything yet.
 //
 // Otherwise, if retention deleted the position, franz-go resumes at the start of the log, because
-// all remaining records are new to it. If the position is past the end, the log has lost an unknown
-// set of records, and franz-go rewinds to one minute before the last record it read, unless
-// auto.offset.reset is set (source.go, consumer.go listOffsetsForBrokerLoad, RewindOffset).
+// it has not read any of the remaining records. If the position is past the end, the log has lost
+// an unknown set of records. franz-go then rewinds to one minute before the last record it read,
+// unless auto.offset.reset is set (source.go, consumer.go listOffsetsForBrokerLoad, RewindOffset).
 func (cl *clients) onOffsetOutOfRange(now sim.Time, i memberID, o *ownedPartition, p *partitionData) {
 	m := &cl.cluster.consumers.members[i]
 	c := &m.config.Config
 	cl.resetPosition(now, i, o)
 	switch {
 	case !m.isFranzGo() || c.ResetNone || o.polledEpoch == replication.NoEpoch:
-	case p.from < p.hw: // here hw holds the log start offset
-		o.fetchOffset, o.positionReason = positionEarliest, eventlog.FromLogStart
+	case p.fromOffset < p.highWatermark: // in an out-of-range response, the hw field holds the log start offset
+		o.fetchOffset, o.positionResetReason = positionEarliest, eventlog.FromLogStart
 	case c.ResetRewind > 0:
-		o.fetchOffset, o.positionHint = positionSince, int64(cl.cluster.records[o.lastPolledRecord].createdAt.Add(-c.ResetRewind))
-		o.positionReason = eventlog.FromRewind
+		o.fetchOffset, o.positionHint = positionAtTimestamp, int64(cl.cluster.records[o.lastPolledRecord].createdAt.Add(-c.ResetRewind))
+		o.positionResetReason = eventlog.FromOneMinuteRewind
 	}
 }
 
@@ -69,8 +69,8 @@ func (cl *clients) onLogTruncated(now sim.Time, i memberID, o *ownedPartition, p
 		return
 	}
 	o.fetchedEpoch = replication.NoEpoch
-	cl.setPosition(m, o, p.from)
-	cl.recordPosition(i, o, p.from, eventlog.FromTruncation)
+	cl.setPosition(m, o, p.fromOffset)
+	cl.logConsumerPosition(i, o, p.fromOffset, eventlog.FromTruncationOffset)
 }
 
 // onPositionResolved applies the offset that a leader found for a position reset. If no record is
@@ -79,20 +79,20 @@ func (cl *clients) onLogTruncated(now sim.Time, i memberID, o *ownedPartition, p
 // moves the position forward.
 func (cl *clients) onPositionResolved(now sim.Time, i memberID, o *ownedPartition, p *partitionData) {
 	m := &cl.cluster.consumers.members[i]
-	at := p.from
+	at := p.fromOffset
 	if at < 0 && !m.isFranzGo() {
 		cl.delayFetch(now, m, o, m.config.Config.RequestTimeout)
 		o.positionHint = int64(o.retryAt.Add(-m.config.Config.ResetDuration))
 		return
 	}
 	if at < 0 {
-		at = p.hw
+		at = p.highWatermark
 	}
-	if o.positionReason == eventlog.FromRewind {
+	if o.positionResetReason == eventlog.FromOneMinuteRewind {
 		at = min(at, o.polledOffset)
 	}
 	cl.setPosition(m, o, at)
-	cl.recordPosition(i, o, at, o.positionReason)
+	cl.logConsumerPosition(i, o, at, o.positionResetReason)
 }
 
 // retryPositionLookup delays a partition whose position the broker could not resolve. Java waits
@@ -101,7 +101,7 @@ func (cl *clients) retryPositionLookup(now sim.Time, i memberID, o *ownedPartiti
 	m := &cl.cluster.consumers.members[i]
 	wait := m.config.Config.RetryBackoff
 	if m.isFranzGo() {
-		wait = kgoReloadWait
+		wait = kgoOffsetLookupRetryDelay
 	}
 	cl.delayFetch(now, m, o, wait)
 }

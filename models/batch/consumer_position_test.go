@@ -30,17 +30,18 @@ func TestOffsetResetWhenPositionIsBeyondLogEnd(t *testing.T) {
 		checked := false
 		s.runWithHook(0, func(w *world, e *sim.Event) {
 			m := &w.cluster.consumers.members[0]
-			if checked || e.At < simTime(70*time.Second) || len(m.owned) == 0 || m.owned[0].polledOffset <= 0 {
+			if checked || e.At < simTime(70*time.Second) || len(m.ownedPartitions) == 0 || m.ownedPartitions[0].polledOffset <= 0 {
 				return
 			}
 			checked = true
-			o, processed := m.owned[0], w.cluster.consumers.groups[0].processedOffsets[0]
-			w.clients.onOffsetOutOfRange(e.At, 0, &o, &partitionData{from: o.polledOffset, to: o.polledOffset + 1})
-			p := partitionData{partition: o.partition, from: o.fetchOffset, position: o.positionHint, leaderEpoch: m.leaderEpochs[0], lastEpoch: replication.NoEpoch}
+			o, processed := m.ownedPartitions[0], w.cluster.consumers.groups[0].processedOffsets[0]
+			w.clients.onOffsetOutOfRange(e.At, 0, &o, &partitionData{fromOffset: o.polledOffset, toOffset: o.polledOffset + 1})
+			p := partitionData{partition: o.partition, fromOffset: o.fetchOffset, logPosition: o.positionHint, leaderEpoch: m.leaderEpochs[0], lastFetchedEpoch: replication.NoEpoch}
 			w.servers.checkConsumerFetchPartition(&p, 0, &m.config.Config)
 			w.clients.onPositionResolved(e.At, 0, &o, &p)
 			w.cluster.consumers.groups[0].processedOffsets[0] = processed
-			// The tolerance covers the arrival interval, the linger time and the batch's transit.
+			// The tolerance covers the interval between records, the linger time and the batch's
+			// time on the network.
 			assertBetween(t, "{"+config+"}: goes on with the record of second", float64(o.fetchOffset)/100, want.Seconds()-0.1, want.Seconds()+0.1)
 		})
 		if !checked {
@@ -62,7 +63,7 @@ func TestResetByDurationOnEmptyLog(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(eventLog.PositionChanges) != 1 || eventLog.PositionChanges[0].Source != eventlog.FromDuration {
+		if len(eventLog.PositionChanges) != 1 || eventLog.PositionChanges[0].Source != eventlog.FromResetByDuration {
 			t.Fatalf("%s: positions %v", client, eventLog.PositionChanges)
 		}
 		p, want := &eventLog.PositionChanges[0], 0.0

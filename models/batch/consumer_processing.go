@@ -15,26 +15,26 @@ import (
 // A polledRecord is a record that poll has returned to the application. Its startDelay and
 // finishDelay are measured from the time at which processing of the poll began.
 type polledRecord struct {
-	record        recordID
-	flatPartition groupPartitionID
-	offset        kafka.Offset
-	batch         batchID
-	result        attemptResult
-	assignmentID  int64         // identifies the partition assignment under which the record was polled
-	baseDuration  time.Duration // processing time without any slowdown
-	startDelay    time.Duration
-	finishDelay   time.Duration
+	record              recordID
+	groupPartitionIndex groupPartitionID
+	offset              kafka.Offset
+	batch               batchID
+	result              attemptResult
+	assignmentID        int64         // identifies the partition assignment under which the record was polled
+	baseProcessingTime  time.Duration // processing time without any slowdown
+	startDelay          time.Duration
+	finishDelay         time.Duration
 }
 
-// A downstream is the external dependency that a consumer's application waits for while it
-// processes a record. Each active fault multiplies the processing time by a factor.
-type downstream struct{ slowdownFactors []float64 }
+// A downstreamDependency is the external system that a consumer's application waits for while it
+// processes a record. Each active slowdown fault multiplies the processing time by a factor.
+type downstreamDependency struct{ slowdownFactors []float64 }
 
-func (d *downstream) addSlowdown(factor float64) {
+func (d *downstreamDependency) addSlowdown(factor float64) {
 	d.slowdownFactors = append(d.slowdownFactors, factor)
 }
 
-func (d *downstream) removeSlowdown(factor float64) {
+func (d *downstreamDependency) removeSlowdown(factor float64) {
 	if i := slices.Index(d.slowdownFactors, factor); i >= 0 {
 		d.slowdownFactors = slices.Delete(d.slowdownFactors, i, i+1)
 	}
@@ -44,7 +44,7 @@ func (d *downstream) removeSlowdown(factor float64) {
 const maxProcessingTime = 100 * 365 * 24 * time.Hour
 
 // slowedDuration returns how long the given work takes under the currently active slowdowns.
-func (d *downstream) slowedDuration(work time.Duration) time.Duration {
+func (d *downstreamDependency) slowedDuration(work time.Duration) time.Duration {
 	if len(d.slowdownFactors) == 0 {
 		return work
 	}
@@ -55,12 +55,12 @@ func (d *downstream) slowedDuration(work time.Duration) time.Duration {
 	return time.Duration(min(float64(work)*slow, float64(maxProcessingTime)))
 }
 
-// workerThreads holds, for each thread of an application, the time at which it becomes free,
+// threadFreeTimes holds, for each thread of an application, the time at which it becomes free,
 // measured from the start of a poll's processing.
-type workerThreads []time.Duration
+type threadFreeTimes []time.Duration
 
 // reset returns n idle threads, or at least one, reusing the receiver's memory.
-func (c workerThreads) reset(n int) workerThreads {
+func (c threadFreeTimes) reset(n int) threadFreeTimes {
 	c = c[:0]
 	for range max(1, n) {
 		c = append(c, 0)
@@ -68,8 +68,8 @@ func (c workerThreads) reset(n int) workerThreads {
 	return c
 }
 
-// firstFree returns the index of the thread that becomes free first. The lowest index wins a tie.
-func (c workerThreads) firstFree() int {
+// firstFreeThread returns the index of the thread that becomes free first. The lowest index wins a tie.
+func (c threadFreeTimes) firstFreeThread() int {
 	first := 0
 	for t := range c {
 		if c[t] < c[first] {
@@ -79,12 +79,12 @@ func (c workerThreads) firstFree() int {
 	return first
 }
 
-// schedule assigns each record, in order, to the thread that becomes free first.
-func (c workerThreads) schedule(records []polledRecord, d *downstream) {
+// assignRecordsToThreads assigns each record, in order, to the thread that becomes free first.
+func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downstreamDependency) {
 	for k := range records {
-		r, t := &records[k], c.firstFree()
+		r, t := &records[k], c.firstFreeThread()
 		r.startDelay = c[t]
-		r.finishDelay = min(r.startDelay+d.slowedDuration(r.baseDuration), maxProcessingTime)
+		r.finishDelay = min(r.startDelay+d.slowedDuration(r.baseProcessingTime), maxProcessingTime)
 		c[t] = r.finishDelay
 	}
 }
@@ -92,11 +92,11 @@ func (c workerThreads) schedule(records []polledRecord, d *downstream) {
 // drawProcessingTime returns a random processing time for one record.
 func drawProcessingTime(s *rng.Stream, p *scenario.Processing) time.Duration {
 	switch p.Distribution {
-	case scenario.ExponentialTime:
+	case scenario.ExponentialDistribution:
 		return s.ExpDuration(p.Time)
-	case scenario.LognormalTime:
+	case scenario.LognormalDistribution:
 		return drawLognormal(s, p.Time, p.P99)
-	case scenario.FixedTime:
+	case scenario.FixedDistribution:
 	}
 	return p.Time
 }
@@ -107,9 +107,9 @@ func drawLognormal(s *rng.Stream, mean, p99 time.Duration) time.Duration {
 	return time.Duration(float64(mean) * math.Exp(sigma*s.Norm()-sigma*sigma/2))
 }
 
-// pollCost returns the time that the client library itself spends on the current poll.
-func (m *memberState) pollCost() time.Duration {
-	cost := host.ClientCostOf(m.config.Client)
+// clientTimeForPoll returns the time that the client library itself spends on the current poll.
+func (m *memberState) clientTimeForPoll() time.Duration {
+	cost := host.ClientCPUCostOf(m.config.Client)
 	return cost.PerFetch + time.Duration(len(m.polledRecords))*cost.PerConsumedRecord
 }
 
@@ -118,18 +118,18 @@ func (cl *clients) startProcessing(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	p := &m.config.Processing
 	for k := range m.polledRecords {
-		m.polledRecords[k].baseDuration = drawProcessingTime(&m.processingRandom, p)
+		m.polledRecords[k].baseProcessingTime = drawProcessingTime(&m.processingRandom, p)
 	}
 	if p.Failing != nil {
 		cl.decideAttemptResults(now, i)
 	}
-	m.processingStart = now.Add(m.pollCost())
+	m.processingStart = now.Add(m.clientTimeForPoll())
 	if len(p.Calls) > 0 && len(m.polledRecords) > 0 {
 		cl.startServiceCalls(i)
 		return
 	}
 	cl.threads = cl.threads.reset(p.Threads)
-	cl.threads.schedule(m.polledRecords, &m.downstream)
+	cl.threads.assignRecordsToThreads(m.polledRecords, &m.downstream)
 	cl.schedulePollDone(now, m)
 }
 
@@ -143,12 +143,13 @@ func (cl *clients) schedulePollDone(now sim.Time, m *memberState) {
 	cl.engine.Schedule(max(now, m.processingStart.Add(end)), evPollDone, m.node, m.pollGeneration)
 }
 
-// rescheduleProcessing recomputes the rest of a poll's processing after the downstream has changed,
-// or after the process was paused from pausedAt until now. A record that had already started keeps
-// its duration, because the downstream continued to work in the meantime.
+// rescheduleProcessing recomputes the finish times of a poll's remaining records. It is called
+// after the downstream dependency changes speed, or after the process was paused from pausedAt
+// until now. A record that had already started keeps its duration, because the dependency continued
+// to work in the meantime.
 func (cl *clients) rescheduleProcessing(pausedAt, now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if !m.processing || m.processingStart == sim.Never || len(m.config.Processing.Calls) > 0 {
+	if !m.isProcessing || m.processingStart == sim.Never || len(m.config.Processing.Calls) > 0 {
 		return
 	}
 	from, resumeDelay := pausedAt.Sub(m.processingStart), now.Sub(m.processingStart)
@@ -159,18 +160,18 @@ func (cl *clients) rescheduleProcessing(pausedAt, now sim.Time, i memberID) {
 		if r.finishDelay > from {
 			r.finishDelay = max(r.finishDelay, resumeDelay)
 		}
-		threads[threads.firstFree()] = r.finishDelay
+		threads[threads.firstFreeThread()] = r.finishDelay
 	}
 	for t := range threads {
 		threads[t] = max(threads[t], resumeDelay)
 	}
-	threads.schedule(m.polledRecords[begun:], &m.downstream)
+	threads.assignRecordsToThreads(m.polledRecords[begun:], &m.downstream)
 	cl.threads = threads
 	cl.schedulePollDone(now, m)
 }
 
-// changeDownstream starts or ends a slowdown of a consumer's downstream dependency.
-func (cl *clients) changeDownstream(now sim.Time, i memberID, change func(d *downstream)) {
+// updateDownstreamSlowdown starts or ends a slowdown of a consumer's downstream dependency.
+func (cl *clients) updateDownstreamSlowdown(now sim.Time, i memberID, change func(d *downstreamDependency)) {
 	m := &cl.cluster.consumers.members[i]
 	change(&m.downstream)
 	if !cl.net.processes[m.node].paused { // a paused consumer is rescheduled when it resumes

@@ -8,15 +8,15 @@ import (
 // A retrySleep is a consumer thread's sleep before it retries a failed record (scenarios.Backoff).
 // The thread does not poll in the meantime, so the sleep counts against max.poll.interval.ms.
 type retrySleep struct {
-	until            sim.Time
-	pollGeneration   int64 // the sleep is void once the consumer's pollGeneration differs, as after a crash
+	endsAt           sim.Time
+	pollGeneration   int64 // the sleep is cancelled if the consumer's pollGeneration no longer matches, as after a crash
 	asleep           bool
 	remainingRecords []polledRecord // with SleepInProcessing, the polled records to process after the sleep
 }
 
 // needsBackoff reports whether the consumer has to sleep before its next poll.
 func (m *memberState) needsBackoff(now sim.Time) bool {
-	return now < m.backoff.until && m.backoff.pollGeneration == m.pollGeneration
+	return now < m.backoff.endsAt && m.backoff.pollGeneration == m.pollGeneration
 }
 
 // isSleeping reports whether the consumer's thread is sleeping before a retry.
@@ -27,11 +27,11 @@ func (m *memberState) isSleeping() bool {
 // setRetryBackoff sets the backoff that follows a poll in which a record has failed.
 func (cl *clients) setRetryBackoff(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.backoff = retrySleep{until: now, pollGeneration: m.pollGeneration, remainingRecords: m.backoff.remainingRecords[:0]}
+	m.backoff = retrySleep{endsAt: now, pollGeneration: m.pollGeneration, remainingRecords: m.backoff.remainingRecords[:0]}
 	for k := range m.polledRecords {
 		r := &m.polledRecords[k]
 		if r.result == attemptRetryInPlace {
-			m.backoff.until = max(m.backoff.until, cl.nextAttemptAt(now, m, r))
+			m.backoff.endsAt = max(m.backoff.endsAt, cl.nextAttemptAt(now, m, r))
 		}
 		if r.result.blocksPartition() && m.config.Processing.Failing.Backoff == scenario.SleepInProcessing {
 			m.backoff.remainingRecords = append(m.backoff.remainingRecords, *r)
@@ -39,24 +39,25 @@ func (cl *clients) setRetryBackoff(now sim.Time, i memberID) {
 	}
 }
 
-// sleep keeps the consumer busy, without any records, until its backoff ends.
-func (m *memberState) sleep(engine *sim.Engine) {
+// startBackoffSleep blocks the consumer's thread until its retry backoff ends. The consumer neither
+// polls nor processes records in the meantime.
+func (m *memberState) startBackoffSleep(engine *sim.Engine) {
 	m.pollGeneration++
 	m.backoff.pollGeneration, m.backoff.asleep = m.pollGeneration, true
-	m.processing, m.processingStart = true, sim.Never
-	engine.Schedule(m.backoff.until, evPollDone, m.node, m.pollGeneration)
+	m.isProcessing, m.processingStart = true, sim.Never
+	engine.Schedule(m.backoff.endsAt, evPollDone, m.node, m.pollGeneration)
 }
 
-// wake ends the consumer's backoff and reports whether records of the current poll remain to be
+// endBackoffSleep ends the consumer's backoff and reports whether records of the current poll remain to be
 // processed.
-func (m *memberState) wake() bool {
+func (m *memberState) endBackoffSleep() bool {
 	m.backoff.asleep = false
 	for k := range m.backoff.remainingRecords {
-		if r := &m.backoff.remainingRecords[k]; m.stillOwns(r) {
+		if r := &m.backoff.remainingRecords[k]; m.stillOwnsPartitionOf(r) {
 			m.polledRecords = append(m.polledRecords, *r)
 		}
 	}
 	m.backoff.remainingRecords = m.backoff.remainingRecords[:0]
-	m.processing = len(m.polledRecords) > 0
-	return m.processing
+	m.isProcessing = len(m.polledRecords) > 0
+	return m.isProcessing
 }

@@ -10,18 +10,19 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// resetServices creates the services that surround Kafka for a new replication.
+// resetServices creates the simulated application services, which publish to Kafka or are called by
+// consumers, for a new simulation run.
 func (cl *clients) resetServices() {
 	spec := cl.topology.spec
 	if len(spec.Services) == 0 {
 		return
 	}
-	calledServices, givesUp := make([][]int, len(spec.Groups)), make([]bool, len(spec.Groups))
+	calledServices, stopsRetrying := make([][]int, len(spec.Groups)), make([]bool, len(spec.Groups))
 	for g := range spec.Groups {
-		calledServices[g], givesUp[g] = spec.Groups[g].Processing.Calls, !spec.Groups[g].Processing.Failing.RetriesCallsForever()
+		calledServices[g], stopsRetrying[g] = spec.Groups[g].Processing.Calls, !spec.Groups[g].Processing.Failing.RetriesCallsForever()
 	}
 	for i := range spec.Services {
-		p := publisher{waitsForAck: spec.Services[i].Acknowledged}
+		p := servicePublisher{waitsForAck: spec.Services[i].Acknowledged}
 		if by := spec.Services[i].Publishes; by != nil {
 			p.firstProducer = producerID(slices.IndexFunc(cl.topology.producers, func(x producerInfo) bool { return x.specIndex == *by }))
 		}
@@ -31,8 +32,8 @@ func (cl *clients) resetServices() {
 		cl.callerRecordSizes = append(cl.callerRecordSizes, recordSizeSampler{workload.NewSizeSampler(spec.Requests[i].RecordSize), rng.New(cl.seed, "requests/"+spec.Requests[i].Name, "sizes")})
 	}
 	cl.services = services.New(services.Options{
-		Services: spec.Services, Requests: spec.Requests, Curves: cl.prepared.requestRates, ConsumerCalls: calledServices, ConsumerGivesUp: givesUp, Seed: cl.seed, Environment: cl,
-		Engine: &cl.engine, EventKind: evService, Start: sim.Time(prologueDuration), WarmupEnd: cl.cluster.metrics.warmupEnd, End: cl.loadEnd,
+		Services: spec.Services, Requests: spec.Requests, RequestRateCurves: cl.prepared.requestRates, ServicesCalledByGroup: calledServices, SkipsRetriesByGroup: stopsRetrying, Seed: cl.seed, Environment: cl,
+		Engine: &cl.engine, EventKind: evServiceEvent, Start: sim.Time(prologueDuration), WarmupEnd: cl.cluster.metrics.warmupEnd, End: cl.loadEndTime,
 	})
 }
 
@@ -41,27 +42,28 @@ func (cl *clients) resetServices() {
 func (cl *clients) startServiceCalls(i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	m.pollGeneration++
-	m.callLimit = 0
-	for ; m.callLimit < len(m.polledRecords) && m.polledRecords[m.callLimit].result != attemptPostponed; m.callLimit++ {
-		m.polledRecords[m.callLimit].startDelay, m.polledRecords[m.callLimit].finishDelay = maxProcessingTime, maxProcessingTime
+	m.firstPostponedRecordIndex = 0
+	for ; m.firstPostponedRecordIndex < len(m.polledRecords) && m.polledRecords[m.firstPostponedRecordIndex].result != attemptPostponed; m.firstPostponedRecordIndex++ {
+		m.polledRecords[m.firstPostponedRecordIndex].startDelay, m.polledRecords[m.firstPostponedRecordIndex].finishDelay = maxProcessingTime, maxProcessingTime
 	}
-	m.nextCallIndex, m.unfinishedCalls = 0, m.callLimit
-	for range min(max(1, m.config.Processing.Threads), m.callLimit) {
-		cl.callNextService(m.processingStart, i)
+	m.nextServiceCallIndex, m.unfinishedServiceCalls = 0, m.firstPostponedRecordIndex
+	for range min(max(1, m.config.Processing.Threads), m.firstPostponedRecordIndex) {
+		cl.startNextRecordServiceCalls(m.processingStart, i)
 	}
 }
 
-// callNextService starts the next polled record on a free thread, which does its own processing and
-// then calls the services.
-func (cl *clients) callNextService(now sim.Time, i memberID) {
+// startNextRecordServiceCalls starts the next polled record on a free thread. The thread processes
+// the record and then calls the downstream services.
+func (cl *clients) startNextRecordServiceCalls(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	r := &m.polledRecords[m.nextCallIndex]
+	r := &m.polledRecords[m.nextServiceCallIndex]
 	r.startDelay = now.Sub(m.processingStart)
-	cl.services.CallFromConsumer(now.Add(m.downstream.slowedDuration(r.baseDuration)), m.group, int32(i), m.pollGeneration<<32|int64(m.nextCallIndex))
-	m.nextCallIndex++
+	cl.services.CallFromConsumer(now.Add(m.downstream.slowedDuration(r.baseProcessingTime)), m.groupIndex, int32(i), m.pollGeneration<<32|int64(m.nextServiceCallIndex))
+	m.nextServiceCallIndex++
 }
 
-// failedCallFlag is the bit that is set in a record's tag when one of its service calls has failed.
+// failedCallFlag is set in the int64 tag that identifies a record's service calls if one of the
+// calls has failed.
 const failedCallFlag = 1 << 31
 
 // OnResponse handles the completion of a record's service calls: either the last response or the
@@ -80,21 +82,21 @@ func (cl *clients) OnResponse(now sim.Time, member int32, tag int64, ok bool) {
 
 func (cl *clients) onServiceResponse(now sim.Time, i memberID, tag int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || !m.processing || m.pollGeneration != tag>>32 {
+	if m.down || !m.isProcessing || m.pollGeneration != tag>>32 {
 		return
 	}
 	r := &m.polledRecords[tag&(failedCallFlag-1)]
 	if tag&failedCallFlag != 0 {
 		if retryAt := cl.onServiceCallFailed(now, i, r); retryAt != sim.Never {
-			cl.services.CallFromConsumer(max(retryAt, now.Add(scenario.DefaultCallBackoff)).Add(m.downstream.slowedDuration(r.baseDuration)), m.group, int32(i), tag&^failedCallFlag)
+			cl.services.CallFromConsumer(max(retryAt, now.Add(scenario.DefaultServiceCallBackoff)).Add(m.downstream.slowedDuration(r.baseProcessingTime)), m.groupIndex, int32(i), tag&^failedCallFlag)
 			return
 		}
 	}
 	r.finishDelay = now.Sub(m.processingStart)
-	if m.nextCallIndex < m.callLimit {
-		cl.callNextService(now, i)
+	if m.nextServiceCallIndex < m.firstPostponedRecordIndex {
+		cl.startNextRecordServiceCalls(now, i)
 	}
-	if m.unfinishedCalls--; m.unfinishedCalls == 0 {
+	if m.unfinishedServiceCalls--; m.unfinishedServiceCalls == 0 {
 		cl.schedulePollDone(now, m)
 	}
 }

@@ -8,32 +8,32 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// kgoReloadWait is how long franz-go waits before it retries a partition whose position could not
-// be validated or listed, whatever the error (consumer.go listOrEpoch).
-const kgoReloadWait = time.Second
+// kgoOffsetLookupRetryDelay is how long franz-go waits before it retries a failed ListOffsets or
+// OffsetForLeaderEpoch request for a partition, whatever the error (consumer.go listOrEpoch).
+const kgoOffsetLookupRetryDelay = time.Second
 
-// A validationState is the progress of a franz-go consumer's check that a new leader's log still
-// contains what it has consumed (OffsetForLeaderEpoch, KIP-320). The partition is not fetched until
-// the check succeeds.
-type validationState uint8
+// A positionValidationState is the progress of a franz-go consumer's check that a new leader's log
+// still contains the records already consumed (OffsetForLeaderEpoch, KIP-320). The partition is not
+// fetched until the check succeeds.
+type positionValidationState uint8
 
 const (
-	validated validationState = iota
+	positionValidated positionValidationState = iota
 	validationDue
 	validationInFlight // the OffsetForLeaderEpoch request is in flight
 	validationBackoff  // the request failed and will be retried
 )
 
-// moveCursor updates a franz-go consumer's leader and epoch for a partition, and reports whether
+// updateKgoPartitionLeader updates a franz-go consumer's leader and epoch for a partition, and reports whether
 // the change restarts its consumer session (topics_and_partitions.go migrateCursorTo).
-func (m *memberState) moveCursor(flat int32, leader nodeID, epoch kafka.LeaderEpoch) bool {
-	known := m.leaders[flat] >= 0
-	if known && m.leaders[flat] == leader && m.leaderEpochs[flat] == epoch {
+func (m *memberState) updateKgoPartitionLeader(groupPartition int32, leader nodeID, epoch kafka.LeaderEpoch) bool {
+	known := m.leaderByPartition[groupPartition] >= 0
+	if known && m.leaderByPartition[groupPartition] == leader && m.leaderEpochs[groupPartition] == epoch {
 		return false
 	}
-	m.leaders[flat], m.leaderEpochs[flat] = leader, epoch
-	if at := m.ownedIndex[flat]; known && at >= 0 {
-		m.owned[at].requireValidation()
+	m.leaderByPartition[groupPartition], m.leaderEpochs[groupPartition] = leader, epoch
+	if at := m.ownedIndexByPartition[groupPartition]; known && at >= 0 {
+		m.ownedPartitions[at].requireValidation()
 	}
 	return known
 }
@@ -47,80 +47,80 @@ func (o *ownedPartition) requireValidation() {
 	}
 }
 
-// restartSession restarts a franz-go consumer session, which happens whenever any partition changes
+// restartKgoConsumerSession restarts a franz-go consumer session, which happens whenever any partition changes
 // leader (consumer.go stopSession, startNewSession). Fetches in flight are cancelled and their
 // connections closed, buffered data is dropped, and all backoffs end.
-func (cl *clients) restartSession(now sim.Time, i memberID) {
+func (cl *clients) restartKgoConsumerSession(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	for b := range m.fetchSources {
-		s := &m.fetchSources[b]
+	for b := range m.fetchStateByBroker {
+		s := &m.fetchStateByBroker[b]
 		if s.inFlight {
 			s.inFlight, s.requestID, s.conn.incarnation = false, 0, notConnected
 		}
 		s.retryAt = min(s.retryAt, now)
 	}
-	for _, c := range m.fetchBuffer[m.bufferHead:] {
-		cl.freeChunk(c)
+	for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
+		cl.releaseFetchedChunk(c)
 	}
-	m.fetchBuffer, m.bufferHead = m.fetchBuffer[:0], 0
-	for k := range m.owned {
-		o := &m.owned[k]
-		o.fetchingFrom, o.bufferedChunks, o.retryAt = -1, 0, min(o.retryAt, now)
+	m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:0], 0
+	for k := range m.ownedPartitions {
+		o := &m.ownedPartitions[k]
+		o.pendingFetchBroker, o.bufferedChunkCount, o.retryAt = -1, 0, min(o.retryAt, now)
 		if o.fetchOffset >= 0 {
 			o.fetchOffset, o.fetchedEpoch = o.polledOffset, o.polledEpoch
 		}
-		if o.validation != validated {
+		if o.validation != positionValidated {
 			o.validation = validationDue
 		}
 	}
 }
 
-// validatePositions starts the validations that are due. If its metadata is older than
-// metadata_min_age, franz-go refreshes it first and sends the validations when the response arrives
-// (consumer.go listOrEpoch).
+// validatePositions starts the OffsetForLeaderEpoch checks that are due for a consumer's
+// partitions. If the consumer's metadata is older than metadata_min_age, franz-go refreshes it
+// first and sends the checks when the response arrives (consumer.go listOrEpoch).
 func (cl *clients) validatePositions(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if now < m.metadata.lastResponseAt.Add(m.config.Config.MetadataMinAge) {
-		cl.sendValidations(now, i)
+		cl.sendPositionValidations(now, i)
 		return
 	}
-	for k := range m.owned {
-		if m.owned[k].validation == validationDue {
-			cl.refreshMetadata(now, i, refreshIfOld)
+	for k := range m.ownedPartitions {
+		if m.ownedPartitions[k].validation == validationDue {
+			cl.refreshMetadata(now, i, refreshMetadataIfOld)
 			return
 		}
 	}
 }
 
-// sendValidations sends one OffsetForLeaderEpoch request to each leader of a partition whose
+// sendPositionValidations sends one OffsetForLeaderEpoch request to each leader of a partition whose
 // validation is due.
-func (cl *clients) sendValidations(now sim.Time, i memberID) {
+func (cl *clients) sendPositionValidations(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	for b := range nodeID(cl.topology.brokerCount) {
 		id := noMessage
-		for k := range m.owned {
-			o := &m.owned[k]
-			if o.validation != validationDue || m.leaders[o.flatPartition] != b {
+		for k := range m.ownedPartitions {
+			o := &m.ownedPartitions[k]
+			if o.validation != validationDue || m.leaderByPartition[o.groupPartitionIndex] != b {
 				continue
 			}
 			if id == noMessage {
 				id = cl.net.newMessage(msgValidateOffset, m.node, b)
-				cl.net.lastTicket++
+				cl.net.lastRequestID++
 			}
-			o.validation, o.validationID = validationInFlight, cl.net.lastTicket
+			o.validation, o.validationID = validationInFlight, cl.net.lastRequestID
 			msg := &cl.net.messages[id]
-			msg.parts = append(msg.parts, partitionData{partition: o.partition, groupPartition: o.flatPartition, leaderEpoch: m.leaderEpochs[o.flatPartition]})
+			msg.partitions = append(msg.partitions, partitionData{partition: o.partition, groupPartition: o.groupPartitionIndex, leaderEpoch: m.leaderEpochs[o.groupPartitionIndex]})
 		}
 		if id == noMessage {
 			continue
 		}
 		msg := &cl.net.messages[id]
-		msg.requestNumber = cl.net.lastTicket
-		msg.bytes = 60 + 30*int64(len(msg.parts))
+		msg.requestNumber = cl.net.lastRequestID
+		msg.bytes = 60 + 30*int64(len(msg.partitions))
 		cl.net.attachToConnection(id, cl.kgoConnID(now, m, b))
-		to := cl.useKgoConn(now, m.node, b, &m.kgo.conns[b])
+		to := cl.getOrOpenKgoConn(now, m.node, b, &m.kgo.conns[b])
 		msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
-		cl.engine.Schedule(now.Add(to.requestTimeout), evValidationTimer, m.node, msg.requestNumber)
+		cl.engine.Schedule(now.Add(to.requestTimeout), evOffsetValidationTimer, m.node, msg.requestNumber)
 		cl.net.send(id, to.readyAt)
 	}
 }
@@ -130,65 +130,65 @@ func (cl *clients) sendValidations(now sim.Time, i memberID) {
 // model, a diverged log is reported by the following fetch.
 func (cl *clients) onValidationRequest(now sim.Time, id msgID) {
 	m := &cl.net.messages[id]
-	for k := range m.parts {
-		cl.servers.leaderForFetch(&m.parts[k], int(m.to))
+	for k := range m.partitions {
+		cl.servers.leaderForFetch(&m.partitions[k], int(m.to))
 	}
-	cl.net.reply(id, msgValidateOffsetReply, 60+30*int64(len(m.parts)), now)
+	cl.net.reply(id, msgValidateOffsetReply, 60+30*int64(len(m.partitions)), now)
 }
 
 // onValidationResponse handles an OffsetForLeaderEpoch response at a consumer.
 func (cl *clients) onValidationResponse(now sim.Time, id msgID) {
 	msg := &cl.net.messages[id]
-	i, ticket := cl.memberOf(msg.to), msg.requestNumber
+	i, requestID := cl.memberOf(msg.to), msg.requestNumber
 	m := &cl.cluster.consumers.members[i]
 	m.kgo.conns[msg.from].lastUsedAt = now
-	for k := range msg.parts {
-		at := m.ownedIndex[msg.parts[k].groupPartition]
-		if at < 0 || m.owned[at].validationID != ticket || m.owned[at].validation != validationInFlight {
+	for k := range msg.partitions {
+		at := m.ownedIndexByPartition[msg.partitions[k].groupPartition]
+		if at < 0 || m.ownedPartitions[at].validationID != requestID || m.ownedPartitions[at].validation != validationInFlight {
 			continue
 		}
-		if msg.parts[k].errorCode == fetchOK {
-			m.owned[at].validation = validated
+		if msg.partitions[k].errorCode == fetchOK {
+			m.ownedPartitions[at].validation = positionValidated
 		}
 	}
 	cl.net.freeMessage(id)
-	cl.backOffValidations(now, i, ticket)
+	cl.scheduleValidationRetry(now, i, requestID)
 	cl.maybeFetch(now, i)
 }
 
-// backOffValidations schedules a retry for the partitions that the given request failed to
+// scheduleValidationRetry schedules a retry for the partitions that the given request failed to
 // validate.
-func (cl *clients) backOffValidations(now sim.Time, i memberID, ticket int64) {
+func (cl *clients) scheduleValidationRetry(now sim.Time, i memberID, requestID int64) {
 	m := &cl.cluster.consumers.members[i]
 	failed := false
-	for k := range m.owned {
-		if o := &m.owned[k]; o.validationID == ticket && o.validation == validationInFlight {
+	for k := range m.ownedPartitions {
+		if o := &m.ownedPartitions[k]; o.validationID == requestID && o.validation == validationInFlight {
 			o.validation, failed = validationBackoff, true
 		}
 	}
 	if failed {
-		cl.engine.Schedule(now.Add(kgoReloadWait), evValidationTimer, m.node, ticket)
+		cl.engine.Schedule(now.Add(kgoOffsetLookupRetryDelay), evOffsetValidationTimer, m.node, requestID)
 	}
 }
 
 // onValidationTimer handles either the end of the backoff after a failed validation or the timeout
 // of a validation request.
-func (cl *clients) onValidationTimer(now sim.Time, i memberID, ticket int64) {
+func (cl *clients) onValidationTimer(now sim.Time, i memberID, requestID int64) {
 	m := &cl.cluster.consumers.members[i]
 	if m.down {
 		return
 	}
-	paused := false
-	for k := range m.owned {
-		if o := &m.owned[k]; o.validationID == ticket && o.validation == validationBackoff {
-			o.validation, paused = validationDue, true
+	wasBackingOff := false
+	for k := range m.ownedPartitions {
+		if o := &m.ownedPartitions[k]; o.validationID == requestID && o.validation == validationBackoff {
+			o.validation, wasBackingOff = validationDue, true
 		}
 	}
-	if paused {
+	if wasBackingOff {
 		cl.validatePositions(now, i)
 		return
 	}
-	cl.backOffValidations(now, i, ticket)
+	cl.scheduleValidationRetry(now, i, requestID)
 }
 
 // isFranzGo reports whether the consumer uses the franz-go client.

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Subtypes of msgControl, stored in message.subtype.
+// Subtypes of msgControllerRequest, stored in message.subtype.
 const (
 	controlRegister uint8 = iota + 1
 	controlHeartbeat
@@ -47,64 +47,65 @@ const (
 	maxConnectionSetupTimeout = 30 * time.Second // socket.connection.setup.timeout.max.ms
 )
 
-// A metadataBatch is one append to the metadata log. It consists of the changes in the range [low,
-// high).
+// A metadataBatch is one append to the metadata log. It consists of the changes with indexes in
+// [firstChangeIndex, endChangeIndex).
 type metadataBatch struct {
-	low, high        int
-	offset           int64
-	hasBrokerChanges bool // at least one change concerns a broker
+	firstChangeIndex, endChangeIndex int
+	offset                           int64
+	hasBrokerChanges                 bool // at least one change concerns a broker
 }
 
 // A controlPlane holds the controller quorum, the metadata log and the committed metadata image.
 type controlPlane struct {
-	stateMachine *controller.Controller
-	quorum       *controller.Quorum
-	active       nodeID // node of the active controller, or -1
-	term         int64
+	stateMachine     *controller.Controller
+	quorum           *controller.Quorum
+	activeController nodeID // node of the active controller, or -1
+	term             int64
 
-	log              []kafka.Change // all changes written, whether committed or not
-	committedCount   int            // number of committed changes in log
-	committedOffset  int64          // offset of the last committed metadata record
-	commitDelay      time.Duration  // time to sync and replicate a batch after the append linger
-	requestCPUTime   time.Duration  // CPU time of one request, summed over broker and controller
-	batches          []metadataBatch
-	lingerUntil      sim.Time // new records join the last batch until this time
-	committedBatches int      // number of committed metadata batches
-	deferredReplies  []deferredReply
-	image            []kafka.PartitionState // committed state of each partition
-	minISR           []int                  // committed min.insync.replicas of each topic
-	brokers          []brokerRegistration   // committed registration of each broker
+	metadataLog              []kafka.MetadataChange // all changes written, whether committed or not
+	committedChangeCount     int                    // number of committed changes in metadataLog
+	committedOffset          int64                  // offset of the last committed metadata record
+	commitDelay              time.Duration          // time to sync and replicate a batch after the append linger
+	requestCPUTime           time.Duration          // CPU time of one request, summed over broker and controller
+	batches                  []metadataBatch
+	lingerUntil              sim.Time // new records join the last batch until this time
+	committedBatchCount      int      // number of committed metadata batches
+	deferredReplies          []deferredReply
+	committedPartitionStates []kafka.PartitionState // committed state of each partition
+	minISR                   []int                  // committed min.insync.replicas of each topic
+	brokerRegistrations      []brokerRegistration   // committed registration of each broker
 }
 
 // A deferredReply is a controller response that is held until the preceding metadata records are
 // committed.
 type deferredReply struct {
-	message       msgID
-	requiredCount int // number of changes that must be committed first
+	message                  msgID
+	requiredCommittedChanges int // number of changes that must be committed first
 }
 
-// appendMetadata appends the controller's pending changes to the metadata log. They are committed
-// after the append linger and a sync by a majority of voters. If reply is a message, it is sent
-// once all changes so far are committed, even if it caused none itself (QuorumController,
-// deferredEventQueue). New records join a batch that is still lingering (BatchAccumulator).
-func (s *servers) appendMetadata(now sim.Time, reply msgID) {
+// appendToMetadataLog appends the controller's pending changes to the metadata log. They are
+// committed after the append linger time and an fsync by a majority of voters. New records join a
+// batch that is still lingering (BatchAccumulator). Unless reply is noMessage, the reply is sent
+// once all changes so far are committed, even if its request caused no change (QuorumController,
+// deferredEventQueue).
+func (s *servers) appendToMetadataLog(now sim.Time, reply msgID) {
 	c := &s.cluster.controlPlane
 	if len(s.pendingChanges) > 0 {
-		if now >= c.lingerUntil || c.committedBatches == len(c.batches) {
+		if now >= c.lingerUntil || c.committedBatchCount == len(c.batches) {
 			c.lingerUntil = now.Add(s.topology.cluster.Config.QuorumAppendLinger)
-			s.engine.Schedule(c.lingerUntil.Add(c.commitDelay), evMetadataCommit, max(c.active, 0), int64(len(c.batches)))
-			c.batches = append(c.batches, metadataBatch{low: len(c.log)})
+			s.engine.Schedule(c.lingerUntil.Add(c.commitDelay), evMetadataCommit, max(c.activeController, 0), int64(len(c.batches)))
+			c.batches = append(c.batches, metadataBatch{firstChangeIndex: len(c.metadataLog)})
 		}
 		f := &c.batches[len(c.batches)-1]
 		f.hasBrokerChanges = f.hasBrokerChanges || slices.ContainsFunc(s.pendingChanges, isBrokerChange)
-		c.log = append(c.log, s.pendingChanges...)
+		c.metadataLog = append(c.metadataLog, s.pendingChanges...)
 		s.pendingChanges = s.pendingChanges[:0]
-		f.high, f.offset = len(c.log), c.stateMachine.MetadataOffset()
+		f.endChangeIndex, f.offset = len(c.metadataLog), c.stateMachine.MetadataOffset()
 	}
 	switch {
 	case reply == noMessage:
-	case c.committedCount < len(c.log):
-		c.deferredReplies = append(c.deferredReplies, deferredReply{reply, len(c.log)})
+	case c.committedChangeCount < len(c.metadataLog):
+		c.deferredReplies = append(c.deferredReplies, deferredReply{reply, len(c.metadataLog)})
 	default:
 		s.sendControlReply(now, reply)
 	}
@@ -116,10 +117,10 @@ func (s *servers) appendMetadata(now sim.Time, reply msgID) {
 // commits in order and independent of each other.
 func (s *servers) drawCommitDelay(voters []kafka.BrokerID) time.Duration {
 	latency := s.topology.cluster.Brokers[0].Hardware.Fsync
-	delay := s.quorumStream.LognormalDuration(latency.Median, latency.P99)
+	delay := s.quorumRNG.LognormalDuration(latency.Median, latency.P99)
 	if len(voters) > 1 {
 		a, b := nodeID(voters[0]), nodeID(voters[1])
-		delay += s.net.drawOneWayDelay(a, b, int32(a)) + s.quorumStream.LognormalDuration(latency.Median, latency.P99) + s.net.drawOneWayDelay(b, a, int32(a))
+		delay += s.net.drawOneWayDelay(a, b, int32(a)) + s.quorumRNG.LognormalDuration(latency.Median, latency.P99) + s.net.drawOneWayDelay(b, a, int32(a))
 	}
 	return delay
 }
@@ -129,13 +130,13 @@ func (s *servers) drawCommitDelay(voters []kafka.BrokerID) time.Duration {
 func (s *servers) onMetadataCommit(now sim.Time, batchIndex int64) {
 	c := &s.cluster.controlPlane
 	f := c.batches[batchIndex]
-	if f.high <= c.committedCount || c.active < 0 {
-		return // already committed, or left to the next active controller
+	if f.endChangeIndex <= c.committedChangeCount || c.activeController < 0 {
+		return // the batch is already committed, or the next active controller will commit it
 	}
 	s.commitBatchesThrough(now, int(batchIndex))
 	kept := c.deferredReplies[:0]
 	for _, r := range c.deferredReplies {
-		if r.requiredCount <= c.committedCount {
+		if r.requiredCommittedChanges <= c.committedChangeCount {
 			s.sendControlReply(now, r.message)
 		} else {
 			kept = append(kept, r)
@@ -147,26 +148,26 @@ func (s *servers) onMetadataCommit(now sim.Time, batchIndex int64) {
 // commitBatchesThrough commits and publishes all metadata batches up to and including batchIndex.
 func (s *servers) commitBatchesThrough(now sim.Time, batchIndex int) {
 	c := &s.cluster.controlPlane
-	for ; c.committedBatches <= batchIndex; c.committedBatches++ {
-		f := &c.batches[c.committedBatches]
-		for i := f.low; i < f.high; i++ {
-			s.commitChange(now, &c.log[i])
+	for ; c.committedBatchCount <= batchIndex; c.committedBatchCount++ {
+		f := &c.batches[c.committedBatchCount]
+		for i := f.firstChangeIndex; i < f.endChangeIndex; i++ {
+			s.commitMetadataChange(now, &c.metadataLog[i])
 		}
-		c.committedCount = f.high
+		c.committedChangeCount = f.endChangeIndex
 		c.committedOffset = f.offset
 		for b := range s.net.brokers {
-			s.publishMetadata(now, nodeID(b), c.committedBatches)
+			s.publishMetadata(now, nodeID(b), c.committedBatchCount)
 		}
 	}
 }
 
-// commitChange applies one metadata record to the committed image.
-func (s *servers) commitChange(now sim.Time, change *kafka.Change) {
+// commitMetadataChange applies one metadata record to the committed image.
+func (s *servers) commitMetadataChange(now sim.Time, change *kafka.MetadataChange) {
 	c := &s.cluster.controlPlane
 	switch change.Kind {
 	case kafka.PartitionChanged:
-		before := c.image[change.Partition]
-		c.image[change.Partition] = change.State
+		before := c.committedPartitionStates[change.Partition]
+		c.committedPartitionStates[change.Partition] = change.State
 		s.cluster.trackPartitionChange(now, change, &before)
 	case kafka.MinISRChanged:
 		topic := s.topology.partitions[change.Partition].topic
@@ -175,13 +176,13 @@ func (s *servers) commitChange(now sim.Time, change *kafka.Change) {
 			s.cluster.updateAvailability(now, change.Partition+kafka.PartitionID(p))
 		}
 	case kafka.BrokerRegistered, kafka.BrokerFenced, kafka.BrokerUnfenced, kafka.BrokerInControlledShutdown:
-		applyBrokerChange(&c.brokers[change.Broker-1], change)
-		s.recordMetadataChange(now, change, nil)
+		applyBrokerChange(&c.brokerRegistrations[change.Broker-1], change)
+		s.logMetadataChange(now, change, nil)
 	}
 }
 
 // applyBrokerChange applies a broker's metadata record to a view of its registration.
-func applyBrokerChange(peer *brokerRegistration, change *kafka.Change) {
+func applyBrokerChange(peer *brokerRegistration, change *kafka.MetadataChange) {
 	switch change.Kind {
 	case kafka.BrokerRegistered:
 		*peer = brokerRegistration{epoch: change.Epoch, fenced: true}
@@ -197,7 +198,7 @@ func applyBrokerChange(peer *brokerRegistration, change *kafka.Change) {
 
 // isBrokerChange reports whether a metadata record concerns a broker rather than a topic or
 // partition.
-func isBrokerChange(change kafka.Change) bool {
+func isBrokerChange(change kafka.MetadataChange) bool {
 	return change.Kind != kafka.PartitionChanged && change.Kind != kafka.MinISRChanged
 }
 
@@ -210,7 +211,7 @@ func (s *servers) onControlRequest(now sim.Time, id msgID) {
 		s.net.freeMessage(id) // the broker abandoned the request and closed its connection
 		return
 	}
-	if m.to != c.active {
+	if m.to != c.activeController {
 		m.errorCode = controlNotController
 		s.sendControlReply(now, id)
 		return
@@ -219,10 +220,10 @@ func (s *servers) onControlRequest(now sim.Time, id msgID) {
 	broker := kafka.BrokerID(m.from + 1)
 	switch m.subtype {
 	case controlRegister:
-		s.recordHeartbeat(now, m.from)
+		s.storeBrokerHeartbeatTime(now, m.from)
 		br := &s.net.brokers[m.from]
 		result, changes := c.stateMachine.Register(now, controller.RegisterRequest{
-			Broker: broker, Incarnation: int32(m.fromIncarnation), CleanShutdown: br.shutdownFileAtStart.exists, PreviousEpoch: br.shutdownFileAtStart.epoch, EmptyDirectory: br.diskWiped,
+			Broker: broker, Incarnation: int32(m.fromIncarnation), CleanShutdown: br.shutdownFileAtStart.exists, PreviousEpoch: br.shutdownFileAtStart.epoch, HasEmptyLogDirectory: br.diskWiped,
 		}, s.pendingChanges[:0])
 		s.pendingChanges = changes
 		m.brokerEpoch = result.Epoch
@@ -230,7 +231,7 @@ func (s *servers) onControlRequest(now sim.Time, id msgID) {
 			m.errorCode = controlRejected
 		}
 	case controlHeartbeat:
-		s.recordHeartbeat(now, m.from)
+		s.storeBrokerHeartbeatTime(now, m.from)
 		result, changes := c.stateMachine.Heartbeat(now, controller.HeartbeatRequest{
 			Broker: broker, Epoch: m.brokerEpoch, MetadataOffset: m.metadataOffset,
 			WantFence: m.heartbeatFlags&flagWantFence != 0, WantShutdown: m.heartbeatFlags&flagWantShutdown != 0,
@@ -242,30 +243,31 @@ func (s *servers) onControlRequest(now sim.Time, id msgID) {
 		s.pendingChanges = changes
 	case controlAlterPartition:
 		s.pendingChanges = s.pendingChanges[:0]
-		for i := range m.parts {
-			s.alterPartition(m, &m.parts[i], broker)
+		for i := range m.partitions {
+			s.alterPartition(m, &m.partitions[i], broker)
 		}
 	}
-	s.appendMetadata(now, id)
+	s.appendToMetadataLog(now, id)
 }
 
-// alterPartition handles one partition of an AlterPartition request. p.from and p.to carry the
-// proposed ISR and partition epoch in the request, and the resulting ones in the response.
+// alterPartition handles one partition of an AlterPartition request. In the request, p.fromOffset
+// carries the proposed ISR and p.toOffset the partition epoch. In the response they carry the
+// resulting ISR and epoch.
 func (s *servers) alterPartition(m *message, p *partitionData, broker kafka.BrokerID) {
 	c := &s.cluster.controlPlane
 	s.memberEpochs = s.memberEpochs[:0]
-	for _, e := range m.entries[p.firstEntry:p.endEntry] {
+	for _, e := range m.logEntries[p.firstEntryIndex:p.endEntryIndex] {
 		s.memberEpochs = append(s.memberEpochs, kafka.BrokerEpoch(e.baseOffset))
 	}
-	result, changes := c.stateMachine.AlterPartition(controller.AlterRequest{
+	result, changes := c.stateMachine.AlterPartition(controller.AlterPartitionRequest{
 		Broker: broker, BrokerEpoch: m.brokerEpoch, Partition: p.partition,
-		LeaderEpoch: p.lastEpoch, PartitionEpoch: kafka.PartitionEpoch(p.to), NewISR: kafka.ReplicaSet(p.from),
-		MemberEpochs: s.memberEpochs, // Recovering stays false: a leader's first request clears the recovery state
+		LeaderEpoch: p.lastFetchedEpoch, PartitionEpoch: kafka.PartitionEpoch(p.toOffset), NewISR: kafka.ReplicaSet(p.fromOffset),
+		ISRBrokerEpochs: s.memberEpochs, // Recovering stays false: a leader's first request clears the recovery state
 	}, s.pendingChanges)
 	s.pendingChanges = changes
 	p.errorCode = uint8(result.Error)
 	if result.Error == controller.AlterOK {
-		p.from, p.to = kafka.Offset(result.State.ISR), kafka.Offset(result.State.PartitionEpoch)
+		p.fromOffset, p.toOffset = kafka.Offset(result.State.ISR), kafka.Offset(result.State.PartitionEpoch)
 	}
 }
 
@@ -294,16 +296,16 @@ func heartbeatResponseFlags(r controller.HeartbeatResult) uint8 {
 
 // sendControlReply sends a controller's response to a broker.
 func (s *servers) sendControlReply(now sim.Time, id msgID) {
-	s.net.reply(id, msgControlReply, 100, now.Add(s.cluster.controlPlane.requestCPUTime))
+	s.net.reply(id, msgControllerReply, 100, now.Add(s.cluster.controlPlane.requestCPUTime))
 }
 
 // activateController makes node the active controller.
 func (s *servers) activateController(now sim.Time, node nodeID) {
 	c := &s.cluster.controlPlane
-	c.active = node
+	c.activeController = node
 	c.term++
 	s.cluster.controllerOutage.update(now, false, s.cluster.maxFollowerLag())
-	s.recordActiveController(now)
+	s.logActiveController(now)
 	c.stateMachine.Activate(now)
 	// The new leader's log contains everything that the old leader had appended.
 	if len(c.batches) > 0 {
@@ -314,8 +316,8 @@ func (s *servers) activateController(now sim.Time, node nodeID) {
 
 // controllerActivationTime is the time from when a new controller grants every broker a session
 // until its periodic tasks start (QuorumController.claim, CompleteActivationEvent). The exact value
-// hardly matters, but it must be positive so that the eighth stale broker check, one full session
-// later, finds a silent broker's session expired.
+// hardly matters, but it must be positive. The stale broker check runs eight times per session
+// timeout, and its eighth run must find that the session of a silent broker has expired.
 const controllerActivationTime = time.Millisecond
 
 // scheduleControllerTasks schedules the active controller's periodic tasks. Each first runs one
@@ -323,52 +325,52 @@ const controllerActivationTime = time.Millisecond
 func (s *servers) scheduleControllerTasks(now sim.Time) {
 	config := &s.topology.cluster.Config
 	c := &s.cluster.controlPlane
-	s.engine.Schedule(now.Add(controller.StaleCheckPeriod(config.SessionTimeout)), evStaleBrokerCheck, c.active, c.term)
+	s.engine.Schedule(now.Add(controller.StaleBrokerCheckPeriod(config.SessionTimeout)), evStaleBrokerCheck, c.activeController, c.term)
 	if config.AutoLeaderRebalance {
-		s.engine.Schedule(now.Add(config.LeaderImbalanceInterval), evPreferredElection, c.active, c.term)
+		s.engine.Schedule(now.Add(config.LeaderImbalanceInterval), evPreferredElection, c.activeController, c.term)
 	}
-	s.engine.Schedule(now.Add(config.UncleanElectionInterval), evUncleanElection, c.active, c.term)
+	s.engine.Schedule(now.Add(config.UncleanElectionInterval), evUncleanElection, c.activeController, c.term)
 }
 
 // onStaleBrokerCheck fences at most one broker whose session has expired.
 func (s *servers) onStaleBrokerCheck(now sim.Time, term int64) {
 	c := &s.cluster.controlPlane
-	if term != c.term || c.active < 0 {
+	if term != c.term || c.activeController < 0 {
 		return
 	}
-	fenced, changes := c.stateMachine.FenceStale(now, s.pendingChanges[:0])
+	fenced, changes := c.stateMachine.FenceOneStaleBroker(now, s.pendingChanges[:0])
 	s.pendingChanges = changes
 	if fenced != kafka.NoBroker {
 		s.cluster.metrics.fencingCount++
-		s.recordFencing(now, fenced)
+		s.logBrokerFencing(now, fenced)
 	}
-	s.appendMetadata(now, noMessage)
-	next := controller.StaleCheckPeriod(s.topology.cluster.Config.SessionTimeout)
+	s.appendToMetadataLog(now, noMessage)
+	next := controller.StaleBrokerCheckPeriod(s.topology.cluster.Config.SessionTimeout)
 	if fenced != kafka.NoBroker {
 		next = controller.TaskRepeatDelay
 	}
-	s.engine.Schedule(now.Add(next), evStaleBrokerCheck, c.active, term)
+	s.engine.Schedule(now.Add(next), evStaleBrokerCheck, c.activeController, term)
 }
 
 // onElectionTask runs the controller's periodic task for preferred or unclean leader elections.
 func (s *servers) onElectionTask(now sim.Time, kind sim.Kind, term int64) {
 	c := &s.cluster.controlPlane
-	if term != c.term || c.active < 0 {
+	if term != c.term || c.activeController < 0 {
 		return
 	}
 	var more bool
 	period := s.topology.cluster.Config.UncleanElectionInterval
 	if kind == evPreferredElection {
-		more, s.pendingChanges = c.stateMachine.ElectPreferred(s.pendingChanges[:0])
+		more, s.pendingChanges = c.stateMachine.ElectPreferredLeaders(s.pendingChanges[:0])
 		period = s.topology.cluster.Config.LeaderImbalanceInterval
 	} else {
-		more, s.pendingChanges = c.stateMachine.ElectUnclean(s.pendingChanges[:0])
+		more, s.pendingChanges = c.stateMachine.ElectUncleanLeaders(s.pendingChanges[:0])
 	}
-	s.appendMetadata(now, noMessage)
+	s.appendToMetadataLog(now, noMessage)
 	if more {
 		period = controller.TaskRepeatDelay
 	}
-	s.engine.Schedule(now.Add(period), kind, c.active, term)
+	s.engine.Schedule(now.Add(period), kind, c.activeController, term)
 }
 
 // applyQuorumEffect updates the active controller after a voter has gone down or come back.
@@ -377,17 +379,17 @@ func (s *servers) applyQuorumEffect(now sim.Time, e controller.QuorumEffect) {
 	switch e.Change {
 	case controller.QuorumElecting:
 		s.deactivateController()
-		s.engine.Schedule(max(now, e.At), evQuorumElection, sim.Entity(e.Voter), int64(e.At))
+		s.engine.Schedule(max(now, e.ActiveAt), evQuorumElection, sim.Entity(e.LeaderID), int64(e.ActiveAt))
 	case controller.QuorumLost:
 		s.deactivateController()
 	case controller.QuorumResumed:
-		c.active = nodeID(e.Voter)
+		c.activeController = nodeID(e.LeaderID)
 		c.term++
 		s.cluster.controllerOutage.update(now, false, s.cluster.maxFollowerLag())
-		s.recordActiveController(now)
+		s.logActiveController(now)
 		// Batches that the controller had accumulated or appended are still committed.
-		if c.committedBatches < len(c.batches) {
-			s.engine.Schedule(now.Add(c.commitDelay), evMetadataCommit, c.active, int64(len(c.batches)-1))
+		if c.committedBatchCount < len(c.batches) {
+			s.engine.Schedule(now.Add(c.commitDelay), evMetadataCommit, c.activeController, int64(len(c.batches)-1))
 		}
 		s.scheduleControllerTasks(now)
 	case controller.QuorumUnchanged:
@@ -398,10 +400,10 @@ func (s *servers) applyQuorumEffect(now sim.Time, e controller.QuorumEffect) {
 // for a commit are lost.
 func (s *servers) deactivateController() {
 	c := &s.cluster.controlPlane
-	c.active = -1
+	c.activeController = -1
 	c.term++
 	s.cluster.controllerOutage.update(s.engine.Now(), true, s.cluster.maxFollowerLag())
-	s.recordActiveController(s.engine.Now())
+	s.logActiveController(s.engine.Now())
 	for _, r := range c.deferredReplies {
 		s.onControllerRequestLost(r.message)
 	}
@@ -417,17 +419,17 @@ func (s *servers) onQuorumElection(now sim.Time) {
 
 // drawQuorumTimings draws the random values that the quorum model may need when a voter goes down
 // or comes back.
-func (s *servers) drawQuorumTimings() *controller.QuorumDraws {
-	stream := &s.quorumStream
+func (s *servers) drawQuorumTimings() *controller.QuorumRandomDraws {
+	stream := &s.quorumRNG
 	d := &s.quorumDraws
-	d.FetchAge = stream.Float64()
-	for i := range d.Skew {
-		d.Skew[i] = stream.Float64()
+	d.FetchAgeFraction = stream.Float64()
+	for i := range d.SkewFractionByVoter {
+		d.SkewFractionByVoter[i] = stream.Float64()
 	}
-	for i := range d.Retry {
-		d.Retry[i] = stream.Float64()
+	for i := range d.SplitVoteTimeoutFractions {
+		d.SplitVoteTimeoutFractions[i] = stream.Float64()
 	}
-	d.Phase, d.Activation = stream.Float64(), stream.Float64()
+	d.PreVoteCycleFraction, d.ActivationJitterFraction = stream.Float64(), stream.Float64()
 	return d
 }
 
@@ -439,7 +441,7 @@ func (s *servers) resetControlPlane() {
 	for i := range p.partitions {
 		t := &p.topics[p.partitions[i].topic]
 		infos = append(infos, controller.PartitionInfo{
-			Replicas: s.cluster.assignments[i], AbsentCount: len(s.cluster.assignments[i]) - t.replicationFactor, MinInsyncReplicas: t.config.MinInsyncReplicas, UncleanElection: t.config.UncleanElection,
+			Replicas: s.cluster.assignments[i], AbsentReplicaCount: len(s.cluster.assignments[i]) - t.replicationFactor, MinInsyncReplicas: t.config.MinInsyncReplicas, UncleanElection: t.config.UncleanElection,
 		})
 	}
 	for i := range p.topics {
@@ -451,22 +453,22 @@ func (s *servers) resetControlPlane() {
 	}
 	c := &s.cluster.controlPlane
 	c.stateMachine = controller.New(controller.Config{
-		SessionTimeout: p.cluster.Config.SessionTimeout, ELR: p.cluster.ELR, Version: p.cluster.Version,
+		SessionTimeout: p.cluster.Config.SessionTimeout, ELREnabled: p.cluster.ELR, Version: p.cluster.Version,
 	}, p.brokerCount, infos)
 	voters := s.initialVoters()
 	quorum := controller.DefaultQuorumConfig()
 	quorum.FetchTimeout = p.cluster.Config.QuorumFetchTimeout
 	quorum.ElectionTimeout = p.cluster.Config.QuorumElectionTimeout
 	c.quorum = controller.NewQuorum(quorum, voters)
-	c.active = nodeID(voters[0])
+	c.activeController = nodeID(voters[0])
 	c.commitDelay = s.drawCommitDelay(voters)
 	h := p.cluster.Brokers[0].Hardware
 	c.requestCPUTime = 2*h.CPUPerRequest + 2*h.Wakeup.Median
 	c.committedOffset = c.stateMachine.MetadataOffset()
 	for i := range p.partitions {
-		c.image = append(c.image, c.stateMachine.Partition(kafka.PartitionID(i)))
+		c.committedPartitionStates = append(c.committedPartitionStates, c.stateMachine.Partition(kafka.PartitionID(i)))
 	}
 	for b := range p.brokerCount {
-		c.brokers = append(c.brokers, brokerRegistration{epoch: c.stateMachine.Broker(kafka.BrokerID(b + 1)).Epoch})
+		c.brokerRegistrations = append(c.brokerRegistrations, brokerRegistration{epoch: c.stateMachine.Broker(kafka.BrokerID(b + 1)).Epoch})
 	}
 }

@@ -11,16 +11,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// votingStartFraction is the fraction of a clean startup after which a controller takes part in
+// votingStartupFraction is the fraction of a clean startup after which a controller takes part in
 // elections. KafkaRaftServer.startup starts the controller and its raft client first, and in
-// combined mode then starts the broker, which registers at registerFraction. One half is an
+// combined mode then starts the broker, which registers at registrationStartupFraction. One half is an
 // estimate.
-const votingStartFraction = 1.0 / 2
+const votingStartupFraction = 1.0 / 2
 
 // initialVoters returns the controllers, starting with the one that is active at the start of a
 // replication. The active controller is chosen uniformly at random.
 func (s *servers) initialVoters() []kafka.BrokerID {
-	n := len(s.topology.voters)
+	n := len(s.topology.controllerNodeIDs)
 	first := 0
 	if n > 1 {
 		stream := rng.New(s.seed, "controllers", "first leader")
@@ -28,7 +28,7 @@ func (s *servers) initialVoters() []kafka.BrokerID {
 	}
 	voters := make([]kafka.BrokerID, 0, n)
 	for i := range n {
-		voters = append(voters, kafka.BrokerID(s.topology.voters[(first+i)%n]))
+		voters = append(voters, kafka.BrokerID(s.topology.controllerNodeIDs[(first+i)%n]))
 	}
 	return voters
 }
@@ -40,14 +40,14 @@ func (s *servers) warnIfQuorumLost(f *scenario.Fault) {
 		return
 	}
 	up := 0
-	for _, v := range s.topology.voters {
+	for _, v := range s.topology.controllerNodeIDs {
 		if s.net.processes[v].up {
 			up++
 		}
 	}
-	if 2*up <= len(s.topology.voters) {
+	if 2*up <= len(s.topology.controllerNodeIDs) {
 		s.warn(fmt.Sprintf("rack_loss (line %d) left %d of %d controllers: no leader is elected until a majority is back",
-			f.Line, up, len(s.topology.voters)))
+			f.Line, up, len(s.topology.controllerNodeIDs)))
 	}
 }
 
@@ -56,16 +56,16 @@ func (s *servers) onVoterDown(now sim.Time, node nodeID, departure controller.Vo
 	if !s.isVoter(node) {
 		return
 	}
-	s.applyQuorumEffect(now, s.cluster.controlPlane.quorum.VoterDown(now, kafka.BrokerID(node), departure, s.drawQuorumTimings()))
-	if s.cluster.controlPlane.active == node {
+	s.applyQuorumEffect(now, s.cluster.controlPlane.quorum.OnVoterDown(now, kafka.BrokerID(node), departure, s.drawQuorumTimings()))
+	if s.cluster.controlPlane.activeController == node {
 		s.deactivateController()
 	}
 }
 
 // onVoterUp returns a node's controller to the quorum, unless it is still starting.
 func (s *servers) onVoterUp(now sim.Time, node nodeID) {
-	if s.isVoter(node) && s.net.processes[node].voting {
-		s.applyQuorumEffect(now, s.cluster.controlPlane.quorum.VoterUp(now, kafka.BrokerID(node), s.drawQuorumTimings()))
+	if s.isVoter(node) && s.net.processes[node].votesInQuorum {
+		s.applyQuorumEffect(now, s.cluster.controlPlane.quorum.OnVoterUp(now, kafka.BrokerID(node), s.drawQuorumTimings()))
 	}
 }
 
@@ -73,7 +73,7 @@ func (s *servers) isVoter(node nodeID) bool { return s.voterIndex(node) >= 0 }
 
 // voterIndex returns the index of a node among the voters, or -1.
 func (s *servers) voterIndex(node nodeID) int {
-	for k, v := range s.topology.voters {
+	for k, v := range s.topology.controllerNodeIDs {
 		if nodeID(v) == node {
 			return k
 		}
@@ -88,14 +88,14 @@ func (s *servers) startController(now sim.Time, node nodeID) {
 	inc := int64(s.net.processes[node].incarnation)
 	stream := rng.New(rng.DeriveSeed(s.seed, uint64(inc)), entityName("server", int(node)+1), "start")
 	latency := s.topology.cluster.Brokers[0].Hardware.CleanLoad
-	wait := time.Duration(votingStartFraction * float64(stream.LognormalDuration(latency.Median, latency.P99)))
+	wait := time.Duration(votingStartupFraction * float64(stream.LognormalDuration(latency.Median, latency.P99)))
 	s.engine.Schedule(now.Add(wait), evBeginVoting, node, inc)
 }
 
 // beginVoting lets a controller that has started take part in elections, provided that it can reach
 // a majority of the voters.
 func (s *servers) beginVoting(now sim.Time, node nodeID) {
-	s.net.processes[node].voting = true
+	s.net.processes[node].votesInQuorum = true
 	k := s.voterIndex(node)
 	s.cluster.voterIsolated[k] = s.isVoterIsolated(k)
 	if !s.cluster.voterIsolated[k] {
@@ -106,10 +106,10 @@ func (s *servers) beginVoting(now sim.Time, node nodeID) {
 // isVoterIsolated reports whether voter k cannot reach a majority of the voters, counting itself.
 func (s *servers) isVoterIsolated(k int) bool {
 	reachable := 0
-	for _, other := range s.topology.voters {
-		if v := s.topology.voters[k]; v == other || s.net.canReach(nodeID(v), nodeID(other)) {
+	for _, other := range s.topology.controllerNodeIDs {
+		if v := s.topology.controllerNodeIDs[k]; v == other || s.net.canReach(nodeID(v), nodeID(other)) {
 			reachable++
 		}
 	}
-	return reachable <= len(s.topology.voters)/2
+	return reachable <= len(s.topology.controllerNodeIDs)/2
 }

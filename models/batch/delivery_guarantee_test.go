@@ -39,7 +39,7 @@ func randomForwardingScenario(seed uint64, delivery string) testScenario {
 			fmt.Sprintf("  - {name: g, config: {%stransaction.timeout.ms: %s}}\n", writes, pick("2000", "10000", "60000")),
 		consumers: fmt.Sprintf("  - {group: g, topics: [events], members: 3, forward: copies, delivery: %s, client: %s, protocol: %s, processing: {time: %s}, config: {session.timeout.ms: 6000, auto.offset.reset: earliest}}\n",
 			delivery, client, pick("eager", "cooperative"), pick("0.1 ms", "5 ms")),
-		faults: faults.String(), drain: "4 min",
+		faults: faults.String(), drainTime: "4 min",
 	}
 }
 
@@ -54,8 +54,8 @@ func committedCopyCounts(w *world) (copies map[recordID]int, maxCopies int) {
 			if b.aborted || w.cluster.transactions.containsBatch(b) {
 				continue
 			}
-			for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
-				original := w.cluster.originals.sources[r].record
+			for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
+				original := w.cluster.forwardingLedger.sources[r].record
 				copies[original]++
 				maxCopies = max(maxCopies, copies[original])
 			}
@@ -64,17 +64,18 @@ func committedCopyCounts(w *world) (copies map[recordID]int, maxCopies int) {
 	return copies, maxCopies
 }
 
-// checkDelivery runs the faults of a seed and checks the delivery guarantee. It returns the highest
-// number of copies of one record, and the number of records without a copy.
-func checkDelivery(t *testing.T, seed uint64, delivery string) (maxCopies, missing int) {
+// checkDeliveryGuarantee runs the random fault scenario generated from seed and checks the given
+// delivery guarantee. It returns the highest number of forwarded copies of one record, and the
+// number of records without a copy.
+func checkDeliveryGuarantee(t *testing.T, seed uint64, delivery string) (maxCopies, missing int) {
 	t.Helper()
 	a := randomForwardingScenario(seed, delivery)
 	s := a.newRunner(t)
 	o := s.run(0)
 	copies, maxCopies := committedCopyCounts(&s.runner.world)
-	missing = int(o.value("records.generated")) - len(copies)
-	if delivery != "at_least_once" && (maxCopies > 1 || o.value("records.duplicated.consumed") > 0) || delivery != "at_most_once" && missing > 0 {
-		t.Errorf("seed %d: %d records have no copy, one has %d, %v were processed twice\n%s", seed, missing, maxCopies, o.value("records.duplicated.consumed"), a.yaml())
+	missing = int(o.metricValue("records.generated")) - len(copies)
+	if delivery != "at_least_once" && (maxCopies > 1 || o.metricValue("records.duplicated.consumed") > 0) || delivery != "at_most_once" && missing > 0 {
+		t.Errorf("seed %d: %d records have no copy, one has %d, %v were processed twice\n%s", seed, missing, maxCopies, o.metricValue("records.duplicated.consumed"), a.yaml())
 	}
 	return maxCopies, missing
 }
@@ -82,12 +83,12 @@ func checkDelivery(t *testing.T, seed uint64, delivery string) (maxCopies, missi
 // TestDeliveryGuaranteeRegressionSeeds reruns the seeds with which long random testing found bugs.
 func TestDeliveryGuaranteeRegressionSeeds(t *testing.T) {
 	t.Parallel()
-	checkDelivery(t, 563, "exactly_once")  // a batch is appended during a leader change
-	checkDelivery(t, 114, "exactly_once")  // a replaced coordinator holds JoinGroup requests
-	checkDelivery(t, 532, "exactly_once")  // the last transaction is aborted, so the run is not over
-	checkDelivery(t, 1592, "exactly_once") // one response fails several batches of a fenced franz-go producer
-	checkDelivery(t, 1799, "exactly_once") // a revocation ends within the poll that began it
-	checkDelivery(t, 1761, "at_most_once") // a commit overtakes the previous one
+	checkDeliveryGuarantee(t, 563, "exactly_once")  // a batch is appended during a leader change
+	checkDeliveryGuarantee(t, 114, "exactly_once")  // a replaced coordinator holds JoinGroup requests
+	checkDeliveryGuarantee(t, 532, "exactly_once")  // the last transaction is aborted, so the run is not over
+	checkDeliveryGuarantee(t, 1592, "exactly_once") // one response fails several batches of a fenced franz-go producer
+	checkDeliveryGuarantee(t, 1799, "exactly_once") // a partition revocation completes within the poll that started it
+	checkDeliveryGuarantee(t, 1761, "at_most_once") // an offset commit overtakes the previous one
 }
 
 // TestReplacedCoordinatorRejectsPendingJoins pauses the coordinator during a rebalance until it is
@@ -103,7 +104,7 @@ func TestReplacedCoordinatorRejectsPendingJoins(t *testing.T) {
 	a.faults = "  - {at: 4 s, kind: consumer_crash, target: member 3 of g}\n  - {at: 5 s, kind: consumer_stop, target: member 2 of g}\n" +
 		fmt.Sprintf("  - {at: 10 s, kind: broker_pause, target: broker %d, duration: 15 s}\n", coordinator+1)
 	o := a.newRunner(t).run(0)
-	assertBetween(t, "records that wait at the end", o.value("records.in_flight_at_end"), 0, 0)
+	assertBetween(t, "records that wait at the end", o.metricValue("records.in_flight_at_end"), 0, 0)
 }
 
 // TestDelayedCommitDoesNotOverwriteNewerOffset checks that a consumer's commits take effect in the
@@ -115,10 +116,10 @@ func TestDelayedCommitDoesNotOverwriteNewerOffset(t *testing.T) {
 		consumers: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 1 ms}}\n",
 	}.yaml(), time.Second)
 	from := w.cluster.consumers.members[0].node
-	earlier := message{from: from, requestNumber: w.net.lastTicket + 1, parts: []partitionData{{groupPartition: 0, from: 10}, {groupPartition: 1, from: 7}}}
-	w.servers.keepCommitOrder(&message{from: from, requestNumber: w.net.lastTicket + 2, parts: []partitionData{{groupPartition: 0, from: 20}}})
-	w.servers.keepCommitOrder(&earlier)
-	if a, b := earlier.parts[0].from, earlier.parts[1].from; a != 20 || b != 7 {
+	earlier := message{from: from, requestNumber: w.net.lastRequestID + 1, partitions: []partitionData{{groupPartition: 0, fromOffset: 10}, {groupPartition: 1, fromOffset: 7}}}
+	w.servers.preserveOffsetCommitOrder(&message{from: from, requestNumber: w.net.lastRequestID + 2, partitions: []partitionData{{groupPartition: 0, fromOffset: 20}}})
+	w.servers.preserveOffsetCommitOrder(&earlier)
+	if a, b := earlier.partitions[0].fromOffset, earlier.partitions[1].fromOffset; a != 20 || b != 7 {
 		t.Errorf("the overtaken commit writes offsets %d and %d, want 20 and 7", a, b)
 	}
 }
@@ -130,7 +131,7 @@ func TestDeliveryGuaranteesHoldUnderRandomFaults(t *testing.T) {
 		t.Run(delivery, func(t *testing.T) {
 			duplicated, lost := 0, 0
 			for seed := range uint64(effort.ByTestMode(2, 15, 2000)) {
-				maxCopies, missing := checkDelivery(t, seed, delivery)
+				maxCopies, missing := checkDeliveryGuarantee(t, seed, delivery)
 				if maxCopies > 1 {
 					duplicated++
 				}
@@ -157,7 +158,7 @@ func TestAtMostOnceSurvivesCooperativeRebalance(t *testing.T) {
 				", processing: {time: 10 ms}, config: {max.poll.records: 50, session.timeout.ms: 6000, heartbeat.interval.ms: 1000}}\n",
 			faults: "  - {at: 8 s, kind: consumer_crash, target: member 2 of readers}\n", duration: "20 s",
 		}.newRunner(t).run(0)
-		assertBetween(t, client+": records that wait at the end", o.value("records.in_flight_at_end"), 0, 0)
-		assertBetween(t, client+": records processed twice", o.value("records.duplicated.consumed"), 0, 0)
+		assertBetween(t, client+": records that wait at the end", o.metricValue("records.in_flight_at_end"), 0, 0)
+		assertBetween(t, client+": records processed twice", o.metricValue("records.duplicated.consumed"), 0, 0)
 	}
 }

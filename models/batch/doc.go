@@ -58,8 +58,8 @@
 // drops exactly the messages that had not left yet. An idle partition costs nothing, because a
 // follower's fetch session lists only the replicas that have updates.
 //
-// A request causes one event for each thread that handles it (evReceive, evIOThread, evProcess,
-// evRespond), so a CPU core stays free until it is needed. Cores dedicated to a broker serve work
+// A request causes one event for each thread that handles it (evTakeRequestFromSocket, evPassRequestToIOThread, evHandleMessage,
+// evSendResponse), so a CPU core stays free until it is needed. Cores dedicated to a broker serve work
 // in FIFO order, so completion times are known immediately. When several processes share cores
 // (network_cpu_queue.go), work that finds no idle core is queued, and evCPUAvailable gives the next
 // free core to the process that has used the least CPU time (host.FairScheduler). Clients compete

@@ -10,13 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Approximate event counts per producer batch. A run of leader-crash-acks-1 at 2,000 records/s,
-// with replication factor 3 and one group, has 14.7 events per batch in addition to the arrivals of
-// its records. Each follower and each group accounts for a share of them.
+// Approximate numbers of simulation events per producer batch: a fixed part, a part per follower
+// and a part per consumer group. For comparison, the scenario leader-crash-acks-1 at 2,000
+// records/s, with replication factor 3 and one group, has 14.7 events per batch, not counting the
+// events that generate its records.
 const (
-	eventsPerBatch    = 4
-	eventsPerFollower = 4
-	eventsPerGroup    = 3
+	eventsPerBatch                 = 4
+	eventsPerBatchPerFollower      = 4
+	eventsPerBatchPerConsumerGroup = 3
 	// eventsPerEmptyFetch is the number of events for a fetch that returns no records.
 	eventsPerEmptyFetch = 4
 	// minRoundTrip is the assumed interval between the requests of a client that does not wait at
@@ -27,40 +28,40 @@ const (
 	shortRetryBackoff = 10 * time.Millisecond
 )
 
-// idleFetchEvents estimates the events of a consumer or follower that fetches for the given number
+// estimateIdleFetchEvents estimates the events of a consumer or follower that fetches for the given number
 // of seconds without receiving records.
-func idleFetchEvents(seconds float64, minBytes unit.Bytes, wait time.Duration) float64 {
+func estimateIdleFetchEvents(seconds float64, minBytes unit.Bytes, wait time.Duration) float64 {
 	if minBytes == 0 {
 		wait = 0
 	}
 	return eventsPerEmptyFetch * seconds / max(wait, minRoundTrip).Seconds()
 }
 
-// retryEvents estimates the events of a producer that finds no leader. With a very short backoff,
+// estimateRetryEvents estimates the events of a producer that finds no leader. With a very short backoff,
 // retries make up most of the run. Otherwise, the estimate is one retry per second during the drain
 // period.
-func retryEvents(c *scenario.ProducerConfig, seconds float64, drain time.Duration) float64 {
+func estimateRetryEvents(c *scenario.ProducerConfig, seconds float64, drain time.Duration) float64 {
 	if c.RetryBackoff < shortRetryBackoff {
 		return eventsPerEmptyFetch * seconds / max(c.RetryBackoff, minRoundTrip).Seconds()
 	}
 	return eventsPerEmptyFetch * drain.Seconds()
 }
 
-// EstimateEvents returns the approximate number of events in one replication of spec in the batch
-// model. It is within a factor of two for ordinary scenarios.
+// EstimateEvents returns the approximate number of simulation events in one run of spec in the
+// batch model. It is within a factor of two for ordinary scenarios.
 func EstimateEvents(spec *scenario.Spec) float64 {
 	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds() // the run may last until the end of the drain period
 	brokers := float64(len(spec.Clusters[0].Brokers))
 	config := &spec.Clusters[0].Config
 	fetchers := brokers * brokers * float64(config.ReplicaFetchers)
-	if spec.Clusters[0].Operator != nil { // these clusters are large and cannot use the flow model, so exclude fetchers without replicas
+	if spec.Clusters[0].Operator != nil { // operator-managed clusters are large and cannot use the flow model, so count only fetchers that have replicas to fetch
 		followers := len(spec.Groups) * config.OffsetsReplicationFactor
 		for i := range spec.Topics {
 			followers += spec.Topics[i].Partitions * (spec.Topics[i].ReplicationFactor - 1)
 		}
 		fetchers = min(fetchers, float64(followers))
 	}
-	events := fetchers * idleFetchEvents(seconds, config.ReplicaFetchMinBytes, config.ReplicaFetchWaitMax)
+	events := fetchers * estimateIdleFetchEvents(seconds, config.ReplicaFetchMinBytes, config.ReplicaFetchWaitMax)
 	groupCounts := make([]int, len(spec.Topics))
 	for g := range spec.Groups {
 		partitions := 0
@@ -69,7 +70,7 @@ func EstimateEvents(spec *scenario.Spec) float64 {
 			partitions += spec.Topics[t].Partitions
 		}
 		fetchLoops := min(float64(partitions), float64(spec.Groups[g].MaxMembers())*brokers)
-		events += fetchLoops * idleFetchEvents(seconds, spec.Groups[g].Config.FetchMinBytes, spec.Groups[g].Config.FetchMaxWait)
+		events += fetchLoops * estimateIdleFetchEvents(seconds, spec.Groups[g].Config.FetchMinBytes, spec.Groups[g].Config.FetchMaxWait)
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
@@ -77,18 +78,18 @@ func EstimateEvents(spec *scenario.Spec) float64 {
 		for _, t := range downstreamTopics(spec, p.Topic) {
 			followers := spec.Topics[t].ReplicationFactor - 1
 			if len(spec.Faults) > 0 {
-				events += float64(p.Instances) * retryEvents(&p.Config, seconds, spec.Drain)
+				events += float64(p.Instances) * estimateRetryEvents(&p.Config, seconds, spec.Drain)
 			}
-			eventsEachBatch := float64(eventsPerBatch + eventsPerFollower*followers + eventsPerGroup*groupCounts[t])
+			eventsEachBatch := float64(eventsPerBatch + eventsPerBatchPerFollower*followers + eventsPerBatchPerConsumerGroup*groupCounts[t])
 			events += records * (1 + eventsEachBatch/perBatch)
 		}
 	}
-	return events + serviceEvents(spec)
+	return events + estimateServiceEvents(spec)
 }
 
-// serviceEvents estimates the events of services: one for each request, and one for each call
+// estimateServiceEvents estimates the events of services: one for each request, and one for each call
 // caused by a request or a record.
-func serviceEvents(spec *scenario.Spec) (events float64) {
+func estimateServiceEvents(spec *scenario.Spec) (events float64) {
 	calls := make([]float64, len(spec.Services)) // calls caused by one call of each service, including itself; 0 if not computed yet
 	var count func(service int) float64
 	count = func(service int) float64 {
@@ -133,7 +134,7 @@ func downstreamTopics(spec *scenario.Spec, topic int) []int {
 // number of records per batch.
 func estimateRecords(spec *scenario.Spec, p *scenario.Producer) (records, perBatch float64) {
 	records = workload.NewCurve(p.Rate, spec.Duration).Integral(sim.Time(spec.Duration))
-	if p.Arrivals == scenario.AfterAck {
+	if p.Arrivals == scenario.SendAfterAck {
 		records = min(records, float64(p.Instances)*spec.Duration.Seconds()/(p.Config.Linger+minRoundTrip).Seconds())
 	}
 	rate := records / spec.Duration.Seconds() / float64(p.Instances)
@@ -144,8 +145,8 @@ func estimateRecords(spec *scenario.Spec, p *scenario.Producer) (records, perBat
 	return records, perBatch
 }
 
-// Approximate memory, in bytes, that a replication holds until it ends. The figures include spare
-// slice capacity and histogram sketches.
+// Approximate memory, in bytes, that a simulation run holds until it ends. The figures include
+// spare slice capacity and histogram sketches.
 const (
 	baseMemoryBytes             = 2 << 20
 	bytesPerRecord              = 20
@@ -158,8 +159,8 @@ const (
 	bytesPerSubscribedPartition = 12
 )
 
-// EstimateMemory returns the approximate memory that one replication of spec uses. It is within a
-// factor of two for ordinary scenarios.
+// EstimateMemory returns the approximate memory that one simulation run of spec uses. It is within
+// a factor of two for ordinary scenarios.
 func EstimateMemory(spec *scenario.Spec) unit.Bytes {
 	bytes := float64(baseMemoryBytes)
 	for i := range spec.Topics {

@@ -31,11 +31,11 @@ func (w *world) handleMessage(now sim.Time, id msgID) {
 	case msgConsumerFetchReply:
 		w.clients.onConsumerFetchReply(now, id)
 	default:
-		w.handleRareMessage(now, id)
+		w.handleInfrequentMessage(now, id)
 	}
 }
 
-func (w *world) handleRareMessage(now sim.Time, id msgID) {
+func (w *world) handleInfrequentMessage(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
 	switch m.kind { //nolint:exhaustive // process has the frequent ones
 	case msgMetadata:
@@ -50,21 +50,21 @@ func (w *world) handleRareMessage(now sim.Time, id msgID) {
 		w.net.reply(id, msgConnected, 80, now)
 	case msgConnected:
 		w.clients.onConnected(now, id)
-	case msgGroup:
+	case msgGroupRequest:
 		w.servers.onGroupRequest(now, id)
 	case msgGroupReply:
 		w.clients.onGroupReply(now, id)
-	case msgCommit:
+	case msgOffsetCommit:
 		w.servers.onOffsetCommit(now, id)
-	case msgCommitReply:
+	case msgOffsetCommitReply:
 		w.clients.onCommitReply(now, id)
-	case msgOffsets:
+	case msgOffsetFetch:
 		w.servers.onOffsetFetch(now, id)
-	case msgOffsetsReply:
-		w.clients.onOffsetsReply(now, id)
-	case msgControl:
+	case msgOffsetFetchReply:
+		w.clients.onOffsetFetchReply(now, id)
+	case msgControllerRequest:
 		w.servers.onControlRequest(now, id)
-	case msgControlReply:
+	case msgControllerReply:
 		w.servers.onControlReply(now, id)
 	case msgLeaderChange:
 		w.servers.onLeaderChangeStep(now, id)
@@ -78,7 +78,7 @@ func (w *world) handleRareMessage(now sim.Time, id msgID) {
 func (w *world) advanceMessage(now sim.Time, id msgID, kind sim.Kind) {
 	m := &w.net.messages[id]
 	node, inc := m.to, m.toIncarnation
-	if kind == evRespond || kind == evClientSend {
+	if kind == evSendResponse || kind == evClientSend {
 		node, inc = m.from, m.fromIncarnation
 	}
 	if p := &w.net.processes[node]; !p.up || p.incarnation != inc {
@@ -86,18 +86,18 @@ func (w *world) advanceMessage(now sim.Time, id msgID, kind sim.Kind) {
 		return
 	}
 	switch kind {
-	case evReceive:
+	case evTakeRequestFromSocket:
 		w.net.receive(now, id)
-	case evRead:
+	case evNetworkThreadRead:
 		w.net.runNetworkThread(now, id)
-	case evIOThread:
+	case evPassRequestToIOThread:
 		w.net.runIOThread(now, id)
-	case evRespond:
+	case evSendResponse:
 		w.net.sendResponse(now, id)
 	case evClientSend:
-		w.net.clientSend(now, id)
+		w.net.sendFromClient(now, id)
 	case evClientReceive:
-		w.net.clientReceive(now, id)
+		w.net.receiveAtClient(now, id)
 	}
 }
 
@@ -106,10 +106,10 @@ func (w *world) advanceMessage(now sim.Time, id msgID, kind sim.Kind) {
 func (w *world) dropMessage(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
 	switch m.kind { //nolint:exhaustive // the others need nothing but to be freed
-	case msgControl, msgControlReply:
+	case msgControllerRequest, msgControllerReply:
 		// The controller's host is gone, so the broker keeps trying to connect until the connection
 		// setup timeout of 10 s ± 20 % expires (kafka.md J.9).
-		wait := w.net.netStreams[m.stream].UniformDuration(connectionSetupTimeout*8/10, connectionSetupTimeout*12/10)
+		wait := w.net.latencyRNGs[m.rngIndex].UniformDuration(connectionSetupTimeout*8/10, connectionSetupTimeout*12/10)
 		w.engine.Schedule(now.Add(wait), evControllerUnreachable, m.from, int64(id))
 	default:
 		w.releaseMessage(id)
@@ -121,7 +121,7 @@ func (w *world) dropMessage(now sim.Time, id msgID) {
 func (w *world) onGroupConnectionReset(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
 	i, node := w.memberOf(m.from), m.from
-	isFindCoordinator, number := m.subtype == groupFindCoordinator && m.kind == msgGroup, m.requestNumber
+	isFindCoordinator, number := m.subtype == groupFindCoordinator && m.kind == msgGroupRequest, m.requestNumber
 	w.servers.freeGroupMessage(id)
 	if isFindCoordinator {
 		w.engine.Schedule(now.Add(w.cluster.consumers.members[i].config.Config.RetryBackoff), evFindCoordinatorRetry, node, number)
@@ -130,10 +130,11 @@ func (w *world) onGroupConnectionReset(now sim.Time, id msgID) {
 	w.clients.onCoordinatorLost(now, i)
 }
 
-// releaseMessage frees a message of any kind, together with the group call attached to it.
+// releaseMessage frees a message of any kind. For a group coordinator request or response, it also
+// frees the attached payload.
 func (w *world) releaseMessage(id msgID) {
 	switch w.net.messages[id].kind { //nolint:exhaustive // the others have nothing hanging on them
-	case msgGroup, msgGroupReply, msgCommit, msgCommitReply:
+	case msgGroupRequest, msgGroupReply, msgOffsetCommit, msgOffsetCommitReply:
 		w.servers.freeGroupMessage(id)
 	default:
 		w.net.freeMessage(id)
@@ -151,7 +152,7 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 	switch m.kind { //nolint:exhaustive // the others are answers to somebody who is gone
 	case msgProduce:
 		w.net.freeMessage(id)
-		w.clients.onClientReset(now, node, peer, inc)
+		w.clients.onClientConnReset(now, node, peer, inc)
 	case msgConnect:
 		attempt := m.requestNumber
 		w.net.freeMessage(id)
@@ -165,14 +166,14 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 	case msgConsumerFetch:
 		i, requestNumber := w.memberOf(node), m.requestNumber
 		w.net.freeMessage(id)
-		if s := &w.cluster.consumers.members[i].fetchSources[peer]; s.inFlight && s.requestID == requestNumber {
+		if s := &w.cluster.consumers.members[i].fetchStateByBroker[peer]; s.inFlight && s.requestID == requestNumber {
 			w.clients.onConsumerFetchFailed(now, i, peer)
 		}
 	case msgMetadata:
 		number, sharesConnection := m.requestNumber, m.conn >= 0 && int(node) < w.topology.firstMemberNode
 		w.net.freeMessage(id)
 		if sharesConnection { // the produce requests on this connection fail too
-			w.clients.onClientReset(now, node, peer, inc)
+			w.clients.onClientConnReset(now, node, peer, inc)
 			return
 		}
 		w.clients.onMetadataFailed(now, node, number)
@@ -180,15 +181,15 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 		i, ticket := w.memberOf(node), m.requestNumber
 		w.net.freeMessage(id)
 		w.cluster.consumers.members[i].kgo.conns[peer].incarnation = notConnected
-		w.clients.backOffValidations(now, i, ticket)
-	case msgGroup, msgCommit:
+		w.clients.scheduleValidationRetry(now, i, ticket)
+	case msgGroupRequest, msgOffsetCommit:
 		w.onGroupConnectionReset(now, id)
-	case msgOffsets:
+	case msgOffsetFetch:
 		w.net.freeMessage(id)
 		w.clients.onCoordinatorLost(now, w.memberOf(node))
-	case msgControl:
+	case msgControllerRequest:
 		w.servers.onControllerRequestLost(id)
 	default:
-		w.releaseMessage(id) // a response whose client is gone
+		w.releaseMessage(id) // the message is a response, and its client no longer exists
 	}
 }

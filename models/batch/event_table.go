@@ -9,18 +9,18 @@ import (
 type requiredProcess uint8
 
 const (
-	needsNoProcess        requiredProcess = iota
-	needsEntityNode                       // the node given by the event's entity
-	needsArgumentNode                     // the node given by the event's argument
-	needsFetcherFollower                  // the follower broker of the event's fetcher
-	needsFetcherLeader                    // the leader broker of the event's fetcher
-	needsReplicaBroker                    // the broker that hosts the event's replica
-	needsGroupCoordinator                 // the coordinator of the event's group
+	runsOutsideAnyProcess  requiredProcess = iota
+	runsOnEntityNode                       // the event runs on the node whose ID is sim.Event.Entity
+	runsOnArgumentNode                     // the event runs on the node whose ID is sim.Event.Arg
+	runsOnFetcherFollower                  // the follower broker of the event's fetcher
+	runsOnFetcherLeader                    // the leader broker of the event's fetcher
+	runsOnReplicaBroker                    // the broker that hosts the event's replica
+	runsOnGroupCoordinator                 // the coordinator of the event's group
 )
 
 // An eventRule describes how one kind of event is dispatched.
 type eventRule struct {
-	needs             requiredProcess
+	runsInProcess     requiredProcess
 	carriesMessage    bool // the event's argument is a msgID
 	checksIncarnation bool // the argument is an incarnation; timers of earlier incarnations are ignored
 	handle            func(w *world, now sim.Time, id nodeID, arg int64)
@@ -31,61 +31,63 @@ type eventRule struct {
 func eventRules() *[eventKindCount]eventRule { //nolint:funlen // one table
 	return &[eventKindCount]eventRule{
 		// Messages in transit and the threads that handle them.
-		evArrive:          {carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onArrive(now, msgID(arg)) }},
-		evProcess:         {needs: needsEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.handleMessage(now, msgID(arg)) }},
-		evConnectionReset: {needs: needsEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.onConnectionReset(now, msgID(arg)) }},
-		evReceive:         messageStageRule(evReceive), evRead: messageStageRule(evRead), evIOThread: messageStageRule(evIOThread), evRespond: messageStageRule(evRespond), evClientSend: messageStageRule(evClientSend), evClientReceive: messageStageRule(evClientReceive),
+		evMessageArrival:        {carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onArrive(now, msgID(arg)) }},
+		evHandleMessage:         {runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.handleMessage(now, msgID(arg)) }},
+		evConnectionReset:       {runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.onConnectionReset(now, msgID(arg)) }},
+		evTakeRequestFromSocket: messageStageRule(evTakeRequestFromSocket), evNetworkThreadRead: messageStageRule(evNetworkThreadRead), evPassRequestToIOThread: messageStageRule(evPassRequestToIOThread), evSendResponse: messageStageRule(evSendResponse), evClientSend: messageStageRule(evClientSend), evClientReceive: messageStageRule(evClientReceive),
 		evCPUAvailable: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.net.onCPUAvailable(now, id) }},
 
 		// Producers, and events that producers and consumers have in common.
-		evGenerateRecord: {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onRecord(now, producerID(id), arg) }},
+		evGenerateRecord: {handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+			w.clients.onGenerateRecord(now, producerID(id), arg)
+		}},
 		evProducerStart: {handle: func(w *world, now sim.Time, id nodeID, _ int64) {
 			w.clients.applyProducerEffects(now, producerID(id), w.cluster.producers[id].stateMachine.Start(now, w.clients.effects[:0]))
 		}},
 		evProducerWake:   {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onProducerWake(now, producerID(id), arg) }},
-		evConnectTimeout: {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onConnectTimeout(now, id, arg) }},
-		evClientReset: {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.clients.onClientReset(now, id, nodeID(arg>>32), incarnation(arg&0xffffffff))
+		evConnectTimeout: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onConnectTimeout(now, id, arg) }},
+		evClientConnectionReset: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+			w.clients.onClientConnReset(now, id, nodeID(arg>>32), incarnation(arg&0xffffffff))
 		}},
-		evMetadataTimeout: {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataFailed(now, id, arg) }},
-		evMetadataRetry:   {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataRetry(now, id, arg) }},
-		evTxnCommitDue:    producerTimer((*clients).onTransactionDue),
-		evTxnCommitted:    producerTimer((*clients).onTransactionEnded),
+		evMetadataTimeout: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataFailed(now, id, arg) }},
+		evMetadataRetry:   {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataRetry(now, id, arg) }},
+		evTxnCommitDue:    producerTimerRule((*clients).onTransactionCommitDue),
+		evTxnCommitted:    producerTimerRule((*clients).onTransactionEnded),
 		evTxnMarkers:      {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnMarkers(now, producerID(id)) }},
 		evTxnTimeoutCheck: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnTimeoutCheck(now, producerID(id)) }},
 
 		// Replica fetchers.
-		evReplicaFetch:         {needs: needsFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.maybeSendReplicaFetch(now, fetcherID(id)) }},
-		evReplicaFetchWait:     {needs: needsFetcherLeader, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onReplicaFetchWait(now, fetcherID(id)) }},
-		evFetcherSocketTimeout: {needs: needsFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onFetcherSocketTimeout(now, fetcherID(id)) }},
-		evFetcherReset: {needs: needsFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+		evReplicaFetch:         {runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.maybeSendReplicaFetch(now, fetcherID(id)) }},
+		evReplicaFetchWait:     {runsInProcess: runsOnFetcherLeader, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onReplicaFetchWait(now, fetcherID(id)) }},
+		evFetcherSocketTimeout: {runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onFetcherSocketTimeout(now, fetcherID(id)) }},
+		evFetcherConnectionReset: {runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
 			if s := &w.net.fetchers[id]; s.inFlight && int64(s.requestNumber) == arg {
 				w.servers.failFetcher(now, fetcherID(id), w.topology.cluster.Config.ReplicaFetchBackoff)
 			}
 		}},
-		evReplicaRetry: {needs: needsReplicaBroker, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onReplicaRetry(now, replicaID(id), arg) }},
+		evReplicaBackoffEnd: {runsInProcess: runsOnReplicaBroker, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onReplicaRetry(now, replicaID(id), arg) }},
 
 		// Broker timers and lifecycle events.
-		evProduceTimeout:      brokerTimer(func(s *servers, now sim.Time, b nodeID) { s.onProduceTimeout(now, int(b)) }),
-		evISRCheck:            brokerTimer((*servers).onISRCheck),
-		evCheckpoint:          brokerTimer((*servers).onCheckpoint),
-		evSendAlterPartition:  brokerTimer((*servers).sendAlterPartition),
-		evRegister:            brokerTimer((*servers).sendRegistration),
-		evHeartbeat:           brokerTimer((*servers).onHeartbeatDue),
-		evFlushCheck:          brokerTimer((*servers).onFlushCheck),
-		evRetention:           brokerTimer((*servers).onRetentionCheck),
-		evMetadataCatchUp:     {needs: needsEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { w.injector.onMetadataCatchUp(now, b) }},
-		evBeginVoting:         brokerTimer((*servers).beginVoting),
-		evLoadLogs:            brokerTimer(func(s *servers, _ sim.Time, b nodeID) { s.net.brokers[b].shutdownFile = cleanShutdownFile{} }),
-		evLogsLoaded:          brokerTimer((*servers).onLogsLoaded),
-		evStartupComplete:     brokerTimer((*servers).onStartupComplete),
-		evRegistrationTimeout: brokerTimer((*servers).onRegistrationTimeout),
-		evShutdownRequested:   brokerTimer((*servers).onShutdownRequested),
-		evBrokerExit:          brokerTimer((*servers).shutDownCleanly),
-		evStartupStep:         {needs: needsEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onStartupStep(now, id, arg) }},
-		evBrokerRestart:       {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onBrokerRestart(now, id) }},
-		evControllerTimeout:   {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onControllerTimeout(now, id, arg) }},
-		evMetadataApply:       {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onMetadataApply(now, id, int(arg)) }},
+		evProduceTimeout:          brokerTimerRule(func(s *servers, now sim.Time, b nodeID) { s.onProduceTimeout(now, int(b)) }),
+		evISRCheck:                brokerTimerRule((*servers).onISRCheck),
+		evHighWatermarkCheckpoint: brokerTimerRule((*servers).onHighWatermarkCheckpoint),
+		evSendAlterPartition:      brokerTimerRule((*servers).sendAlterPartition),
+		evRegisterBroker:          brokerTimerRule((*servers).sendRegistration),
+		evHeartbeat:               brokerTimerRule((*servers).onHeartbeatDue),
+		evFlushCheck:              brokerTimerRule((*servers).onFlushCheck),
+		evRetentionCheck:          brokerTimerRule((*servers).onRetentionCheck),
+		evMetadataCatchUp:         {runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { w.injector.onMetadataCatchUp(now, b) }},
+		evBeginVoting:             brokerTimerRule((*servers).beginVoting),
+		evLoadLogs:                brokerTimerRule(func(s *servers, _ sim.Time, b nodeID) { s.net.brokers[b].shutdownFile = cleanShutdownFile{} }),
+		evLogsLoaded:              brokerTimerRule((*servers).onLogsLoaded),
+		evStartupComplete:         brokerTimerRule((*servers).onStartupComplete),
+		evRegistrationTimeout:     brokerTimerRule((*servers).onRegistrationTimeout),
+		evShutdownRequested:       brokerTimerRule((*servers).onShutdownRequested),
+		evBrokerExit:              brokerTimerRule((*servers).shutDownCleanly),
+		evStartupStep:             {runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onStartupStep(now, id, arg) }},
+		evBrokerRestart:           {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onBrokerRestart(now, id) }},
+		evControllerTimeout:       {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onControllerTimeout(now, id, arg) }},
+		evMetadataApply:           {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onMetadataApply(now, id, int(arg)) }},
 
 		// KRaft controller events.
 		evMetadataCommit:   {handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.servers.onMetadataCommit(now, arg) }},
@@ -100,47 +102,47 @@ func eventRules() *[eventKindCount]eventRule { //nolint:funlen // one table
 		evControllerUnreachable: {carriesMessage: true, handle: func(w *world, _ sim.Time, _ nodeID, arg int64) { w.servers.onControllerRequestLost(msgID(arg)) }},
 
 		// Consumer groups and their members.
-		evGroupTimer:  {needs: needsGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupTimer(now, int(id), arg) }},
-		evGroupLoad:   {needs: needsGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupLoad(now, int(id), arg) }},
+		evGroupTimer:  {runsInProcess: runsOnGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupTimer(now, int(id), arg) }},
+		evGroupLoaded: {runsInProcess: runsOnGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupLoaded(now, int(id), arg) }},
 		evMemberStart: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.startMember(now, w.memberOf(id)) }},
-		evConsumerFetchWait: {needs: needsArgumentNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+		evConsumerFetchWait: {runsInProcess: runsOnArgumentNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
 			w.servers.onConsumerFetchWait(now, w.memberOf(id), nodeID(arg))
 		}},
-		evPollDone:               memberTimer((*clients).onPollDone),
-		evMemberWake:             memberTimer((*clients).onMemberWake),
-		evConsumerFetchRetry:     memberTimer(func(cl *clients, now sim.Time, i memberID, _ int64) { cl.maybeFetch(now, i) }),
-		evConsumerFetchTimeout:   memberTimer(func(cl *clients, now sim.Time, i memberID, arg int64) { cl.onConsumerFetchTimeout(now, i, nodeID(arg)) }),
-		evCommitDue:              memberTimer((*clients).onAutoCommitDue),
-		evMetadataAge:            memberTimer((*clients).onMetadataAge),
-		evMemberMetadata:         memberTimer((*clients).onMemberMetadata),
-		evValidationTimer:        memberTimer((*clients).onValidationTimer),
-		evGroupRequestTimeout:    memberTimer((*clients).onGroupRequestTimeout),
-		evFindCoordinatorRetry:   memberTimer((*clients).onFindCoordinatorRetry),
-		evCommitTimeout:          memberTimer((*clients).onCommitTimeout),
-		evCommitRetry:            memberTimer((*clients).onCommitRetry),
-		evCommitBeforeProcessing: memberTimer((*clients).onAtMostOnceCommitRetry),
-		evGroupRetry:             memberTimer((*clients).onGroupRetry),
-		evOffsetFetchRetry: memberTimer(func(cl *clients, now sim.Time, i memberID, _ int64) {
+		evPollDone:                memberTimerRule((*clients).onPollProcessingDone),
+		evMemberWake:              memberTimerRule((*clients).onMemberTimer),
+		evConsumerFetchRetry:      memberTimerRule(func(cl *clients, now sim.Time, i memberID, _ int64) { cl.maybeFetch(now, i) }),
+		evConsumerFetchTimeout:    memberTimerRule(func(cl *clients, now sim.Time, i memberID, arg int64) { cl.onConsumerFetchTimeout(now, i, nodeID(arg)) }),
+		evAutoCommitDue:           memberTimerRule((*clients).onAutoCommitDue),
+		evMetadataMaxAgeCheck:     memberTimerRule((*clients).onMetadataMaxAge),
+		evConsumerMetadataRefresh: memberTimerRule((*clients).onMemberMetadataRequestDue),
+		evOffsetValidationTimer:   memberTimerRule((*clients).onValidationTimer),
+		evGroupRequestTimeout:     memberTimerRule((*clients).onGroupRequestTimeout),
+		evFindCoordinatorRetry:    memberTimerRule((*clients).onFindCoordinatorRetry),
+		evCommitTimeout:           memberTimerRule((*clients).onCommitTimeout),
+		evCommitRetry:             memberTimerRule((*clients).onCommitRetry),
+		evCommitBeforeProcessing:  memberTimerRule((*clients).onAtMostOnceCommitRetry),
+		evGroupRequestRetry:       memberTimerRule((*clients).onGroupRetry),
+		evOffsetFetchRetry: memberTimerRule(func(cl *clients, now sim.Time, i memberID, _ int64) {
 			if !cl.cluster.consumers.members[i].down {
 				cl.fetchCommittedOffsets(now, i)
 			}
 		}),
-		evAutoscalerPoll: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.cluster.consumers.scaling[id].poll(w, now) }},
-		evReconcileMember: {needs: needsEntityNode, handle: func(w *world, now sim.Time, node nodeID, _ int64) {
+		evAutoscalerPoll: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.cluster.consumers.scalerByGroup[id].poll(w, now) }},
+		evReconcileMember: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, _ int64) {
 			i := w.memberOf(node)
-			w.cluster.consumers.scaling[w.cluster.consumers.members[i].group].reconcileMember(w, now, i)
+			w.cluster.consumers.scalerByGroup[w.cluster.consumers.members[i].groupIndex].reconcileMember(w, now, i)
 		}},
 
-		evServiceResponse: memberTimer((*clients).onServiceResponse),
-		evService:         {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.services.HandleEvent(now, id, arg) }},
+		evServiceResponse: memberTimerRule((*clients).onServiceResponse),
+		evServiceEvent:    {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.services.HandleEvent(now, id, arg) }},
 
 		// Faults, operations and control of the run.
 		evFaultStart:         {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultStart(now, int32(id)) }},
 		evFaultEnd:           {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultEnd(now, int32(id)) }},
 		evRollingRestartStep: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onRollingRestartStep(now, int32(id)) }},
-		evReassignmentPoll:   {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.pollTransfers(now) }},
+		evReassignmentPoll:   {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.pollReplicaTransfers(now) }},
 		evOperatorPoll:       {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.onOperatorPoll(now) }},
-		evTick:               {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.onTick(now) }},
+		evSampleMetrics:      {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.onTick(now) }},
 		evLoadEnd:            {handle: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.loadEnded = true }},
 		evRunEnd:             {handle: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.done = true }},
 	}
@@ -149,44 +151,44 @@ func eventRules() *[eventKindCount]eventRule { //nolint:funlen // one table
 // messageStageRule returns the rule for an event that moves a message to its next stage inside a
 // process.
 func messageStageRule(kind sim.Kind) eventRule {
-	return eventRule{needs: needsEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.advanceMessage(now, msgID(arg), kind) }}
+	return eventRule{runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.advanceMessage(now, msgID(arg), kind) }}
 }
 
-// brokerTimer returns the rule for a timer that belongs to one incarnation of a broker.
-func brokerTimer(handle func(s *servers, now sim.Time, b nodeID)) eventRule {
-	return eventRule{needs: needsEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { handle(&w.servers, now, b) }}
+// brokerTimerRule returns the rule for a timer that belongs to one incarnation of a broker.
+func brokerTimerRule(handle func(s *servers, now sim.Time, b nodeID)) eventRule {
+	return eventRule{runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { handle(&w.servers, now, b) }}
 }
 
-// producerTimer returns the rule for a timer that runs in a producer's process.
-func producerTimer(handle func(cl *clients, now sim.Time, i producerID, arg int64)) eventRule {
-	return eventRule{needs: needsEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
+// producerTimerRule returns the rule for a timer that runs in a producer's process.
+func producerTimerRule(handle func(cl *clients, now sim.Time, i producerID, arg int64)) eventRule {
+	return eventRule{runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
 		handle(&w.clients, now, w.producerOf(node), arg)
 	}}
 }
 
-// memberTimer returns the rule for a timer that runs in a group member's process.
-func memberTimer(handle func(cl *clients, now sim.Time, i memberID, arg int64)) eventRule {
-	return eventRule{needs: needsEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
+// memberTimerRule returns the rule for a timer that runs in a group member's process.
+func memberTimerRule(handle func(cl *clients, now sim.Time, i memberID, arg int64)) eventRule {
+	return eventRule{runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
 		handle(&w.clients, now, w.memberOf(node), arg)
 	}}
 }
 
 // requiredNode returns the node in whose process an event runs, or -1 if it needs none.
 func (w *world) requiredNode(rule *eventRule, e sim.Event) nodeID {
-	switch rule.needs {
-	case needsEntityNode:
+	switch rule.runsInProcess {
+	case runsOnEntityNode:
 		return e.Entity
-	case needsArgumentNode:
+	case runsOnArgumentNode:
 		return nodeID(e.Arg)
-	case needsFetcherFollower:
+	case runsOnFetcherFollower:
 		return w.net.fetchers[e.Entity].follower
-	case needsFetcherLeader:
+	case runsOnFetcherLeader:
 		return w.net.fetchers[e.Entity].leader
-	case needsReplicaBroker:
+	case runsOnReplicaBroker:
 		return w.cluster.replicas[e.Entity].broker
-	case needsGroupCoordinator:
+	case runsOnGroupCoordinator:
 		return w.cluster.consumers.groups[e.Entity].coordinator
-	case needsNoProcess:
+	case runsOutsideAnyProcess:
 	}
 	return -1
 }
@@ -194,7 +196,7 @@ func (w *world) requiredNode(rule *eventRule, e sim.Event) nodeID {
 // dispatch runs the handler of an event, or defers the event while its process is paused.
 func (w *world) dispatch(e sim.Event) {
 	rule := &w.prepared.eventRules[e.Kind]
-	if w.net.pausedCount > 0 {
+	if w.net.pausedProcessCount > 0 {
 		if n := w.requiredNode(rule, e); n >= 0 && w.net.processes[n].paused {
 			w.net.processes[n].deferredEvents = append(w.net.processes[n].deferredEvents, e)
 			return

@@ -11,10 +11,10 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// TestEveryLossDuplicateAndStallHasExplanation checks, in random scenarios, that each kind of loss
-// or duplicate in the ledger and each stall of a second or more has an explanation, and that
-// nothing else has one. An explanation's steps must be in time order and within the run, lead from
-// the record to the cause, and name a rule and a fix.
+// TestEveryLossDuplicateAndStallHasExplanation runs random scenarios. Each kind of loss or
+// duplicate that a run counts, and each write stall of a second or more, must have an explanation,
+// and nothing else may have one. An explanation's steps must be in time order and within the run,
+// lead from the record to the cause, and name a rule and a fix.
 func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
 	minSeeds, maxSeeds := effort.ByTestMode(2, 20, 400), effort.ByTestMode(2, 400, 400)
 	counts := map[string]int{}
@@ -22,7 +22,7 @@ func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
 		return !slices.ContainsFunc(explain.ExplainableMetrics(), func(metric string) bool { return countExplanations(counts, metric) == 0 })
 	}
 	for seed := uint64(1000); seed < uint64(1000+minSeeds) || seed < uint64(1000+maxSeeds) && !all(); seed++ {
-		checkExplanations(t, seed, counts)
+		checkExplanationsForSeed(t, seed, counts)
 	}
 	t.Logf("%v", counts)
 	if !testing.Short() && !all() {
@@ -30,29 +30,29 @@ func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
 	}
 }
 
-// checkExplanations checks every explanation of a random scenario, and tallies them in counts by
-// metric and class.
-func checkExplanations(t *testing.T, seed uint64, counts map[string]int) {
+// checkExplanationsForSeed checks every explanation of the random scenario generated from seed. It
+// tallies the explanations in counts, by metric and category of cause.
+func checkExplanationsForSeed(t *testing.T, seed uint64, counts map[string]int) {
 	t.Helper()
-	text, _ := swarmScenario(seed)
+	text, _ := generateRandomScenario(seed)
 	model, err := New(mustParse(t, text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	rep, s, err := model.NewRunner().Record(t.Context(), 0)
+	rep, eventLog, err := model.NewRunner().Record(t.Context(), 0)
 	if err != nil {
 		t.Errorf("seed %d: %v", seed, err)
 		return
 	}
 	for _, metric := range explain.ExplainableMetrics() {
-		explanation, found := explain.Explain(s, metric)
-		value := runResult{t, rep}.value(metric)
-		if counted := value > 0 && (metric != explain.MetricStall || value >= explain.MinReportedDelay.Seconds()); counted != found && metric != explain.MetricLag { // lag is sampled, so the two may disagree
+		explanation, found := explain.Explain(eventLog, metric)
+		value := runResult{t, rep}.metricValue(metric)
+		if counted := value > 0 && (metric != explain.MetricStall || value >= explain.MinReportedDelay.Seconds()); counted != found && metric != explain.MetricLag { // lag is only sampled, so its metric and its explanation may disagree
 			t.Errorf("seed %d: the ledger has %s = %g, explained: %v", seed, metric, value, found)
 		}
 		if found {
-			counts[metric+": "+explanation.Class]++
-			checkExplanation(t, seed, s, rep, &explanation)
+			counts[metric+": "+explanation.FailureMode]++
+			checkExplanation(t, seed, eventLog, rep, &explanation)
 		}
 	}
 }
@@ -63,19 +63,19 @@ func TestExplanationRegressionSeeds(t *testing.T) {
 	for _, seed := range []uint64{
 		1053, // the lost record is the copy in a retry topic
 		1091, // a restarted producer has no metadata, and max.block.ms is 0
-		1313, // the network partition is among more steps than are shown
+		1313, // the explanation has more steps than are shown, and one of them is the network partition
 		1326, // a cooperative franz-go member misses a rebalance
 	} {
-		checkExplanations(t, seed, map[string]int{})
+		checkExplanationsForSeed(t, seed, map[string]int{})
 	}
 }
 
 // TestExpiredForwardedCopyIsNotReportedAsLoss checks that a forwarded copy that expires is not
-// explained as a loss. The consumer reads the source record again, and the ledger counts only that
-// record.
+// explained as a loss. The consumer reads the source record again, and the run's metrics count only
+// the source record.
 func TestExpiredForwardedCopyIsNotReportedAsLoss(t *testing.T) {
 	t.Parallel()
-	text, _ := swarmScenario(1210)
+	text, _ := generateRandomScenario(1210)
 	_, rep, s := runWithAndWithoutRecorder(t, mustParse(t, text), 0)
 	if !slices.ContainsFunc(s.Records, func(r eventlog.Record) bool {
 		return r.Outcome == eventlog.LostExpired && s.Producers[r.Producer].IsForwarder
@@ -83,7 +83,7 @@ func TestExpiredForwardedCopyIsNotReportedAsLoss(t *testing.T) {
 		t.Fatal("no member gives a record up: another scenario is needed")
 	}
 	if explanation, found := explain.Explain(s, "records.lost.expired"); found {
-		t.Errorf("the ledger counts %g, and it is told: %s", runResult{t, rep}.value("records.lost.expired"), explanation.Title)
+		t.Errorf("the ledger counts %g, and it is told: %s", runResult{t, rep}.metricValue("records.lost.expired"), explanation.Title)
 	}
 }
 
@@ -98,8 +98,9 @@ func countExplanations(counts map[string]int, metric string) int {
 	return n
 }
 
-// checkExplanation checks one explanation against the event log and the replication's result.
-func checkExplanation(t *testing.T, seed uint64, s *eventlog.Log, rep result.Replication, x *explain.Explanation) {
+// checkExplanation checks one explanation against the event log and the result of its simulation
+// run.
+func checkExplanation(t *testing.T, seed uint64, eventLog *eventlog.Log, rep result.Replication, x *explain.Explanation) {
 	t.Helper()
 	fail := func(format string, args ...any) {
 		t.Helper()
@@ -109,17 +110,17 @@ func checkExplanation(t *testing.T, seed uint64, s *eventlog.Log, rep result.Rep
 		}
 		t.Errorf("seed %d, %s: "+format+"\n%s", append(append([]any{seed, x.Metric}, args...), text.String())...)
 	}
-	// Lag can have a cause that no Kafka rule explains and no setting removes. The explanation then
-	// states only the cause.
+	// Lag can have a cause that is not a documented Kafka behavior and that no setting removes. The
+	// explanation then states only the cause, without a rule or a fix.
 	explained := len(x.Rules) > 0 && len(x.Fixes) > 0 || x.Metric == "lag.time" && x.RootCause != ""
-	if x.Class == "" || x.Title == "" || !explained || len(x.Steps) < 2 {
+	if x.FailureMode == "" || x.Title == "" || !explained || len(x.Steps) < 2 {
 		fail("the story lacks a part")
 		return
 	}
 	last := -prologueDuration
 	for i := range x.Steps {
-		if at := x.Steps[i].At; at < last || at > s.End {
-			fail("step %d is at %s, after %s, in a run that ends at %s", i+1, at, last, s.End)
+		if at := x.Steps[i].At; at < last || at > eventLog.EndTime {
+			fail("step %d is at %s, after %s, in a run that ends at %s", i+1, at, last, eventLog.EndTime)
 			return
 		}
 		last = x.Steps[i].At
@@ -132,21 +133,21 @@ func checkExplanation(t *testing.T, seed uint64, s *eventlog.Log, rep result.Rep
 		}
 		return false
 	}
-	unclean := runResult{t, rep}.value("elections.unclean")
+	unclean := runResult{t, rep}.metricValue("elections.unclean")
 	switch {
 	case x.Metric == "records.lost.acked" && !mentions("acknowledged to the producer"):
 		fail("a record that was acknowledged has no acknowledgement")
-	case x.Class == "unclean election" && unclean == 0:
+	case x.FailureMode == "unclean election" && unclean == 0:
 		fail("it tells of an unclean election, and there was none")
-	case (x.Class == "crash tail" || x.Class == "zombie leader") && !mentions("is elected") && !mentions("is made the leader"):
+	case (x.FailureMode == "crash tail" || x.FailureMode == "zombie leader") && !mentions("is elected") && !mentions("is made the leader"):
 		fail("nobody is elected")
-	case (x.Class == "machine loss") && !mentions("this one among them") && !mentions("this record"):
+	case (x.FailureMode == "machine loss") && !mentions("this one among them") && !mentions("this record"):
 		fail("no log loses the record")
-	case x.Class == "silent leader" && !mentions("is paused"):
+	case x.FailureMode == "silent leader" && !mentions("is paused"):
 		fail("no broker is paused")
-	case x.Class == "network" && !mentions("the network is cut") && !mentions("packets"):
+	case x.FailureMode == "network" && !mentions("the network is cut") && !mentions("packets"):
 		fail("nothing is cut")
-	case x.Class == "dead leader" && !mentions("is killed") && !mentions("is lost") && !mentions("has stopped"):
+	case x.FailureMode == "dead leader" && !mentions("is killed") && !mentions("is lost") && !mentions("has stopped"):
 		fail("no broker is dead")
 	case x.Metric == explain.MetricDuplicatedConsumed && !mentions("processed again"):
 		fail("nothing is processed again")

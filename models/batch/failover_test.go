@@ -18,42 +18,43 @@ import (
 // first check (every 1.125 s) at least 9 s after its last heartbeat (every 2 s). That gives 9 −
 // U(0, 2) + U(0, 1.125) s, plus the append linger, commit and sync of the metadata log.
 //
-// The test compares 1,200 replications with as many draws from the formula, after aligning the
-// medians to remove those extra tens of milliseconds. p < 1e-4 would occur by chance for one seed
-// in 10,000, and the seed is fixed.
+// The test compares 1,200 simulation runs with as many draws from the formula. It first aligns the
+// medians, to remove the tens of milliseconds that the metadata log adds. p < 1e-4 would occur by
+// chance for one seed in 10,000, and the seed is fixed.
 func TestFailoverTimeMatchesSessionTimeoutFormula(t *testing.T) {
 	s := testScenario{
-		duration: "13 s", drain: "5 s",
+		duration: "13 s", drainTime: "5 s",
 		producers: "  - {name: p, topic: events, rate: 2/s, record_size: 100 B, client: java, config: {acks: all}}\n",
 		faults:    "  - {at: 2 s, kind: broker_crash, target: leader of events-0}\n",
 	}.newRunner(t)
-	n := scaledRuns(1200)
+	n := runCountForTestMode(1200)
 	draws := rng.New(1, "test", "failover formula")
-	var seen, formula []float64
+	var simulated, formula []float64
 	for i := range n {
 		o := s.run(i)
-		if lost := o.value("records.lost.acked"); lost != 0 {
+		if lost := o.metricValue("records.lost.acked"); lost != 0 {
 			t.Fatalf("replication %d lost %g records acknowledged with acks=all", i, lost)
 		}
-		longest, failed := o.maxValue("leader.failover{topic=events}")
+		longest, failed := o.maxOfDistribution("leader.failover{topic=events}")
 		if !failed {
 			t.Fatalf("replication %d had no failover", i)
 		}
-		seen = append(seen, time.Duration(longest).Seconds())
+		simulated = append(simulated, time.Duration(longest).Seconds())
 		formula = append(formula, 9-2*draws.Float64()+1.125*draws.Float64())
 	}
-	offset := medianOf(seen) - medianOf(formula)
-	// The linger takes up to 25 ms and the median sync 1 ms. Medians of 1,200 values with a
-	// standard deviation of 0.66 s differ by 0.1 s at four standard errors.
+	offset := medianOf(simulated) - medianOf(formula)
+	// The metadata log's append linger takes up to 25 ms, and its median sync 1 ms. In addition,
+	// two medians of 1,200 values with a standard deviation of 0.66 s differ by 0.1 s at four
+	// standard errors.
 	assertBetween(t, "the way from the decision to the registered leader", offset, -0.1, 0.15)
-	for i := range seen {
-		seen[i] -= offset
+	for i := range simulated {
+		simulated[i] -= offset
 	}
-	slices.Sort(seen)
+	slices.Sort(simulated)
 	slices.Sort(formula)
-	// Two samples of size n from one distribution exceed this distance once in 10,000 times
-	// (Smirnov 1948).
-	if d := stat.KolmogorovSmirnov(seen, nil, formula, nil); d > 2.225*math.Sqrt(2/float64(n)) {
+	// Two samples of size n from the same distribution exceed this Kolmogorov-Smirnov distance once
+	// in 10,000 times (Smirnov 1948).
+	if d := stat.KolmogorovSmirnov(simulated, nil, formula, nil); d > 2.225*math.Sqrt(2/float64(n)) {
 		t.Errorf("the failover times do not follow the formula: the distributions are up to %.3f apart", d)
 	}
 }
@@ -80,7 +81,8 @@ func TestHeartbeatsAndSessionChecksKeepTheirPhase(t *testing.T) {
 		t.Fatalf("%d beats and %d checks in 40 s", len(heartbeats), len(checks))
 	}
 	for i := 1; i < len(heartbeats); i++ {
-		// The extra time is one round trip plus two thread handoffs of a few hundred µs.
+		// The time beyond the 2 s interval is one round trip plus two thread handoffs of a few
+		// hundred µs.
 		assertBetween(t, "time between heartbeats", heartbeats[i].Sub(heartbeats[i-1]).Seconds(), 2.0001, 2.01)
 	}
 	for i := 1; i < len(checks); i++ {
@@ -88,8 +90,9 @@ func TestHeartbeatsAndSessionChecksKeepTheirPhase(t *testing.T) {
 			t.Errorf("checks are %v apart", d)
 		}
 	}
-	// The time from a crash to the fencing depends only on the crash time modulo the two periods.
-	// It repeats after 18 s (16 checks, or nine heartbeats less 9 × 3 ms), apart from that drift.
+	// The time from a crash to the fencing depends only on the crash time modulo the heartbeat and
+	// session check periods. It repeats after 18 s, which is 16 checks or nine heartbeats, except
+	// that the heartbeats drift by 9 × 3 ms.
 	fence := func(kill sim.Time) time.Duration {
 		last := heartbeats[0]
 		for _, b := range heartbeats {
@@ -121,7 +124,7 @@ func TestHealedNetworkPartitionDoesNotCountTowardFailover(t *testing.T) {
 		faults: "  - {at: 2 s, kind: partition, between: [[broker 1], [controller 101]], duration: 3 s}\n" +
 			"  - {at: 20 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t).run(0)
-	longest, failed := o.maxValue("leader.failover{topic=events}")
+	longest, failed := o.maxOfDistribution("leader.failover{topic=events}")
 	if !failed {
 		t.Fatal("nobody was elected")
 	}

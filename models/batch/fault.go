@@ -18,21 +18,21 @@ import (
 // faultState holds the state of a run's faults and planned operations.
 type faultState struct {
 	active           []activeFault // indexed like Spec.Faults
-	rolling          []rollingRestartState
+	rollingRestarts  []rollingRestartState
 	connectRestartAt []time.Duration // per group: when the tasks of lost Kafka Connect workers restart
 
-	transfers      []replicaTransfer  // reassignments and replacements in progress, in request order
-	removedBrokers []nodeID           // brokers decommissioned by remove_broker
-	operator       *operator.Operator // nil if the cluster has no operator
-	operations     tally.Operations
+	replicaTransfers []replicaTransfer  // partition reassignments and broker replacements in progress, in request order
+	removedBrokers   []nodeID           // brokers decommissioned by remove_broker
+	operator         *operator.Operator // nil if the cluster has no operator
+	operationStats   tally.ClusterOperations
 }
 
 // An activeFault holds the progress of a fault and the nodes and links that it affects.
 type activeFault struct {
-	started bool
-	ended   bool
-	nodes   []nodeID
-	links   []int
+	started     bool
+	ended       bool
+	nodes       []nodeID
+	linkIndexes []int
 }
 
 // slowdownFactor returns the factor of the latest slow_disk or slow_cpu fault that is still active
@@ -57,12 +57,12 @@ func (inj *injector) scheduleFaults() {
 // onFaultStart resolves a fault's target and injects the fault.
 func (inj *injector) onFaultStart(now sim.Time, i int32) {
 	f := &inj.topology.spec.Faults[i]
-	if f.Kind == scenario.AddPartitions && inj.cluster.controlPlane.active < 0 { // the admin client retries until a controller is active
+	if f.Kind == scenario.AddPartitions && inj.cluster.controlPlane.activeController < 0 { // the admin client retries until a controller is active
 		inj.engine.Schedule(now.Add(time.Second), evFaultStart, sim.Entity(i), 0)
 		return
 	}
 	if f.Move != nil {
-		inj.beginTransfer(now, i, f)
+		inj.beginReplicaTransfer(now, i, f)
 		return
 	}
 	a := &inj.faults.active[i]
@@ -84,11 +84,11 @@ func (inj *injector) onFaultStart(now sim.Time, i int32) {
 		}
 		a.nodes = nodes
 		if f.Kind == scenario.RollingRestart {
-			inj.recordFault(now, i, nodeID(eventlog.None), true)
+			inj.logInjectedFault(now, i, nodeID(eventlog.NoIndex), true)
 			inj.beginRollingRestart(now, i, f)
 		} else {
 			for _, n := range nodes {
-				inj.recordFault(now, i, n, true)
+				inj.logInjectedFault(now, i, n, true)
 				inj.injectFault(now, f, n)
 			}
 			inj.servers.warnIfQuorumLost(f)
@@ -124,7 +124,7 @@ func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
 	case scenario.BrokerPause:
 		inj.cluster.trackBrokerFailure(now, n)
 		inj.net.pauseProcess(now, n)
-		inj.recordProcessEvent(now, n, eventlog.Paused)
+		inj.logProcessEvent(now, n, eventlog.Paused)
 		inj.cluster.updateBrokerAvailability(now, n)
 		inj.servers.onVoterDown(now, n, controller.VoterUnreachable)
 	case scenario.SlowDisk:
@@ -139,14 +139,14 @@ func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
 	case scenario.ConsumerStop:
 		inj.clients.stopMember(now, inj.memberOf(n))
 		inj.rescheduleConnectTask(now, f, n)
-	case scenario.GroupSwitch:
+	case scenario.GroupSwitchToMirror:
 		inj.clients.stopMember(now, inj.memberOf(n))
 	case scenario.ConsumerPause:
 		inj.clients.pauseMember(now, inj.memberOf(n))
 	case scenario.ProducerCrash:
 		inj.clients.crashProducer(now, inj.producerOf(n))
 	case scenario.SlowDownstream:
-		inj.clients.changeDownstream(now, inj.memberOf(n), func(d *downstream) { d.addSlowdown(f.Factor) })
+		inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) { d.addSlowdown(f.Factor) })
 	case scenario.ConfigChange:
 		inj.changeTopicConfig(now, f)
 	case scenario.AddPartitions:
@@ -160,8 +160,8 @@ func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
 func (inj *injector) onFaultEnd(now sim.Time, i int32) {
 	f := &inj.topology.spec.Faults[i]
 	a := &inj.faults.active[i]
-	if len(a.links) > 0 {
-		inj.recordFault(now, i, nodeID(eventlog.None), false)
+	if len(a.linkIndexes) > 0 {
+		inj.logInjectedFault(now, i, nodeID(eventlog.NoIndex), false)
 		inj.healLinks(now, f, a)
 		return
 	}
@@ -169,13 +169,13 @@ func (inj *injector) onFaultEnd(now sim.Time, i int32) {
 		inj.clients.applyServiceFault(now, f, false)
 		return
 	}
-	if f.Switch != nil && !inj.switchGroup(now, f, a.nodes) {
+	if f.Switch != nil && !inj.applyGroupFailoverOffsets(now, f, a.nodes) {
 		inj.engine.Schedule(now.Add(sampleInterval), evFaultEnd, sim.Entity(i), 0)
 		return
 	}
 	a.ended = true
 	for _, n := range a.nodes {
-		inj.recordFault(now, i, n, false)
+		inj.logInjectedFault(now, i, n, false)
 		switch f.Kind {
 		case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss, scenario.DiskLoss, scenario.BrokerStop, scenario.ControllerCrash:
 			inj.restartServer(now, n)
@@ -186,20 +186,20 @@ func (inj *injector) onFaultEnd(now sim.Time, i int32) {
 		case scenario.SlowCPU:
 			inj.net.machines.host.SetCPUSlowdown(int(n), inj.faults.slowdownFactor(inj.topology.spec, f.Kind, n))
 		case scenario.ConsumerCrash, scenario.ConsumerStop:
-			if i := inj.memberOf(n); !inj.groupOf(i).CanReassignConnectTasks() {
+			if i := inj.memberOf(n); !inj.groupSpecOf(i).CanReassignConnectTasks() {
 				inj.clients.restartMember(now, i)
 			}
 		case scenario.NodeLoss:
 			inj.rescheduleMember(now, inj.memberOf(n))
-		case scenario.GroupSwitch:
+		case scenario.GroupSwitchToMirror:
 			inj.clients.restartMember(now, inj.memberOf(n))
 		case scenario.ConsumerPause:
 			inj.clients.resumeMember(now, inj.memberOf(n))
 		case scenario.ProducerCrash:
 			inj.clients.restartProducer(now, inj.producerOf(n))
 		case scenario.SlowDownstream:
-			inj.clients.changeDownstream(now, inj.memberOf(n), func(d *downstream) { d.removeSlowdown(f.Factor) })
-		case scenario.ConfigChange, scenario.AddPartitions, scenario.RollingRestart, scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss, scenario.Evacuation,
+			inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) { d.removeSlowdown(f.Factor) })
+		case scenario.ConfigChange, scenario.AddPartitions, scenario.RollingRestart, scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss, scenario.ClusterEvacuation,
 			scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors,
 			scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker, scenario.ReplaceBroker:
 		}
@@ -213,7 +213,7 @@ func (inj *injector) resumeBroker(now sim.Time, b nodeID) {
 	}
 	pausedFor := now.Sub(inj.net.processes[b].pausedAt)
 	inj.net.resumeProcess(now, b)
-	inj.recordProcessEvent(now, b, eventlog.Resumed)
+	inj.logProcessEvent(now, b, eventlog.Resumed)
 	inj.servers.onVoterUp(now, b)
 	inj.cluster.trackBrokerRecovery(b)
 	inj.cluster.updateBrokerAvailability(now, b)
@@ -222,9 +222,9 @@ func (inj *injector) resumeBroker(now sim.Time, b nodeID) {
 		if pausedFor > inj.topology.cluster.Config.QuorumFetchTimeout {
 			// The broker's pending metadata fetch has timed out during the pause, so it has to
 			// reconnect.
-			at = at.Add(inj.net.netStreams[b].UniformDuration(quorumReconnectBackoff*8/10, quorumReconnectBackoff*12/10))
+			at = at.Add(inj.net.latencyRNGs[b].UniformDuration(quorumReconnectBackoff*8/10, quorumReconnectBackoff*12/10))
 			for range 4 {
-				at = at.Add(inj.net.drawOneWayDelay(b, nodeID(inj.topology.voters[0]), int32(b)))
+				at = at.Add(inj.net.drawOneWayDelay(b, nodeID(inj.topology.controllerNodeIDs[0]), int32(b)))
 			}
 		}
 		inj.scheduleMetadataCatchUp(at, b)
@@ -242,13 +242,13 @@ const quorumReconnectBackoff = 50 * time.Millisecond
 // first applies the response to its pending fetch, then fetches the remaining records, and learns
 // in one more round trip that they are committed.
 func (inj *injector) scheduleMetadataCatchUp(at sim.Time, b nodeID) {
-	if inj.cluster.controlPlane.active < 0 {
+	if inj.cluster.controlPlane.activeController < 0 {
 		inj.net.brokers[b].metadataStalledAt = at
 		return // there is no active controller to fetch from
 	}
 	delay := 2 * inj.net.machines.drawMetadataApplyTime(int(b))
 	for range 4 {
-		delay += inj.net.drawOneWayDelay(inj.cluster.controlPlane.active, b, int32(b))
+		delay += inj.net.drawOneWayDelay(inj.cluster.controlPlane.activeController, b, int32(b))
 	}
 	inj.engine.Schedule(at.Add(delay), evMetadataCatchUp, b, int64(inj.net.processes[b].incarnation))
 }
@@ -260,7 +260,7 @@ func (inj *injector) onMetadataCatchUp(now sim.Time, b nodeID) {
 	if !br.logsLoaded || !br.metadataStalled {
 		return
 	}
-	if inj.cluster.controlPlane.active < 0 || !inj.net.canReach(b, inj.cluster.controlPlane.active) {
+	if inj.cluster.controlPlane.activeController < 0 || !inj.net.canReach(b, inj.cluster.controlPlane.activeController) {
 		return
 	}
 	inj.servers.catchUpMetadata(now, b)
@@ -275,7 +275,7 @@ func (inj *injector) crashServer(now sim.Time, n nodeID, machineLost bool) {
 		return
 	}
 	inj.net.killProcess(now, n, machineLost)
-	inj.recordProcessEvent(now, n, eventlog.Killed)
+	inj.logProcessEvent(now, n, eventlog.Killed)
 	inj.servers.onVoterDown(now, n, controller.VoterCrashed)
 }
 
@@ -287,7 +287,7 @@ func (inj *injector) restartServer(now sim.Time, n nodeID) {
 	}
 	if !inj.net.processes[n].up {
 		inj.servers.startController(now, n)
-		inj.recordProcessEvent(now, n, eventlog.Started)
+		inj.logProcessEvent(now, n, eventlog.Started)
 	}
 }
 
@@ -306,37 +306,37 @@ func (inj *injector) changeTopicConfig(now sim.Time, f *scenario.Fault) {
 	inj.servers.pendingChanges = inj.cluster.controlPlane.stateMachine.SetTopicConfig(
 		controller.PartitionRange{First: t.firstPartition, End: t.firstPartition + kafka.PartitionID(t.partitionCount)},
 		controller.TopicConfig{MinInsyncReplicas: config.MinInsyncReplicas, UncleanElection: config.UncleanElection}, inj.servers.pendingChanges[:0])
-	inj.servers.appendMetadata(now, noMessage)
+	inj.servers.appendToMetadataLog(now, noMessage)
 }
 
 // wipeDisk destroys all logs of a broker.
 func (inj *injector) wipeDisk(b nodeID) {
 	br := &inj.net.brokers[b]
 	br.diskWiped, br.shutdownFile = true, cleanShutdownFile{}
-	inj.cluster.lostData[b] = true
+	inj.cluster.lostDataByBroker[b] = true
 	for _, r := range inj.cluster.brokerReplicas[b] {
 		rep := &inj.cluster.replicas[r]
-		if rep.log.end > 0 { // even an empty log loses its offsets, which restart at 0
+		if rep.log.endOffset > 0 { // a wiped log restarts at offset 0, which counts as a loss even if it held no records
 			inj.cluster.countReplicaLoss(r)
 		}
-		if rep.log.end > rep.log.start {
+		if rep.log.endOffset > rep.log.startOffset {
 			inj.cluster.trackReplicaDataLoss(rep.partition, 0, inj.engine.Now())
 		}
-		end := rep.log.end
+		end := rep.log.endOffset
 		rep.log.reset(0, 0)
-		inj.recordTruncation(r, end, eventlog.DisksLost)
-		rep.hw, rep.checkpointedHW = 0, 0
+		inj.logTruncationEvent(r, end, eventlog.DisksLost)
+		rep.highWatermark, rep.checkpointedHW = 0, 0
 	}
 }
 
 // healLinks removes a network fault from the links that it affects.
 func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *activeFault) {
-	for _, l := range a.links {
-		inj.net.links[l].apply(f, -1)
+	for _, l := range a.linkIndexes {
+		inj.net.linkFaults[l].apply(f, -1)
 	}
 	if blocksAllTraffic(f) {
 		for b := range inj.net.brokers {
-			inj.reconnectHeartbeatChannel(now, nodeID(b), a.links)
+			inj.reconnectHeartbeatChannel(now, nodeID(b), a.linkIndexes)
 		}
 		inj.servers.releaseBlockedMessages(now)
 		inj.onConnectivityChanged(now)
@@ -344,18 +344,18 @@ func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *activeFault) 
 			inj.reconnectMetadata(now, nodeID(b))
 		}
 	}
-	a.links = nil
+	a.linkIndexes = nil
 	inj.net.linkFaultCount--
 }
 
 // reconnectHeartbeatChannel computes when a broker's heartbeats reach the controller again after
-// the links in healed are restored. The broker tries to connect only while a heartbeat is pending,
-// which lasts one interval and is followed by a pause of one interval
-// (NodeToControllerRequestThread.generateRequests; kafka.md J.5).
+// the links in healed are restored. The broker tries to connect only while a heartbeat is pending.
+// A heartbeat stays pending for one heartbeat interval, and the broker then pauses for another
+// interval (NodeToControllerRequestThread.generateRequests; kafka.md J.5).
 func (inj *injector) reconnectHeartbeatChannel(now sim.Time, b nodeID, healed []int) {
 	br := &inj.net.brokers[b]
-	c := br.controllers[heartbeatChannel]
-	if !br.channelFailed[heartbeatChannel] || br.reconnectingSince[heartbeatChannel] == sim.Never || !slices.Contains(healed, inj.net.linkIndex(b, c)) || !inj.net.canReach(b, c) {
+	c := br.knownControllerByChannel[heartbeatChannel]
+	if !br.controllerChannelFailed[heartbeatChannel] || br.reconnectingSince[heartbeatChannel] == sim.Never || !slices.Contains(healed, inj.net.linkIndex(b, c)) || !inj.net.canReach(b, c) {
 		return
 	}
 	br.heartbeatReconnectAt = inj.net.reconnectTime(int32(b), b, br.reconnectingSince[heartbeatChannel], now, 2*inj.topology.cluster.Config.HeartbeatInterval)
@@ -366,7 +366,7 @@ func (inj *injector) reconnectHeartbeatChannel(now sim.Time, b nodeID, healed []
 // trying to reconnect since then (kafka.md J.5).
 func (inj *injector) reconnectMetadata(now sim.Time, b nodeID) {
 	br := &inj.net.brokers[b]
-	if !br.metadataStalled || inj.cluster.controlPlane.active < 0 || !inj.net.canReach(b, inj.cluster.controlPlane.active) || inj.net.processes[b].paused || !inj.net.processes[b].up {
+	if !br.metadataStalled || inj.cluster.controlPlane.activeController < 0 || !inj.net.canReach(b, inj.cluster.controlPlane.activeController) || inj.net.processes[b].paused || !inj.net.processes[b].up {
 		return
 	}
 	inj.cluster.trackBrokerRecovery(b)
@@ -377,9 +377,9 @@ func (inj *injector) reconnectMetadata(now sim.Time, b nodeID) {
 // onConnectivityChanged updates the controller quorum and the availability metrics after a network
 // partition starts or heals.
 func (inj *injector) onConnectivityChanged(now sim.Time) {
-	for k, v := range inj.topology.voters {
+	for k, v := range inj.topology.controllerNodeIDs {
 		isolated := inj.servers.isVoterIsolated(k)
-		if isolated == inj.cluster.voterIsolated[k] || !inj.net.processes[v].voting {
+		if isolated == inj.cluster.voterIsolated[k] || !inj.net.processes[v].votesInQuorum {
 			continue
 		}
 		inj.cluster.voterIsolated[k] = isolated
@@ -390,7 +390,7 @@ func (inj *injector) onConnectivityChanged(now sim.Time) {
 		}
 	}
 	for b := range inj.net.brokers {
-		if inj.cluster.controlPlane.active >= 0 && !inj.net.canReach(nodeID(b), inj.cluster.controlPlane.active) && inj.net.processes[b].up {
+		if inj.cluster.controlPlane.activeController >= 0 && !inj.net.canReach(nodeID(b), inj.cluster.controlPlane.activeController) && inj.net.processes[b].up {
 			if br := &inj.net.brokers[b]; !br.metadataStalled {
 				br.metadataStalled, br.metadataStalledAt = true, now
 			}
@@ -403,13 +403,13 @@ func (inj *injector) onConnectivityChanged(now sim.Time) {
 // addPartitions increases a topic's number of partitions to count.
 func (inj *injector) addPartitions(now sim.Time, topic, count int) {
 	t := &inj.topology.topics[topic]
-	for n := inj.visiblePartitions[topic]; n < count; n++ {
+	for n := inj.createdPartitionCountByTopic[topic]; n < count; n++ {
 		p := t.firstPartition + kafka.PartitionID(n)
 		inj.cluster.updateAvailability(now, p)
 		v := &inj.cluster.metrics.partitions[p]
 		v.leaderlessTime, v.underReplicatedTime, v.underMinISRTime, v.unavailableTime = 0, 0, 0, 0
 	}
-	inj.visiblePartitions[topic] = max(inj.visiblePartitions[topic], count)
+	inj.createdPartitionCountByTopic[topic] = max(inj.createdPartitionCountByTopic[topic], count)
 	for g := range inj.topology.groups {
 		if slices.Contains(inj.topology.spec.Groups[g].Topics, topic) {
 			inj.cluster.consumers.groups[g].stateMachine.OnTopicMetadata(inj.clients.currentPartitionCounts(g))

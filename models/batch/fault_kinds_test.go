@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestEveryFaultKindAffectsResults checks that each kind of fault changes some metric other than
-// loss.bound.acked. Both runs also stop a broker, so that faults of controllers and changes of
-// min.insync.replicas have an effect.
+// TestEveryFaultKindAffectsResults checks that each kind of injected fault changes some metric
+// other than loss.bound.acked. The runs with and without the fault both stop a broker, because
+// controller faults and changes of min.insync.replicas would otherwise have no effect.
 func TestEveryFaultKindAffectsResults(t *testing.T) {
 	t.Parallel()
 	targets := map[scenario.FaultScope]string{
@@ -24,7 +24,7 @@ func TestEveryFaultKindAffectsResults(t *testing.T) {
 		scenario.SlowDownstream: "factor: 100", scenario.RackLoss: "target: rack a", scenario.ProducerCrash: "target: producer web",
 		scenario.RollingRestart: "target: each", scenario.ConfigChange: "config: {min.insync.replicas: 3}", scenario.AddPartitions: "partitions: 5",
 		scenario.ServiceSlow: "factor: 100", scenario.ServiceErrors: "share: 50 %", scenario.NodeLoss: "target: node of readers",
-		scenario.ReplaceBroker: "throttle: 1 MB/s", scenario.GroupSwitch: "target: members of readers",
+		scenario.ReplaceBroker: "throttle: 1 MB/s", scenario.GroupSwitchToMirror: "target: members of readers",
 	}
 	observe := func(t *testing.T, faults string) []result.Observation {
 		t.Helper()
@@ -34,7 +34,7 @@ func TestEveryFaultKindAffectsResults(t *testing.T) {
 			consumers: "  - {group: readers, topics: [events], members: 1, nodes: {members: 1, start: 5 s}, processing: {time: 1 ms}}\n" +
 				"services: {store: {threads: 4, time: 1 ms}}\nrequests: [{name: phones, to: store, rate: 100/s}]\n",
 			faults: faults + "  - {at: 5 s, kind: broker_stop, target: broker 2}\n", duration: "12 s",
-		}.newRunner(t).run(0).rep.Observations
+		}.newRunner(t).run(0).result.Observations
 		for i := range all {
 			if all[i].Name == "loss.bound.acked" {
 				return append(all[:i:i], all[i+1:]...)
@@ -45,7 +45,7 @@ func TestEveryFaultKindAffectsResults(t *testing.T) {
 	baseline := observe(t, "")
 	for _, kind := range scenario.AllFaultKinds() {
 		scope := kind.Traits().Scope
-		if scope == scenario.AffectsLoad || kind.MovesReplicas() && !kind.Traits().StopsTarget { // load faults need the flow model; fault_reassign_test.go covers reassignments
+		if scope == scenario.AffectsProducerRouting || kind.MovesReplicas() && !kind.Traits().StopsTarget { // load faults need the flow model; fault_reassign_test.go covers reassignments
 			continue
 		}
 		t.Run(kind.String(), func(t *testing.T) {

@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A linkSide is one side of a network fault.
-type linkSide struct {
+// A networkFaultSide is one of the two sets of nodes between which a network fault blocks or
+// degrades traffic.
+type networkFaultSide struct {
 	nodes      []nodeID // in ascending order, so servers come first
 	allClients bool     // the fault targets all clients
 }
@@ -17,21 +18,21 @@ type linkSide struct {
 // beginLinkFault blocks or degrades the links between the two sides of a fault. A link belongs to
 // a node and not to its process, so the fault also applies to a client that starts later.
 func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a *activeFault) {
-	sides, reason := inj.resolveSides(now, f)
+	sides, reason := inj.resolveNetworkFaultSides(now, f)
 	if reason != "" {
 		inj.warnFaultSkipped(i, f, reason)
 		return
 	}
-	if a.links = inj.linksBetween(sides); len(a.links) == 0 {
+	if a.linkIndexes = inj.linksBetween(sides); len(a.linkIndexes) == 0 {
 		inj.warnFaultSkipped(i, f, "no connection runs between its two sides; clients connect only to brokers")
 		return
 	}
-	if inj.net.links == nil {
-		inj.net.links = make([]linkFault, inj.topology.nodeCount*inj.topology.serverCount)
+	if inj.net.linkFaults == nil {
+		inj.net.linkFaults = make([]linkFault, inj.topology.nodeCount*inj.topology.serverCount)
 	}
-	inj.recordLinkFault(now, i, sides)
-	for _, l := range a.links {
-		inj.net.links[l].apply(f, 1)
+	inj.logNetworkFault(now, i, sides)
+	for _, l := range a.linkIndexes {
+		inj.net.linkFaults[l].apply(f, 1)
 	}
 	inj.net.linkFaultCount++
 	if blocksAllTraffic(f) {
@@ -40,8 +41,9 @@ func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a 
 	}
 }
 
-// linksBetween returns each link between two sides once, even if the sides overlap.
-func (inj *injector) linksBetween(sides [2]linkSide) (links []int) {
+// linksBetween returns the index of every network link between the two sides of a network fault.
+// Each link is listed once, even if a node is on both sides.
+func (inj *injector) linksBetween(sides [2]networkFaultSide) (links []int) {
 	for s := range sides {
 		for _, server := range sides[s].nodes {
 			if inj.net.isClient(server) {
@@ -58,17 +60,17 @@ func (inj *injector) linksBetween(sides [2]linkSide) (links []int) {
 	return slices.Compact(links)
 }
 
-// resolveSides returns the two sides of a network fault, or the reason why a target matches no
+// resolveNetworkFaultSides returns the two sides of a network fault, or the reason why a target matches no
 // node. A fault with a single target has all other nodes on its second side.
-func (inj *injector) resolveSides(now sim.Time, f *scenario.Fault) (sides [2]linkSide, reason string) {
+func (inj *injector) resolveNetworkFaultSides(now sim.Time, f *scenario.Fault) (sides [2]networkFaultSide, reason string) {
 	if len(f.Between[0]) > 0 {
-		if sides[0], reason = inj.resolveSide(now, f, f.Between[0]); reason == "" {
-			sides[1], reason = inj.resolveSide(now, f, f.Between[1])
+		if sides[0], reason = inj.resolveNetworkFaultSide(now, f, f.Between[0]); reason == "" {
+			sides[1], reason = inj.resolveNetworkFaultSide(now, f, f.Between[1])
 		}
 		return sides, reason
 	}
-	sides[0], reason = inj.resolveSide(now, f, []scenario.Target{f.Target})
-	sides[1].allClients = !sides[0].allClients && !f.Target.NamesClients()
+	sides[0], reason = inj.resolveNetworkFaultSide(now, f, []scenario.Target{f.Target})
+	sides[1].allClients = !sides[0].allClients && !f.Target.IsSpecificClient()
 	for n := range nodeID(inj.topology.nodeCount) {
 		if _, named := slices.BinarySearch(sides[0].nodes, n); !named {
 			sides[1].nodes = append(sides[1].nodes, n)
@@ -77,8 +79,8 @@ func (inj *injector) resolveSides(now sim.Time, f *scenario.Fault) (sides [2]lin
 	return sides, reason
 }
 
-// resolveSide returns the nodes that the targets on one side of a network fault refer to.
-func (inj *injector) resolveSide(now sim.Time, f *scenario.Fault, targets []scenario.Target) (side linkSide, reason string) {
+// resolveNetworkFaultSide returns the nodes that the targets on one side of a network fault refer to.
+func (inj *injector) resolveNetworkFaultSide(now sim.Time, f *scenario.Fault, targets []scenario.Target) (side networkFaultSide, reason string) {
 	for k := range targets {
 		named, reason := inj.resolveEndpoints(now, f, &targets[k])
 		if reason != "" {
@@ -109,16 +111,16 @@ func (inj *injector) resolveEndpoints(now sim.Time, f *scenario.Fault, t *scenar
 	case scenario.TargetService:
 		// A service connects to Kafka through the producer that it publishes with, if it has one.
 		if producer := inj.topology.spec.Services[t.Service].Publishes; producer != nil {
-			named = inj.targetProducersOrRack(f, &scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
+			named = inj.resolveProducerOrRackTarget(f, &scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
 		}
-	case scenario.TargetNode:
-		for _, m := range inj.cluster.consumers.nodePools.ColocatedMembers(now, t.Group) {
-			for number := range inj.topology.spec.Groups[m.Group].ConsumersOf(m.Index) {
-				named = append(named, inj.nodeOfMember(m.Group, number))
+	case scenario.TargetConsumerNode:
+		for _, m := range inj.cluster.consumers.nodePools.ColocatedPods(now, t.Group) {
+			for number := range inj.topology.spec.Groups[m.GroupIndex].ConsumersOf(m.PodIndex) {
+				named = append(named, inj.nodeOfMember(m.GroupIndex, number))
 			}
 		}
 		if len(named) == 0 {
-			reason = nodes.NoNodeReason
+			reason = nodes.NodeFaultSkipReason
 		}
 	default:
 		return inj.resolveTarget(f, t)

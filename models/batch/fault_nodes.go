@@ -11,15 +11,15 @@ import (
 func (inj *injector) injectNodeLoss(now sim.Time, i int32, f *scenario.Fault, a *activeFault) {
 	lost, rescheduleAt := inj.cluster.consumers.nodePools.LoseNode(now, f)
 	if len(lost) == 0 {
-		inj.warnFaultSkipped(i, f, nodes.NoNodeReason)
+		inj.warnFaultSkipped(i, f, nodes.NodeFaultSkipReason)
 		return
 	}
 	for _, m := range lost {
-		for number := range inj.topology.spec.Groups[m.Group].ConsumersOf(m.Index) {
-			n := inj.nodeOfMember(m.Group, number)
+		for number := range inj.topology.spec.Groups[m.GroupIndex].ConsumersOf(m.PodIndex) {
+			n := inj.nodeOfMember(m.GroupIndex, number)
 			a.nodes = append(a.nodes, n)
-			inj.cluster.consumers.scaling[m.Group].startedAt[number] = sim.Never
-			inj.recordFault(now, i, n, true)
+			inj.cluster.consumers.scalerByGroup[m.GroupIndex].startedAt[number] = sim.Never
+			inj.logInjectedFault(now, i, n, true)
 			if p := &inj.net.processes[n]; p.paused {
 				inj.clients.rescheduleProcessing(p.pausedAt, now, inj.memberOf(n))
 			}
@@ -29,24 +29,24 @@ func (inj *injector) injectNodeLoss(now sim.Time, i int32, f *scenario.Fault, a 
 	inj.engine.Schedule(rescheduleAt, evFaultEnd, sim.Entity(i), 0)
 }
 
-// rescheduleMember requests a new node for a consumer that lost its own, if the group still needs
-// the consumer.
+// rescheduleMember requests a new Kubernetes node for a consumer whose node was lost, if the group
+// still needs the consumer.
 func (inj *injector) rescheduleMember(now sim.Time, i memberID) {
 	x := &inj.cluster.consumers.members[i]
-	if s := &inj.cluster.consumers.scaling[x.group]; x.number < s.desiredMembers && s.startedAt[x.number] == sim.Never {
-		m := nodes.Member{Group: x.group, Index: inj.groupOf(i).PodOf(x.number)}
+	if s := &inj.cluster.consumers.scalerByGroup[x.groupIndex]; x.indexInGroup < s.desiredMemberCount && s.startedAt[x.indexInGroup] == sim.Never {
+		m := nodes.PodID{GroupIndex: x.groupIndex, PodIndex: inj.groupSpecOf(i).PodOf(x.indexInGroup)}
 		inj.startPod(inj.cluster.consumers.nodePools.Schedule(now, m), m)
 	}
 }
 
-// startPod starts the consumers of a pod that gets a node at scheduledAt, after the group's startup
-// time.
-func (inj *injector) startPod(scheduledAt sim.Time, m nodes.Member) {
-	g := &inj.topology.spec.Groups[m.Group]
+// startPod schedules the start of a pod's consumers. The pod is placed on a Kubernetes node at
+// scheduledAt, and its consumers start after the group's startup time.
+func (inj *injector) startPod(scheduledAt sim.Time, m nodes.PodID) {
+	g := &inj.topology.spec.Groups[m.GroupIndex]
 	joinAt := scheduledAt.Add(g.Startup)
-	for number := range g.ConsumersOf(m.Index) {
-		inj.cluster.consumers.scaling[m.Group].startedAt[number] = joinAt
-		inj.engine.Schedule(joinAt, evReconcileMember, inj.nodeOfMember(m.Group, number), 0)
+	for number := range g.ConsumersOf(m.PodIndex) {
+		inj.cluster.consumers.scalerByGroup[m.GroupIndex].startedAt[number] = joinAt
+		inj.engine.Schedule(joinAt, evReconcileMember, inj.nodeOfMember(m.GroupIndex, number), 0)
 	}
 }
 

@@ -17,7 +17,7 @@ func reassignmentScenario(cluster, faults string) testScenario {
 		cluster:   "brokers: 4, " + cluster,
 		topics:    "  - {name: events, assignment: [[1, 2], [2, 1], [1, 2], [2, 1]]}\n",
 		producers: "  - {name: web, topic: events, rate: 40/s, record_size: 100 KB, arrivals: even, keys: {count: 10000, skew: 0}}\n",
-		faults:    faults, duration: "90 s", drain: "5 s",
+		faults:    faults, duration: "90 s", drainTime: "5 s",
 	}
 }
 
@@ -27,21 +27,22 @@ const dedicatedHardware = "hardware: m7g.xlarge"
 // that still hold data for it.
 func replicaPlacement(w *world, p kafka.PartitionID) (replicas, logs []int) {
 	for i, id := range w.cluster.assignments[p] {
-		if !w.cluster.controlPlane.image[p].Absent.Has(kafka.ReplicaIndex(i)) {
+		if !w.cluster.controlPlane.committedPartitionStates[p].AbsentReplicas.Has(kafka.ReplicaIndex(i)) {
 			replicas = append(replicas, int(id))
 		}
-		if replicaAt(w, int(p), int(id)).log.bytes > 0 {
+		if replicaAt(w, int(p), int(id)).log.sizeBytes > 0 {
 			logs = append(logs, int(id))
 		}
 	}
 	return slices.Sorted(slices.Values(replicas)), slices.Sorted(slices.Values(logs))
 }
 
-// TestReassignmentTimeDependsOnThrottleHeadroom reassigns 120 MB of data at 30 s. For [2, 3], the
-// new broker is the bottleneck and catches up at the throttle minus 4 MB/s. For [3, 4], each leader
-// is the bottleneck: it must send 120 MB plus three times 2 MB/s of new data. The tolerance is 25
-// %, because finished partitions free their share for the others and throttled traffic comes in
-// bursts every 11 s.
+// TestReassignmentTimeDependsOnThrottleHeadroom reassigns 120 MB of data from brokers 1 and 2 at 30
+// s. When the target is brokers 2 and 3, the new broker is the bottleneck and catches up at the
+// throttle rate minus the load of 4 MB/s. When the target is brokers 3 and 4, each leader is the
+// bottleneck: it must send 120 MB plus three times 2 MB/s of new data. The tolerance is 25 %,
+// because a finished partition leaves more bandwidth for the remaining ones, and throttled traffic
+// comes in bursts every 11 s.
 func TestReassignmentTimeDependsOnThrottleHeadroom(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -53,12 +54,12 @@ func TestReassignmentTimeDependsOnThrottleHeadroom(t *testing.T) {
 		o := s.run(0)
 		if c.seconds == 0 {
 			if o.observation("reassign.time").Observed {
-				t.Errorf("a throttle below the traffic was through after %g s", o.value("reassign.time"))
+				t.Errorf("a throttle below the traffic was through after %g s", o.metricValue("reassign.time"))
 			}
 			continue
 		}
-		assertBetween(t, "reassign.time", o.value("reassign.time"), 0.75*c.seconds, 1.25*c.seconds)
-		assertBetween(t, "under_replicated.time", o.value("under_replicated.time"), 0, 0)
+		assertBetween(t, "reassign.time", o.metricValue("reassign.time"), 0.75*c.seconds, 1.25*c.seconds)
+		assertBetween(t, "under_replicated.time", o.metricValue("under_replicated.time"), 0, 0)
 		for p := range kafka.PartitionID(4) {
 			if replicas, logs := replicaPlacement(&s.runner.world, p); !slices.Equal(replicas, c.to) || !slices.Equal(logs, c.to) {
 				t.Errorf("partition %d is on %v, and its logs on %v", p, replicas, logs)
@@ -78,8 +79,8 @@ func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 			t.Errorf("partition %d is on %v", p, replicas)
 		}
 	}
-	if !usesBroker5 || w.net.processes[0].up || !o.observation("reassign.time").Observed || o.value("records.lost.acked") > 0 {
-		t.Errorf("broker 5 has a replica: %v; broker 1 runs: %v; %v", usesBroker5, w.net.processes[0].up, o.rep.Warnings)
+	if !usesBroker5 || w.net.processes[0].up || !o.observation("reassign.time").Observed || o.metricValue("records.lost.acked") > 0 {
+		t.Errorf("broker 5 has a replica: %v; broker 1 runs: %v; %v", usesBroker5, w.net.processes[0].up, o.result.Warnings)
 	}
 }
 
@@ -88,7 +89,7 @@ func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 func TestFullDiskStopsBroker(t *testing.T) {
 	t.Parallel()
 	s := reassignmentScenario("hardware: {profile: m7g.xlarge, disk: 100 MB}", "").newRunner(t)
-	assertBetween(t, "disk.full.after", s.run(0).value("disk.full.after"), 24.8, 25.2)
+	assertBetween(t, "disk.full.after", s.run(0).metricValue("disk.full.after"), 24.8, 25.2)
 	if w := &s.runner.world; w.net.processes[0].up && w.net.processes[1].up || !w.net.processes[2].up {
 		t.Error("full brokers run, or an empty one does not")
 	}
@@ -100,9 +101,9 @@ func TestOperatorReplacesBrokerAndRestoresPreferredLeaders(t *testing.T) {
 	t.Parallel()
 	s := reassignmentScenario(dedicatedHardware+", operator: {replace_after: 20 s, throttle: 12 MB/s}", "  - {at: 10 s, kind: broker_crash, target: broker 1}\n").newRunner(t)
 	o := s.run(0)
-	assertBetween(t, "reassign.time", o.value("reassign.time"), 17, 30)
-	if log := o.rep.Operator; leaderID(&s.runner.world, 0) != 1 || log[len(log)-1].State != "all is well" {
-		t.Errorf("broker %d leads; %v", leaderID(&s.runner.world, 0), log)
+	assertBetween(t, "reassign.time", o.metricValue("reassign.time"), 17, 30)
+	if log := o.result.Operator; leaderBrokerID(&s.runner.world, 0) != 1 || log[len(log)-1].State != "all is well" {
+		t.Errorf("broker %d leads; %v", leaderBrokerID(&s.runner.world, 0), log)
 	}
 }
 
@@ -128,7 +129,7 @@ func TestInvariantsHoldDuringReassignmentsWithFaults(t *testing.T) {
 				pick("1", "2", "3", "3"), pick("1", "2"), pick("false", "false", "true")),
 			producers: "  - {name: web, topic: events, rate: 10/s, record_size: 10 KB, config: {acks: " + pick("1", "all") + "}}\n",
 			consumers: "  - {group: readers, topics: [events], members: 2, processing: {time: 1 ms}}\n",
-			faults:    faults, duration: "45 s", drain: "10 s",
+			faults:    faults, duration: "45 s", drainTime: "10 s",
 		}
 		if _, err := a.newRunner(t).runner.Run(t.Context(), n); err != nil {
 			t.Errorf("%v\n%s", err, a.yaml())
@@ -136,11 +137,12 @@ func TestInvariantsHoldDuringReassignmentsWithFaults(t *testing.T) {
 	}
 }
 
-// TestGroupSwitchDuplicatesOrSkipsRecords fails over a group that consumes 20 records/s. With
-// offsets translated every 5 s, it rereads up to 10 s of records, plus 5 s for the commit interval,
-// plus 101 records. If it waits for the translation, it rereads at most those 101. If it starts at
-// the log end, it skips the 15 s for which it was down.
-func TestGroupSwitchDuplicatesOrSkipsRecords(t *testing.T) {
+// TestConsumerGroupFailoverDuplicatesOrSkipsRecords fails over a group that consumes 20 records/s
+// to another cluster. With offsets translated every 5 s, the group rereads up to 10 s of records,
+// plus 5 s for the commit interval, plus the 101 records between two offset syncs. If the group
+// waits for the translation, it rereads at most 101 records. If it starts at the log end, it skips
+// the records of the 15 s for which it was down.
+func TestConsumerGroupFailoverDuplicatesOrSkipsRecords(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]struct{ duplicated, skipped [2]float64 }{
 		"every: 5 s, duration: 1 ms":      {duplicated: [2]float64{1, 400}},
@@ -153,7 +155,7 @@ func TestGroupSwitchDuplicatesOrSkipsRecords(t *testing.T) {
 			consumers: "  - {group: readers, topics: [events], members: 1, processing: {time: 1 ms}}\n",
 			faults:    "  - {at: 30 s, kind: group_switch, target: members of readers, " + keys + "}\n", duration: "55 s",
 		}.newRunner(t).run(0)
-		assertBetween(t, keys+": twice", o.value("records.duplicated.consumed"), want.duplicated[0], want.duplicated[1])
-		assertBetween(t, keys+": skipped", o.value("records.lost.skipped"), want.skipped[0], want.skipped[1])
+		assertBetween(t, keys+": twice", o.metricValue("records.duplicated.consumed"), want.duplicated[0], want.duplicated[1])
+		assertBetween(t, keys+": skipped", o.metricValue("records.lost.skipped"), want.skipped[0], want.skipped[1])
 	}
 }

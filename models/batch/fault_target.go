@@ -17,16 +17,16 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 	case scenario.TargetController:
 		nodes = []nodeID{inj.controllerNode(t.Node)}
 	case scenario.TargetActiveController:
-		if inj.cluster.controlPlane.active < 0 {
+		if inj.cluster.controlPlane.activeController < 0 {
 			return nil, "no controller is active"
 		}
-		nodes = []nodeID{inj.cluster.controlPlane.active}
+		nodes = []nodeID{inj.cluster.controlPlane.activeController}
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
 		return inj.resolveReplicaTarget(t, kind)
-	case scenario.TargetMember:
-		nodes = inj.targetMembers(t)
+	case scenario.TargetGroupMember:
+		nodes = inj.resolveMemberTarget(t)
 	case scenario.TargetProducer, scenario.TargetRack:
-		if nodes = inj.targetProducersOrRack(f, t); len(nodes) == 0 {
+		if nodes = inj.resolveProducerOrRackTarget(f, t); len(nodes) == 0 {
 			return nil, "no broker stands there"
 		}
 	case scenario.TargetRandomBroker:
@@ -34,12 +34,12 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 		if len(up) == 0 {
 			return nil, "no broker is up"
 		}
-		nodes = []nodeID{up[inj.faultStream.IntN(len(up))]}
-	case scenario.TargetEach, scenario.TargetCluster:
+		nodes = []nodeID{up[inj.faultRNG.IntN(len(up))]}
+	case scenario.TargetEachBroker, scenario.TargetCluster:
 		for b := range inj.net.brokers {
 			nodes = append(nodes, nodeID(b))
 		}
-	case scenario.TargetClients, scenario.NoTarget, scenario.TargetService, scenario.TargetNode:
+	case scenario.TargetClients, scenario.NoTarget, scenario.TargetService, scenario.TargetConsumerNode:
 		switch kind { //nolint:exhaustive // other faults do not happen to clients at large
 		case scenario.ConfigChange, scenario.AddPartitions:
 			return []nodeID{0}, "" // a placeholder node; these faults apply to a topic
@@ -51,15 +51,15 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 			return nil, "it names no node"
 		}
 	}
-	if kind == scenario.RollingRestart && t.Kind == scenario.TargetMember {
+	if kind == scenario.RollingRestart && t.Kind == scenario.TargetGroupMember {
 		kind = scenario.ConsumerStop // only running members are restarted
 	}
-	return inj.filterRunning(nodes, kind)
+	return inj.filterRunningNodes(nodes, kind)
 }
 
-// targetMembers returns the nodes of the group members that a target refers to: one member, or all
+// resolveMemberTarget returns the nodes of the group members that a target refers to: one member, or all
 // of them.
-func (inj *injector) targetMembers(t *scenario.Target) (nodes []nodeID) {
+func (inj *injector) resolveMemberTarget(t *scenario.Target) (nodes []nodeID) {
 	g := &inj.topology.groups[t.Group]
 	for i := range g.maxMembers {
 		if t.Node == 0 || t.Node == i+1 {
@@ -69,9 +69,9 @@ func (inj *injector) targetMembers(t *scenario.Target) (nodes []nodeID) {
 	return nodes
 }
 
-// targetProducersOrRack returns the producer instances that a target refers to. For a rack, it
+// resolveProducerOrRackTarget returns the producer instances that a target refers to. For a rack, it
 // returns the rack's brokers and the controllers that fail with them.
-func (inj *injector) targetProducersOrRack(f *scenario.Fault, t *scenario.Target) (nodes []nodeID) {
+func (inj *injector) resolveProducerOrRackTarget(f *scenario.Fault, t *scenario.Target) (nodes []nodeID) {
 	if t.Kind == scenario.TargetProducer {
 		for i := range inj.topology.producers {
 			if p := &inj.topology.producers[i]; p.specIndex == t.Producer && (t.Node == 0 || t.Node == p.instance+1) {
@@ -85,7 +85,7 @@ func (inj *injector) targetProducersOrRack(f *scenario.Fault, t *scenario.Target
 			nodes = append(nodes, nodeID(b))
 		}
 	}
-	for _, id := range f.AffectedControllers(inj.topology.cluster, t) {
+	for _, id := range f.AffectedControllerIDs(inj.topology.cluster, t) {
 		nodes = append(nodes, inj.controllerNode(id))
 	}
 	return nodes
@@ -95,25 +95,25 @@ func (inj *injector) targetProducersOrRack(f *scenario.Fault, t *scenario.Target
 // follower.
 func (inj *injector) resolveReplicaTarget(t *scenario.Target, kind scenario.FaultKind) ([]nodeID, string) {
 	p := inj.topology.topics[t.Topic].firstPartition + kafka.PartitionID(t.Partition)
-	s := &inj.cluster.controlPlane.image[p]
+	s := &inj.cluster.controlPlane.committedPartitionStates[p]
 	name := fmt.Sprintf("%s-%d", inj.topology.topics[t.Topic].name, t.Partition)
 	if t.Kind == scenario.TargetLeaderOf {
 		if s.Leader == kafka.NoReplica {
 			return nil, name + " has no leader"
 		}
-		return inj.filterRunning([]nodeID{nodeID(inj.cluster.assignments[p][s.Leader]) - 1}, kind)
+		return inj.filterRunningNodes([]nodeID{nodeID(inj.cluster.assignments[p][s.Leader]) - 1}, kind)
 	}
 	for i, id := range inj.cluster.assignments[p] {
-		if b := nodeID(id) - 1; kafka.ReplicaIndex(i) != s.Leader && !s.Absent.Has(kafka.ReplicaIndex(i)) && inj.net.processes[b].up && !inj.net.processes[b].paused {
+		if b := nodeID(id) - 1; kafka.ReplicaIndex(i) != s.Leader && !s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) && inj.net.processes[b].up && !inj.net.processes[b].paused {
 			return []nodeID{b}, ""
 		}
 	}
 	return nil, name + " has no live follower"
 }
 
-// filterRunning returns the nodes that a fault of the given kind can affect. A fault that stops a
+// filterRunningNodes returns the nodes that a fault of the given kind can affect. A fault that stops a
 // process applies only to nodes that are up, not paused and not already stopping.
-func (inj *injector) filterRunning(nodes []nodeID, kind scenario.FaultKind) ([]nodeID, string) {
+func (inj *injector) filterRunningNodes(nodes []nodeID, kind scenario.FaultKind) ([]nodeID, string) {
 	if !kind.Traits().StopsTarget || kind == scenario.RollingRestart || kind == scenario.ReplaceBroker {
 		return nodes, ""
 	}

@@ -12,21 +12,21 @@ import (
 // TLA+ model of KIP-320, only fetches in the same epoch advance the high watermark.
 func TestLeaderRejectsFollowerFetchWithWrongEpoch(t *testing.T) {
 	w := runWorldUntil(t, steadyScenario, 5*time.Second)
-	lead, _ := w.cluster.leaderOf(0)
-	index := (int(lead.index) + 1) % len(lead.leaderState.Followers)
+	leader, _ := w.cluster.leaderOf(0)
+	index := (int(leader.index) + 1) % len(leader.leaderState.Followers)
 	id := replicaID(w.topology.partitions[0].firstReplica + index)
 	follower := &w.cluster.replicas[id]
-	before := lead.leaderState.Followers[index]
-	for epoch, code := range map[kafka.LeaderEpoch]uint8{lead.leaderEpoch - 1: fetchFencedEpoch, lead.leaderEpoch + 1: fetchUnknownEpoch} {
+	before := leader.leaderState.Followers[index]
+	for epoch, code := range map[kafka.LeaderEpoch]uint8{leader.leaderEpoch - 1: fetchFencedEpoch, leader.leaderEpoch + 1: fetchUnknownEpoch} {
 		p := partitionData{
-			partition: 0, replica: id, from: before.LogEnd + 5, position: follower.log.endPosition(),
-			leaderEpoch: epoch, lastEpoch: follower.log.lastEpoch(),
+			partition: 0, replica: id, fromOffset: before.LogEnd + 5, logPosition: follower.log.endPosition(),
+			leaderEpoch: epoch, lastFetchedEpoch: follower.log.lastEpoch(),
 		}
 		if at := w.servers.updateFollowerFetchState(w.engine.Now(), &w.net.fetchers[follower.fetcher], &p); !at || p.errorCode != code {
 			t.Errorf("epoch %d: code %d, at once %v; want code %d at once", epoch, p.errorCode, at, code)
 		}
-		if lead.leaderState.Followers[index] != before {
-			t.Errorf("epoch %d: the leader took %+v over", epoch, lead.leaderState.Followers[index])
+		if leader.leaderState.Followers[index] != before {
+			t.Errorf("epoch %d: the leader took %+v over", epoch, leader.leaderState.Followers[index])
 		}
 	}
 }

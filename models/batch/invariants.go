@@ -8,13 +8,13 @@ import (
 
 // invariantState holds the data that the invariant checks keep between calls.
 type invariantState struct {
-	leaders            []epochLeader         // per partition: the leader of the latest epoch
-	highWatermarks     []highWatermarkSample // per replica: its high watermark at the last check as leader
-	replicaLosses      []replicaLoss         // indexed by partition
-	checkCount         int64                 // number of full checks so far; varies the log position that is compared
-	ownedInCheck       []int64               // per group partition: the last ownership check that found an owner
-	ownerCheckNumber   int64                 // number of the current partition ownership check
-	referencedMessages []bool                // per message: something still refers to it at the end of the run
+	latestLeaderByPartition   []epochLeader         // per partition: the leader of the latest epoch
+	highWatermarks            []highWatermarkSample // per replica: its high watermark at the last check as leader
+	replicaLosses             []replicaLossCounter  // indexed by partition
+	checkCount                int64                 // number of full invariant checks so far; used to vary which log position is compared
+	lastOwnedCheckByPartition []int64               // per partition of a group: number of the last ownership check that found a consumer for it
+	ownershipCheckNumber      int64                 // number of the current partition ownership check
+	referencedMessages        []bool                // per message: whether an event or queue still refers to it at the end of the run
 }
 
 // An epochLeader is a leader epoch and the broker that was leader in it.
@@ -26,38 +26,38 @@ type epochLeader struct {
 // A highWatermarkSample is a leader's high watermark within one leader epoch and one incarnation of
 // its broker.
 type highWatermarkSample struct {
-	incarnation incarnation
-	epoch       kafka.LeaderEpoch
-	hw          kafka.Offset
+	incarnation   incarnation
+	epoch         kafka.LeaderEpoch
+	highWatermark kafka.Offset
 }
 
-// A replicaLoss counts the replicas of a partition that lost data through a machine or disk
+// A replicaLossCounter counts the replicas of a partition that lost data through a machine or disk
 // failure.
-type replicaLoss struct {
-	count                 int  // losses since the partition was last fully replicated
-	exceedsTolerance      bool // enough replicas lost data that committed records may be gone
-	everExceededTolerance bool // exceedsTolerance was set at some point in the run
+type replicaLossCounter struct {
+	count                           int  // losses since the partition was last fully replicated
+	mayHaveLostCommittedRecords     bool // enough replicas lost data that committed records may be gone
+	mayEverHaveLostCommittedRecords bool // mayHaveLostCommittedRecords was true at some point in the run
 }
 
-// checkInvariants asserts the invariants that require a scan of the whole state. It runs at every
-// sample, or as rarely as once per second in long runs. Invariants of individual transitions are
-// asserted where those transitions happen.
+// checkInvariants asserts the invariants that require a scan of the whole state. It runs whenever
+// metrics are sampled, or as rarely as once per simulated second in long runs. Invariants of
+// individual state transitions are asserted where those transitions happen.
 func (w *world) checkInvariants() {
 	w.cluster.metrics.invariants.checkCount++
-	for p := range w.cluster.controlPlane.image {
-		w.checkPartition(kafka.PartitionID(p))
+	for p := range w.cluster.controlPlane.committedPartitionStates {
+		w.checkPartitionInvariants(kafka.PartitionID(p))
 	}
-	w.checkGroups()
+	w.checkGroupInvariants()
 }
 
-// checkPartition asserts the metadata and log invariants of one partition.
-func (w *world) checkPartition(p kafka.PartitionID) {
+// checkPartitionInvariants asserts the metadata and log invariants of one partition.
+func (w *world) checkPartitionInvariants(p kafka.PartitionID) {
 	w.checkISRMembership(p)
 	base := w.topology.partitions[p].firstReplica
 	for i := range w.cluster.assignments[p] {
 		a := &w.cluster.replicas[base+i]
-		if a.hw > a.log.end {
-			w.failInvariant("%s: broker %d has high watermark %d beyond its log end %d", w.partitionName(p), a.broker+1, a.hw, a.log.end)
+		if a.highWatermark > a.log.endOffset {
+			w.failInvariant("%s: broker %d has high watermark %d beyond its log end %d", w.partitionName(p), a.broker+1, a.highWatermark, a.log.endOffset)
 		}
 		if a.role == roleLeader {
 			w.checkHWIsMonotonic(replicaID(base+i), a)
@@ -72,8 +72,8 @@ func (w *world) checkPartition(p kafka.PartitionID) {
 // Fencing removes a broker from every ISR unless it is the last member, in which case the partition
 // has no leader.
 func (w *world) checkISRMembership(p kafka.PartitionID) {
-	s := &w.cluster.controlPlane.image[p]
-	if (s.ISR|s.ELR)&^kafka.AllReplicas(len(w.cluster.assignments[p])) != 0 || s.ISR&s.ELR != 0 || (s.ISR|s.ELR)&s.Absent != 0 {
+	s := &w.cluster.controlPlane.committedPartitionStates[p]
+	if (s.ISR|s.ELR)&^kafka.AllReplicas(len(w.cluster.assignments[p])) != 0 || s.ISR&s.ELR != 0 || (s.ISR|s.ELR)&s.AbsentReplicas != 0 {
 		w.failInvariant("%s: ISR %b and ELR %b overlap or name no replica", w.partitionName(p), s.ISR, s.ELR)
 	}
 	if s.Leader == kafka.NoReplica {
@@ -85,17 +85,17 @@ func (w *world) checkISRMembership(p kafka.PartitionID) {
 	fullyReplicated := true
 	for i, id := range w.cluster.assignments[p] {
 		inISR := s.ISR.Has(kafka.ReplicaIndex(i))
-		if inISR && w.cluster.controlPlane.brokers[id-1].fenced && !w.canElectFencedLeader() {
+		if inISR && w.cluster.controlPlane.brokerRegistrations[id-1].fenced && !w.canElectFencedLeader() {
 			w.failInvariant("%s: broker %d is fenced and in the ISR", w.partitionName(p), id)
 		}
-		fullyReplicated = fullyReplicated && (s.Absent.Has(kafka.ReplicaIndex(i)) || inISR && w.cluster.isRegisteredProcess(nodeID(id)-1))
+		fullyReplicated = fullyReplicated && (s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) || inISR && w.cluster.isRegisteredProcess(nodeID(id)-1))
 	}
 	if fullyReplicated { // every replica has all committed records
 		c := &w.cluster.metrics.invariants.replicaLosses[p]
-		if c.exceedsTolerance {
+		if c.mayHaveLostCommittedRecords {
 			w.cluster.metrics.partitions[p].lastAckedBatch = noBatch
 		}
-		c.count, c.exceedsTolerance = 0, false
+		c.count, c.mayHaveLostCommittedRecords = 0, false
 	}
 }
 
@@ -110,10 +110,10 @@ func (w *world) canElectFencedLeader() bool {
 func (w *world) checkHWIsMonotonic(r replicaID, leader *replica) {
 	m := &w.cluster.metrics.invariants.highWatermarks[r]
 	inc := w.net.processes[leader.broker].incarnation
-	if m.incarnation == inc && m.epoch == leader.leaderEpoch && leader.hw < m.hw {
-		w.failInvariant("the high watermark of %s fell from %d to %d in leader epoch %d", w.partitionName(leader.partition), m.hw, leader.hw, leader.leaderEpoch)
+	if m.incarnation == inc && m.epoch == leader.leaderEpoch && leader.highWatermark < m.highWatermark {
+		w.failInvariant("the high watermark of %s fell from %d to %d in leader epoch %d", w.partitionName(leader.partition), m.highWatermark, leader.highWatermark, leader.leaderEpoch)
 	}
-	*m = highWatermarkSample{inc, leader.leaderEpoch, leader.hw}
+	*m = highWatermarkSample{inc, leader.leaderEpoch, leader.highWatermark}
 }
 
 // checkISRMatchesLeader asserts that the leader's maximal ISR contains the committed ISR (TLA+:
@@ -122,23 +122,23 @@ func (w *world) checkHWIsMonotonic(r replicaID, leader *replica) {
 // high watermark and one other batch that varies between calls; checkAllBatchesMatch compares them
 // all.
 func (w *world) checkISRMatchesLeader(p kafka.PartitionID, leader *replica) {
-	s := &w.cluster.controlPlane.image[p]
+	s := &w.cluster.controlPlane.committedPartitionStates[p]
 	if leader.leaderEpoch != s.LeaderEpoch || leader.index != s.Leader || !w.cluster.isRegisteredProcess(leader.broker) {
 		return
 	}
 	if s.ISR&^leader.leaderState.ISR.Maximal() != 0 {
 		w.failInvariant("%s: the ISR %b is not within the leader's maximal ISR %b", w.partitionName(p), s.ISR, leader.leaderState.ISR.Maximal())
 	}
-	hwPosition := leader.log.positionOf(leader.hw, leader.log.endPosition()) // position of the first batch that is not below the high watermark
+	hwPosition := leader.log.positionOf(leader.highWatermark, leader.log.endPosition()) // position of the first batch that is not below the high watermark
 	checkCount := w.cluster.metrics.invariants.checkCount
 	base := w.topology.partitions[p].firstReplica
 	for i := range w.cluster.assignments[p] {
 		other := &w.cluster.replicas[base+i]
-		if other == leader || !s.ISR.Has(other.index) || other.leaderEpoch != leader.leaderEpoch || other.role != roleFollower || (w.cluster.lostData[other.broker] && !w.cluster.isRegisteredProcess(other.broker)) {
+		if other == leader || !s.ISR.Has(other.index) || other.leaderEpoch != leader.leaderEpoch || other.role != roleFollower || (w.cluster.lostDataByBroker[other.broker] && !w.cluster.isRegisteredProcess(other.broker)) {
 			continue
 		}
-		if other.log.end < leader.hw {
-			w.failInvariant("%s: broker %d is in the ISR and ends at %d, below the high watermark %d", w.partitionName(p), other.broker+1, other.log.end, leader.hw)
+		if other.log.endOffset < leader.highWatermark {
+			w.failInvariant("%s: broker %d is in the ISR and ends at %d, below the high watermark %d", w.partitionName(p), other.broker+1, other.log.endOffset, leader.highWatermark)
 			continue
 		}
 		first := max(leader.log.firstPosition, other.log.firstPosition)
@@ -158,7 +158,7 @@ func (w *world) checkSameBatch(a, b *replica, at int64) {
 	}
 	x, y := a.log.entryAt(at), b.log.entryAt(at)
 	if x.baseOffset != y.baseOffset || x.batch != y.batch || x.leaderEpoch != y.leaderEpoch {
-		w.failInvariant("%s: the logs of brokers %d and %d differ at %d, below the high watermark %d", w.partitionName(a.partition), a.broker+1, b.broker+1, x.baseOffset, a.hw)
+		w.failInvariant("%s: the logs of brokers %d and %d differ at %d, below the high watermark %d", w.partitionName(a.partition), a.broker+1, b.broker+1, x.baseOffset, a.highWatermark)
 	}
 }
 
@@ -169,13 +169,13 @@ func (w *world) checkSameBatch(a, b *replica, at int64) {
 // earlier acknowledgements are no longer checked (trackPartitionChange).
 func (w *world) checkAckedBatchIsDurable(p kafka.PartitionID) {
 	v := &w.cluster.metrics.partitions[p]
-	if v.lastAckedBatch == noBatch || w.cluster.metrics.invariants.replicaLosses[p].exceedsTolerance {
+	if v.lastAckedBatch == noBatch || w.cluster.metrics.invariants.replicaLosses[p].mayHaveLostCommittedRecords {
 		return
 	}
-	if leader, hasLeader := w.cluster.leaderOf(p); hasLeader && v.lastAckedEnd <= leader.log.start {
-		return // deleted by retention; followers learn of that in their next fetch
+	if leader, hasLeader := w.cluster.leaderOf(p); hasLeader && v.lastAckedEndOffset <= leader.log.startOffset {
+		return // retention has deleted the batch; followers learn the new log start in their next fetch
 	}
-	s := &w.cluster.controlPlane.image[p]
+	s := &w.cluster.controlPlane.committedPartitionStates[p]
 	base := w.topology.partitions[p].firstReplica
 	for i := range w.cluster.assignments[p] {
 		if (s.ISR | s.ELR).Has(kafka.ReplicaIndex(i)) {
@@ -187,55 +187,56 @@ func (w *world) checkAckedBatchIsDurable(p kafka.PartitionID) {
 // checkHasLastAckedBatch asserts that a replica has the last batch that was acknowledged with
 // acks=all.
 func (w *world) checkHasLastAckedBatch(rep *replica, v *partitionMetrics) {
-	if w.cluster.lostData[rep.broker] && !w.cluster.isRegisteredProcess(rep.broker) {
-		return // the broker lost data and is only nominally still a member
+	if w.cluster.lostDataByBroker[rep.broker] && !w.cluster.isRegisteredProcess(rep.broker) {
+		return // the broker lost data and stays in the ISR or ELR only until it registers again
 	}
-	if rep.log.end < v.lastAckedEnd {
+	if rep.log.endOffset < v.lastAckedEndOffset {
 		w.failInvariant("%s: a batch acknowledged with acks=all ended at %d, and the log of broker %d, which may lead, ends at %d",
-			w.partitionName(rep.partition), v.lastAckedEnd, rep.broker+1, rep.log.end)
+			w.partitionName(rep.partition), v.lastAckedEndOffset, rep.broker+1, rep.log.endOffset)
 		return
 	}
-	if v.lastAckedEnd <= rep.log.start {
+	if v.lastAckedEndOffset <= rep.log.startOffset {
 		return
 	}
-	at := rep.log.positionOf(v.lastAckedEnd-1, rep.log.endPosition()-1)
+	at := rep.log.positionOf(v.lastAckedEndOffset-1, rep.log.endPosition()-1)
 	if rep.log.entryAt(at).batch != v.lastAckedBatch {
 		w.failInvariant("%s: the batch acknowledged with acks=all at %d is not the one in the log of broker %d, which may lead",
-			w.partitionName(rep.partition), v.lastAckedEnd-1, rep.broker+1)
+			w.partitionName(rep.partition), v.lastAckedEndOffset-1, rep.broker+1)
 	}
 }
 
-// checkGroups asserts the invariants of every consumer group.
-func (w *world) checkGroups() {
+// checkGroupInvariants asserts the invariants of every consumer group.
+func (w *world) checkGroupInvariants() {
 	for g := range w.cluster.consumers.groups {
-		w.checkSingleOwner(g)
+		w.checkSingleOwnerPerPartition(g)
 		w.checkCommittedOffsets(g)
 	}
 }
 
-// checkSingleOwner asserts that each partition has at most one consumer among the members of the
-// current generation that the coordinator knows (groups.Group.HasMember). A franz-go member that
-// has missed a rebalance is exempt until it has revoked its old partitions.
-func (w *world) checkSingleOwner(group int) {
+// checkSingleOwnerPerPartition asserts that at most one member of a group consumes each partition.
+// It considers only members that are in the current generation and are known to the coordinator
+// (groups.Group.HasMember). A franz-go member that has missed a rebalance is exempt until it has
+// revoked its old partitions.
+func (w *world) checkSingleOwnerPerPartition(group int) {
 	gs := &w.cluster.consumers.groups[group]
 	if gs.stateMachine.State() != groups.GroupStable {
 		return
 	}
 	gp := &w.topology.groups[group]
 	c := &w.cluster.metrics.invariants
-	c.ownerCheckNumber++
+	c.ownershipCheckNumber++
 	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers; i++ {
 		m := &w.cluster.consumers.members[i]
-		if m.down || len(m.owned) == 0 || m.stateMachine.HasStaleAssignment() || m.stateMachine.Generation() != gs.stateMachine.Generation() || !gs.stateMachine.HasMember(m.stateMachine.Key()) {
+		if m.down || len(m.ownedPartitions) == 0 || m.stateMachine.HasStaleAssignment() || m.stateMachine.Generation() != gs.stateMachine.Generation() || !gs.stateMachine.HasMember(m.stateMachine.Key()) {
 			continue
 		}
-		for k := range m.owned {
-			flat := m.owned[k].flatPartition
-			if c.ownedInCheck[flat] == c.ownerCheckNumber {
+		for k := range m.ownedPartitions {
+			partitionIndex := m.ownedPartitions[k].groupPartitionIndex
+			if c.lastOwnedCheckByPartition[partitionIndex] == c.ownershipCheckNumber {
 				w.failInvariant("group %s: two members of generation %d consume %s", w.topology.spec.Groups[group].Name,
-					gs.stateMachine.Generation(), w.partitionName(gp.partitions[flat].partition))
+					gs.stateMachine.Generation(), w.partitionName(gp.partitions[partitionIndex].partition))
 			}
-			c.ownedInCheck[flat] = c.ownerCheckNumber
+			c.lastOwnedCheckByPartition[partitionIndex] = c.ownershipCheckNumber
 		}
 	}
 }
@@ -245,14 +246,14 @@ func (w *world) checkSingleOwner(group int) {
 // unclean election or the loss of too many replicas.
 func (w *world) checkCommittedOffsets(group int) {
 	gs := &w.cluster.consumers.groups[group]
-	for flat, committed := range gs.committedOffsets {
+	for partitionIndex, committed := range gs.committedOffsets {
 		if committed <= 0 {
 			continue
 		}
-		p := w.topology.groups[group].partitions[flat].partition
+		p := w.topology.groups[group].partitions[partitionIndex].partition
 		rep, hasLeader := w.cluster.leaderOf(p)
-		if hasLeader && committed > rep.log.end && (!w.cluster.lostData[rep.broker] || w.cluster.isRegisteredProcess(rep.broker)) && !w.cluster.hadUncleanElection[p] && !w.cluster.metrics.invariants.replicaLosses[p].everExceededTolerance {
-			w.failInvariant("group %s has committed %d of %s, whose log ends at %d", w.topology.spec.Groups[group].Name, committed, w.partitionName(p), rep.log.end)
+		if hasLeader && committed > rep.log.endOffset && (!w.cluster.lostDataByBroker[rep.broker] || w.cluster.isRegisteredProcess(rep.broker)) && !w.cluster.hadUncleanElection[p] && !w.cluster.metrics.invariants.replicaLosses[p].mayEverHaveLostCommittedRecords {
+			w.failInvariant("group %s has committed %d of %s, whose log ends at %d", w.topology.spec.Groups[group].Name, committed, w.partitionName(p), rep.log.endOffset)
 		}
 	}
 }

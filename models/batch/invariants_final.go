@@ -8,7 +8,7 @@ import (
 // checkFinalState asserts the invariants that are checked once, at the end of a run: the logs in
 // each ISR match batch by batch, and no message has leaked.
 func (w *world) checkFinalState() {
-	for p := range w.cluster.controlPlane.image {
+	for p := range w.cluster.controlPlane.committedPartitionStates {
 		if leader, hasLeader := w.cluster.leaderOf(kafka.PartitionID(p)); hasLeader && leader.role == roleLeader {
 			w.checkAllBatchesMatch(kafka.PartitionID(p), leader)
 		}
@@ -19,15 +19,15 @@ func (w *world) checkFinalState() {
 // checkAllBatchesMatch asserts that every ISR member has the same batches as the leader below the
 // high watermark.
 func (w *world) checkAllBatchesMatch(p kafka.PartitionID, leader *replica) {
-	s := &w.cluster.controlPlane.image[p]
+	s := &w.cluster.controlPlane.committedPartitionStates[p]
 	if leader.leaderEpoch != s.LeaderEpoch || !w.cluster.isRegisteredProcess(leader.broker) {
 		return
 	}
 	base := w.topology.partitions[p].firstReplica
-	hwPosition := leader.log.positionOf(leader.hw, leader.log.endPosition())
+	hwPosition := leader.log.positionOf(leader.highWatermark, leader.log.endPosition())
 	for i := range w.cluster.assignments[p] {
 		other := &w.cluster.replicas[base+i]
-		if other == leader || !s.ISR.Has(other.index) || other.leaderEpoch != leader.leaderEpoch || (w.cluster.lostData[other.broker] && !w.cluster.isRegisteredProcess(other.broker)) {
+		if other == leader || !s.ISR.Has(other.index) || other.leaderEpoch != leader.leaderEpoch || (w.cluster.lostDataByBroker[other.broker] && !w.cluster.isRegisteredProcess(other.broker)) {
 			continue
 		}
 		for at := max(leader.log.firstPosition, other.log.firstPosition); at < hwPosition; at++ {
@@ -36,9 +36,9 @@ func (w *world) checkAllBatchesMatch(p kafka.PartitionID, leader *replica) {
 	}
 }
 
-// checkMessageLeaks asserts that every allocated message is referenced, that no freed message is
-// referenced, that there are as many group calls as group messages, and that every delayed fetch
-// has a timer.
+// checkMessageLeaks asserts that every allocated message is referenced and that no freed message
+// is. It also asserts that each group coordinator message has exactly one allocated payload, and
+// that every delayed fetch has a timer.
 func (w *world) checkMessageLeaks() {
 	c := &w.cluster.metrics.invariants
 	c.referencedMessages = make([]bool, len(w.net.messages))
@@ -62,11 +62,11 @@ func (w *world) checkMessageLeaks() {
 		case !free[id] && !c.referencedMessages[id]:
 			w.failInvariant("message %d of kind %d from node %d to node %d is in use, and nobody has it", id, kind, w.net.messages[id].from, w.net.messages[id].to)
 		}
-		if !free[id] && (kind == msgGroup || kind == msgGroupReply || kind == msgCommit || kind == msgCommitReply) {
+		if !free[id] && (kind == msgGroupRequest || kind == msgGroupReply || kind == msgOffsetCommit || kind == msgOffsetCommitReply) {
 			calls++
 		}
 	}
-	if allocated := len(w.cluster.consumers.calls) - len(w.cluster.consumers.freeCalls); allocated != calls {
+	if allocated := len(w.cluster.consumers.coordinatorCalls) - len(w.cluster.consumers.freeCallIDs); allocated != calls {
 		w.failInvariant("%d group calls are in use for %d group messages", allocated, calls)
 	}
 }
@@ -80,7 +80,7 @@ func (w *world) markReferenced(id msgID) {
 // markEventMessages marks the messages referenced by pending events, including events that are
 // deferred for a paused process, blocked by a network partition or queued for a CPU core.
 func (w *world) markEventMessages() {
-	for event := range w.engine.Pending {
+	for event := range w.engine.PendingEvents {
 		w.markEventMessage(&event)
 	}
 	for n := range w.net.processes {
@@ -92,7 +92,7 @@ func (w *world) markEventMessages() {
 		w.markReferenced(id)
 	}
 	for i := range w.net.machines.runQueues {
-		for _, waiting := range w.net.machines.runQueues[i].waiting {
+		for _, waiting := range w.net.machines.runQueues[i].waitersByNode {
 			for _, t := range waiting {
 				w.markReferenced(t.message)
 			}
@@ -122,7 +122,7 @@ func (w *world) markServerMessages() {
 	}
 	for r := range w.cluster.replicas {
 		rep := &w.cluster.replicas[r]
-		for _, wait := range rep.produceWaits[rep.produceWaitHead:] {
+		for _, wait := range rep.produceWaits[rep.firstPendingWaitIndex:] {
 			w.markReferenced(wait.message)
 		}
 		if len(rep.waitingConsumers) > len(w.cluster.consumers.members) {
@@ -143,14 +143,14 @@ func (w *world) markGroupMessages() {
 	}
 	for i := range w.cluster.consumers.members {
 		m := &w.cluster.consumers.members[i]
-		for _, c := range m.fetchBuffer[m.bufferHead:] {
+		for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
 			w.markReferenced(c.message)
 		}
-		for b := range m.fetchSources {
-			s := &m.fetchSources[b]
-			w.markReferenced(s.parkedFetch)
-			if s.parkedFetch != noMessage && !s.hasTimer {
-				w.failInvariant("the fetch of member %d of group %s that is parked at broker %d has no timer", m.number+1, m.config.Name, b+1)
+		for b := range m.fetchStateByBroker {
+			s := &m.fetchStateByBroker[b]
+			w.markReferenced(s.delayedFetchRequest)
+			if s.delayedFetchRequest != noMessage && !s.hasTimer {
+				w.failInvariant("the fetch of member %d of group %s that is parked at broker %d has no timer", m.indexInGroup+1, m.config.Name, b+1)
 			}
 		}
 	}

@@ -6,33 +6,34 @@ import "github.com/kafkasim/kafkasim/models/kafka"
 func (c *cluster) resetInvariantState() {
 	p := c.topology
 	state := &c.metrics.invariants
-	state.leaders = make([]epochLeader, len(p.partitions))
+	state.latestLeaderByPartition = make([]epochLeader, len(p.partitions))
 	state.highWatermarks = make([]highWatermarkSample, p.replicaCount)
-	state.replicaLosses = make([]replicaLoss, len(p.partitions))
+	state.replicaLosses = make([]replicaLossCounter, len(p.partitions))
 	longest := 0
 	for g := range p.groups {
 		longest = max(longest, len(p.groups[g].partitions))
 	}
-	state.ownedInCheck = make([]int64, longest)
-	for i := range state.leaders {
-		state.leaders[i].epoch = -1
+	state.lastOwnedCheckByPartition = make([]int64, longest)
+	for i := range state.latestLeaderByPartition {
+		state.latestLeaderByPartition[i].epoch = -1
 	}
 }
 
-// countReplicaLoss counts a replica that lost data through a machine or disk failure. Committed
-// records survive fewer than min ISR such losses only if the ISR and ELR together retain that many
-// replicas. Without ELR, the ISR may have shrunk to exactly the replica that loses data, which
-// remains its last member and becomes leader again (KIP-966, "last replica standing").
+// countReplicaLoss counts a replica that lost data through a machine or disk failure. With eligible
+// leader replicas (ELR), committed records survive as long as fewer than min ISR replicas lose
+// data. That guarantee does not apply if the scenario changes min ISR. Without ELR, a single loss
+// can be enough: the ISR may have shrunk to the replica that loses data, which then becomes leader
+// again (KIP-966, "last replica standing").
 func (c *cluster) countReplicaLoss(r replicaID) {
 	p := c.replicas[r].partition
 	loss := &c.metrics.invariants.replicaLosses[p]
 	loss.count++
 	lossThreshold := 1
-	if c.topology.cluster.ELR && !c.topology.topics[c.topology.partitions[p].topic].minISRChanges {
+	if c.topology.cluster.ELR && !c.topology.topics[c.topology.partitions[p].topic].isMinISRChangedByFault {
 		lossThreshold = c.controlPlane.stateMachine.EffectiveMinISR(p)
 	}
 	if loss.count >= lossThreshold {
-		loss.exceedsTolerance, loss.everExceededTolerance = true, true
+		loss.mayHaveLostCommittedRecords, loss.mayEverHaveLostCommittedRecords = true, true
 		c.metrics.partitions[p].lastAckedBatch = noBatch
 	}
 }
@@ -49,24 +50,24 @@ func (c *cluster) checkHWAdvance(rep *replica, hw kafka.Offset) {
 	if !rep.leaderState.HasMinISR() {
 		c.failInvariant("the high watermark of %s goes to %d with %d in the ISR and a min ISR of %d", c.partitionName(rep.partition), hw, rep.leaderState.ISR.Committed.Len(), rep.leaderState.MinISR)
 	}
-	if hw > rep.log.end {
-		c.failInvariant("the high watermark %d of %s lies beyond the leader's log end %d", hw, c.partitionName(rep.partition), rep.log.end)
+	if hw > rep.log.endOffset {
+		c.failInvariant("the high watermark %d of %s lies beyond the leader's log end %d", hw, c.partitionName(rep.partition), rep.log.endOffset)
 	}
 	base := c.topology.partitions[rep.partition].firstReplica
 	maximal := rep.leaderState.ISR.Maximal()
 	for i := range rep.leaderState.Followers {
 		other := &c.replicas[base+i]
-		if other == rep || !maximal.Has(other.index) || other.leaderEpoch > rep.leaderEpoch || other.log.end >= hw || !c.isFollowerStateCurrent(rep, other) {
+		if other == rep || !maximal.Has(other.index) || other.leaderEpoch > rep.leaderEpoch || other.log.endOffset >= hw || !c.isFollowerStateCurrent(rep, other) {
 			continue
 		}
 		c.failInvariant("%s: the high watermark goes to %d, but ISR member broker %d ends at %d",
-			c.partitionName(rep.partition), hw, other.broker+1, other.log.end)
+			c.partitionName(rep.partition), hw, other.broker+1, other.log.endOffset)
 	}
 }
 
 // checkSingleLeaderPerEpoch asserts that a partition has at most one leader in each leader epoch.
 func (c *cluster) checkSingleLeaderPerEpoch(rep *replica) {
-	seen := &c.metrics.invariants.leaders[rep.partition]
+	seen := &c.metrics.invariants.latestLeaderByPartition[rep.partition]
 	if rep.leaderEpoch == seen.epoch && rep.broker != seen.broker {
 		c.failInvariant("%s: brokers %d and %d both lead epoch %d", c.partitionName(rep.partition), seen.broker+1, rep.broker+1, rep.leaderEpoch)
 	}
@@ -94,10 +95,10 @@ func (c *cluster) checkPartitionChange(p kafka.PartitionID, before, after *kafka
 	for i := range leader.leaderState.Followers {
 		index := kafka.ReplicaIndex(i)
 		other := &c.replicas[base+i]
-		if other == leader || !after.ISR.Has(index) || before.ISR.Has(index) || other.log.end >= leader.leaderState.EpochStart || (c.lostData[other.broker] && !c.isRegisteredProcess(other.broker)) {
+		if other == leader || !after.ISR.Has(index) || before.ISR.Has(index) || other.log.endOffset >= leader.leaderState.EpochStartOffset || (c.lostDataByBroker[other.broker] && !c.isRegisteredProcess(other.broker)) {
 			continue
 		}
 		c.failInvariant("%s: broker %d joins the ISR with a log that ends at %d, before the leader's epoch start %d", c.partitionName(p),
-			other.broker+1, other.log.end, leader.leaderState.EpochStart)
+			other.broker+1, other.log.endOffset, leader.leaderState.EpochStartOffset)
 	}
 }

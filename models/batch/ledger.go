@@ -8,27 +8,27 @@ import (
 
 // outcomeCounts holds the number of a producer's records with each final outcome.
 type outcomeCounts struct {
-	byOutcome                             [eventlog.LostSkipped + 1]int64
-	acked, truncated, phantom, duplicated int64
+	byOutcome                                      [eventlog.LostSkipped + 1]int64
+	acked, truncated, failedButWritten, duplicated int64
 }
 
 // setOutcome records and counts the final outcome of a record.
-func (w *world) setOutcome(c *outcomeCounts, r recordID, end eventlog.RecordOutcome) {
-	c.byOutcome[end]++
-	w.cluster.originals.setOutcome(r, end)
-	w.recordOutcome(r, end)
+func (w *world) setOutcome(c *outcomeCounts, r recordID, outcome eventlog.RecordOutcome) {
+	c.byOutcome[outcome]++
+	w.cluster.forwardingLedger.setOutcome(r, outcome)
+	w.logRecordOutcome(r, outcome)
 }
 
-// settleAborted settles a record of an aborted transaction: either its producer died, or the
-// transaction timed out and the application got an error.
-func (w *world) settleAborted(c *outcomeCounts, r recordID, b *batchState) {
+// setAbortedRecordOutcome sets the final outcome of a record in an aborted transaction. Either its
+// producer died, or the transaction timed out and the application got an error.
+func (w *world) setAbortedRecordOutcome(c *outcomeCounts, r recordID, b *batchState) {
 	if !b.txnTimedOut {
 		w.setOutcome(c, r, eventlog.LostClientCrash)
 		return
 	}
 	w.setOutcome(c, r, eventlog.LostExpired)
-	if int(r) < len(w.cluster.originals.sources) {
-		w.cluster.originals.sources[r].timedOut = true
+	if int(r) < len(w.cluster.forwardingLedger.sources) {
+		w.cluster.forwardingLedger.sources[r].timedOut = true
 	}
 }
 
@@ -41,7 +41,7 @@ func (w *world) settleAborted(c *outcomeCounts, r recordID, b *batchState) {
 // older epoch belongs to a former leader that kept appending after its successor was elected.
 func (w *world) finalLog(p kafka.PartitionID) *replicaLog {
 	base := w.topology.partitions[p].firstReplica
-	if s := &w.cluster.controlPlane.image[p]; s.Leader != kafka.NoReplica {
+	if s := &w.cluster.controlPlane.committedPartitionStates[p]; s.Leader != kafka.NoReplica {
 		if lead := &w.cluster.replicas[base+int(s.Leader)]; w.net.processes[lead.broker].up && w.net.isServing(lead.broker) {
 			return &lead.log
 		}
@@ -55,12 +55,12 @@ func (w *world) finalLog(p kafka.PartitionID) *replicaLog {
 	return best
 }
 
-// settleLedger determines the final outcome of every record and returns the counts by producer.
-func (w *world) settleLedger() []outcomeCounts {
+// determineRecordOutcomes determines the final outcome of every record and returns the counts by producer.
+func (w *world) determineRecordOutcomes() []outcomeCounts {
 	counts := make([]outcomeCounts, len(w.topology.spec.Producers))
-	if len(counts) > w.topology.scenarioProducers {
-		w.cluster.originals.outcomes = make([]eventlog.RecordOutcome, len(w.cluster.records))
-		w.deferToRetryCopies()
+	if len(counts) > w.topology.scenarioProducerCount {
+		w.cluster.forwardingLedger.outcomes = make([]eventlog.RecordOutcome, len(w.cluster.records))
+		w.markRetriedRecordsProcessed()
 	}
 	for i := range w.cluster.producers {
 		p := &w.cluster.producers[i]
@@ -69,17 +69,17 @@ func (w *world) settleLedger() []outcomeCounts {
 				w.clients.globalBatchID(producerID(i), producer.BatchID(local)) // updates the batch's record count
 			}
 		}
-		counts[w.topology.producers[i].specIndex].byOutcome[eventlog.InFlight] += int64(p.stateMachine.WaitingCount() + len(p.txnProgress.heldRecords))
+		counts[w.topology.producers[i].specIndex].byOutcome[eventlog.InFlight] += int64(p.stateMachine.WaitingRecordCount() + len(p.txnProgress.heldRecords))
 	}
 	for p := range w.topology.partitions {
 		if !w.topology.topics[w.topology.partitions[p].topic].internal {
-			w.settleLog(counts, kafka.PartitionID(p))
+			w.determineOutcomesInLog(counts, kafka.PartitionID(p))
 		}
 	}
 	for id := range w.cluster.batches {
 		b := &w.cluster.batches[id]
-		if b.outcome != batchGroupRecord {
-			w.settleBatch(&counts[w.topology.producers[b.producer].specIndex], b)
+		if b.outcome != batchFromGroupCoordinator {
+			w.determineBatchOutcomes(&counts[w.topology.producers[b.producer].specIndex], b)
 		}
 	}
 	for i := range w.cluster.metrics.producers {
@@ -87,38 +87,38 @@ func (w *world) settleLedger() []outcomeCounts {
 		counts[i].byOutcome[eventlog.LostExpired] += o.tooLarge
 		counts[i].byOutcome[eventlog.LostClientCrash] += o.lostInCrash
 	}
-	w.settleForwardedRecords(counts)
+	w.applyForwardedCopyOutcomes(counts)
 	return counts
 }
 
-// settleLog marks the batches that are in a partition's final log and determines the outcomes of
+// determineOutcomesInLog marks the batches that are in a partition's final log and determines the outcomes of
 // their records.
-func (w *world) settleLog(counts []outcomeCounts, p kafka.PartitionID) {
+func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.PartitionID) {
 	log := w.finalLog(p)
-	mask := w.topology.topics[w.topology.partitions[p].topic].groupMask
+	mask := w.topology.topics[w.topology.partitions[p].topic].subscriberGroupMask
 	for _, e := range log.entries {
 		b := &w.cluster.batches[e.batch]
-		if b.outcome == batchGroupRecord {
+		if b.outcome == batchFromGroupCoordinator {
 			continue
 		}
 		c := &counts[w.topology.producers[b.producer].specIndex]
-		if b.finalLogCount < 255 {
-			b.finalLogCount++
+		if b.occurrencesInFinalLog < 255 {
+			b.occurrencesInFinalLog++
 		}
-		if b.finalLogCount > 1 {
+		if b.occurrencesInFinalLog > 1 {
 			c.duplicated += int64(b.recordCount)
 			continue
 		}
-		passed := w.groupsPastOffset(p, e.baseOffset)
+		passed := w.maskOfGroupsPastOffset(p, e.baseOffset)
 		k := kafka.Offset(0)
-		for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
-			missing := mask &^ w.cluster.records[r].processedBy
+		for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
+			missing := mask &^ w.cluster.records[r].processedByGroupMask
 			switch {
 			case b.aborted && (missing != 0 || mask == 0):
-				w.settleAborted(c, r, b)
+				w.setAbortedRecordOutcome(c, r, b)
 			case missing == 0:
 				w.setOutcome(c, r, eventlog.Delivered)
-			case w.isSkippedByAll(p, e.baseOffset+k, missing, passed):
+			case w.isSkippedByAllGroups(p, e.baseOffset+k, missing, passed):
 				w.setOutcome(c, r, eventlog.LostSkipped)
 			default:
 				w.setOutcome(c, r, eventlog.InFlight)
@@ -126,77 +126,77 @@ func (w *world) settleLog(counts []outcomeCounts, p kafka.PartitionID) {
 			k++
 		}
 		if b.outcome == batchFailed && !b.aborted {
-			c.phantom += int64(b.recordCount)
+			c.failedButWritten += int64(b.recordCount)
 		}
 	}
 }
 
-// groupsPastOffset returns a bit mask of the groups whose position in partition p is beyond offset.
-func (w *world) groupsPastOffset(p kafka.PartitionID, offset kafka.Offset) uint32 {
+// maskOfGroupsPastOffset returns a bit mask of the groups whose position in partition p is beyond offset.
+func (w *world) maskOfGroupsPastOffset(p kafka.PartitionID, offset kafka.Offset) uint32 {
 	past := uint32(0)
 	at := &w.topology.partitions[p]
 	for _, r := range w.topology.topics[at.topic].subscribers {
-		if w.nextOffsetOf(r.group, r.firstGroupPartition+int32(at.number)) > offset {
-			past |= 1 << w.topology.groups[r.group].bit
+		if w.nextOffsetToProcess(r.group, r.firstPartitionIndexInGroup+int32(at.number)) > offset {
+			past |= 1 << w.topology.groups[r.group].processedByBitIndex
 		}
 	}
 	return past
 }
 
-// isSkippedByAll reports whether every group that has not processed the record at offset has
+// isSkippedByAllGroups reports whether every group that has not processed the record at offset has
 // permanently moved past it.
-func (w *world) isSkippedByAll(p kafka.PartitionID, offset kafka.Offset, missing, past uint32) bool {
+func (w *world) isSkippedByAllGroups(p kafka.PartitionID, offset kafka.Offset, missing, past uint32) bool {
 	if missing&^past != 0 {
 		return false
 	}
 	at := &w.topology.partitions[p]
 	for _, r := range w.topology.topics[at.topic].subscribers {
-		bit := uint32(1) << w.topology.groups[r.group].bit
-		if missing&bit != 0 && w.nextOffsetOf(r.group, r.firstGroupPartition+int32(at.number)) <= offset {
+		bit := uint32(1) << w.topology.groups[r.group].processedByBitIndex
+		if missing&bit != 0 && w.nextOffsetToProcess(r.group, r.firstPartitionIndexInGroup+int32(at.number)) <= offset {
 			return false
 		}
 	}
 	return true
 }
 
-// nextOffsetOf returns the offset that a group would process next in a partition: the owner's
+// nextOffsetToProcess returns the offset that a group would process next in a partition: the owner's
 // position, or else the committed offset.
-func (w *world) nextOffsetOf(g int, flat int32) kafka.Offset {
+func (w *world) nextOffsetToProcess(g int, groupPartition int32) kafka.Offset {
 	gs := &w.cluster.consumers.groups[g]
-	if i := gs.owners[flat]; i >= 0 && !w.cluster.consumers.members[i].isExactlyOnce() {
+	if i := gs.ownerByPartition[groupPartition]; i >= 0 && !w.cluster.consumers.members[i].isExactlyOnce() {
 		m := &w.cluster.consumers.members[i]
-		if at := m.ownedIndex[flat]; at >= 0 {
-			if done := m.owned[at].processedOffset; done >= 0 {
+		if at := m.ownedIndexByPartition[groupPartition]; at >= 0 {
+			if done := m.ownedPartitions[at].processedOffset; done >= 0 {
 				return done
 			}
 		}
 	}
-	return max(gs.committedOffsets[flat], 0)
+	return max(gs.committedOffsets[groupPartition], 0)
 }
 
-// settleBatch counts a batch's acknowledged records and, if the batch is not in the final log,
+// determineBatchOutcomes counts a batch's acknowledged records and, if the batch is not in the final log,
 // determines the outcomes of its records.
-func (w *world) settleBatch(c *outcomeCounts, b *batchState) {
+func (w *world) determineBatchOutcomes(c *outcomeCounts, b *batchState) {
 	n := int64(b.recordCount)
 	acked := b.outcome == batchAcked
 	confirmed := acked && w.cluster.producers[b.producer].config.Acks != acksNone
 	if acked {
 		c.acked += n
 	}
-	if b.finalLogCount > 0 {
+	if b.occurrencesInFinalLog > 0 {
 		return
 	}
 	if confirmed && b.appendCount > 0 && !b.deletedByRetention {
 		c.truncated += n
 		w.cluster.checkLossIsExplained(b)
 	}
-	mask := w.topology.topics[w.topology.partitions[b.partition].topic].groupMask
-	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
+	mask := w.topology.topics[w.topology.partitions[b.partition].topic].subscriberGroupMask
+	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
 		switch {
-		case mask != 0 && w.cluster.records[r].processedBy&mask == mask, b.deletedByRetention && mask == 0:
+		case mask != 0 && w.cluster.records[r].processedByGroupMask&mask == mask, b.deletedByRetention && mask == 0:
 			w.setOutcome(c, r, eventlog.Delivered)
 		case b.aborted:
-			w.settleAborted(c, r, b)
+			w.setAbortedRecordOutcome(c, r, b)
 		case b.deletedByRetention:
 			w.setOutcome(c, r, eventlog.LostRetention)
 		case b.outcome == batchPending:

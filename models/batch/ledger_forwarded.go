@@ -7,90 +7,91 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A forwardLedger links each record that a group has forwarded to its source record.
-type forwardLedger struct {
+// A forwardedRecordTracker links each record that a group has forwarded to its source record.
+type forwardedRecordTracker struct {
 	sources  []forwardSource          // source of each record, indexed by the copy's record ID
-	outcomes []eventlog.RecordOutcome // outcome of each record after settling; empty if no group forwards
+	outcomes []eventlog.RecordOutcome // final outcome by record ID; empty if no consumer group forwards records
 }
 
 // A forwardSource identifies the source record of a forwarded copy and the group that forwarded it.
 // Both are -1 for a record that is not a copy.
 type forwardSource struct {
-	record      recordID
-	group       int32
-	awaitsRetry bool // the copy is in a retry topic, and the group has not processed the source record
+	record               recordID
+	forwardingGroupIndex int32
+	awaitsRetry          bool // the copy is in a retry topic, and the group has not processed the source record
 
 	timedOut bool // the copy's transaction timed out
 }
 
 // addSource records the source of the copy with the given ID. Earlier records without an entry are
 // marked as not being copies.
-func (o *forwardLedger) addSource(id recordID, from forwardSource) {
-	for len(o.sources) < int(id) {
-		o.sources = append(o.sources, forwardSource{record: -1, group: -1})
+func (t *forwardedRecordTracker) addSource(id recordID, from forwardSource) {
+	for len(t.sources) < int(id) {
+		t.sources = append(t.sources, forwardSource{record: -1, forwardingGroupIndex: -1})
 	}
-	o.sources = append(o.sources, from)
+	t.sources = append(t.sources, from)
 }
 
-// deferToRetryCopies marks records that a group wrote to its retry topic as processed in their
-// source topic, so that their copies determine their outcome.
-func (w *world) deferToRetryCopies() {
-	for id := range w.cluster.originals.sources {
-		if from := &w.cluster.originals.sources[id]; from.record >= 0 && w.topology.spec.Groups[from.group].Writer == nil {
-			from.awaitsRetry = w.cluster.records[from.record].processedBy>>w.topology.groups[from.group].bit&1 == 0
+// markRetriedRecordsProcessed marks each record that a consumer group wrote to its retry topic as
+// processed in the source topic. The record's final outcome then depends on its copy in the retry
+// topic.
+func (w *world) markRetriedRecordsProcessed() {
+	for id := range w.cluster.forwardingLedger.sources {
+		if from := &w.cluster.forwardingLedger.sources[id]; from.record >= 0 && w.topology.spec.Groups[from.forwardingGroupIndex].Writer == nil {
+			from.awaitsRetry = w.cluster.records[from.record].processedByGroupMask>>w.topology.groups[from.forwardingGroupIndex].processedByBitIndex&1 == 0
 		}
 	}
-	for _, from := range w.cluster.originals.sources {
+	for _, from := range w.cluster.forwardingLedger.sources {
 		if from.awaitsRetry {
-			w.cluster.records[from.record].processedBy |= 1 << w.topology.groups[from.group].bit
+			w.cluster.records[from.record].processedByGroupMask |= 1 << w.topology.groups[from.forwardingGroupIndex].processedByBitIndex
 		}
 	}
 }
 
 // setOutcome stores a record's outcome if any group forwards records.
-func (o *forwardLedger) setOutcome(r recordID, end eventlog.RecordOutcome) {
-	if len(o.outcomes) > 0 {
-		o.outcomes[r] = end
+func (t *forwardedRecordTracker) setOutcome(r recordID, outcome eventlog.RecordOutcome) {
+	if len(t.outcomes) > 0 {
+		t.outcomes[r] = outcome
 	}
 }
 
 // A forwardOutcome summarizes what happened to the forwarded copies of one record: a bit mask of
 // the groups whose copy was delivered, and the outcome of a copy that was lost, if any.
 type forwardOutcome struct {
-	deliveredGroups uint32
-	retryGroups     uint32 // bit mask of the groups that forwarded the record only to their retry topic
-	lossOutcome     eventlog.RecordOutcome
-	lostCopy        recordID // the copy, possibly several hops later, that was lost; 0 if none
+	deliveredGroupMask uint32
+	retryGroupMask     uint32 // bit mask of the groups that forwarded the record only to their retry topic
+	lossOutcome        eventlog.RecordOutcome
+	lostCopy           recordID // the copy, possibly several hops later, that was lost; 0 if none
 }
 
-// settleForwardedRecords gives each forwarded record the outcome of its copies. A record whose copy
+// applyForwardedCopyOutcomes gives each forwarded record the outcome of its copies. A record whose copy
 // has not reached the target topic counts as still in flight.
-func (w *world) settleForwardedRecords(counts []outcomeCounts) {
-	if len(w.cluster.originals.outcomes) == 0 {
+func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
+	if len(w.cluster.forwardingLedger.outcomes) == 0 {
 		return
 	}
 	forwarders := make([]uint32, len(w.topology.topics)) // by topic, the bit mask of the groups that forward it
 	for g := range w.topology.spec.Groups {
 		if spec := &w.topology.spec.Groups[g]; spec.Writer != nil {
 			for _, t := range spec.Topics {
-				forwarders[t] |= 1 << w.topology.groups[g].bit
+				forwarders[t] |= 1 << w.topology.groups[g].processedByBitIndex
 			}
 		}
 	}
 	outcomes := w.forwardOutcomes(forwarders)
 	for i := range w.cluster.batches {
 		b := &w.cluster.batches[i]
-		if b.outcome == batchGroupRecord || w.topology.producers[b.producer].member >= 0 {
+		if b.outcome == batchFromGroupCoordinator || w.topology.producers[b.producer].member >= 0 {
 			continue
 		}
 		c := &counts[w.topology.producers[b.producer].specIndex]
-		for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
-			if oldOutcome, newOutcome := w.cluster.originals.outcomes[r], outcomes[r].combinedOutcome(w.cluster.originals.outcomes[r], forwarders[w.topology.partitions[b.partition].topic]); newOutcome != oldOutcome {
+		for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
+			if oldOutcome, newOutcome := w.cluster.forwardingLedger.outcomes[r], outcomes[r].combinedOutcome(w.cluster.forwardingLedger.outcomes[r], forwarders[w.topology.partitions[b.partition].topic]); newOutcome != oldOutcome {
 				c.byOutcome[oldOutcome]--
 				c.byOutcome[newOutcome]++
-				w.recordOutcome(r, newOutcome)
+				w.logRecordOutcome(r, newOutcome)
 				if w.recorder != nil {
-					w.recorder.Records[r].LostForwardedRecord = int32(outcomes[r].lostCopy)
+					w.recorder.Records[r].LostForwardedCopyID = int32(outcomes[r].lostCopy)
 				}
 			}
 		}
@@ -100,30 +101,30 @@ func (w *world) settleForwardedRecords(counts []outcomeCounts) {
 // forwardOutcomes returns the outcome of each record's forwarded copies, indexed by record ID.
 func (w *world) forwardOutcomes(forwarders []uint32) []forwardOutcome {
 	all := make([]forwardOutcome, len(w.cluster.records))
-	for id, from := range slices.Backward(w.cluster.originals.sources) { // backward, because a copy always has a higher ID than its source
+	for id, from := range slices.Backward(w.cluster.forwardingLedger.sources) { // backward, because a copy always has a higher ID than its source
 		if from.record < 0 {
 			continue
 		}
 		p := &all[from.record]
 		if from.awaitsRetry {
-			p.retryGroups |= 1 << w.topology.groups[from.group].bit
+			p.retryGroupMask |= 1 << w.topology.groups[from.forwardingGroupIndex].processedByBitIndex
 		}
 		lost := recordID(id)
-		if w.cluster.originals.outcomes[id] == eventlog.Delivered {
+		if w.cluster.forwardingLedger.outcomes[id] == eventlog.Delivered {
 			lost = all[id].lostCopy
 		}
-		switch end := all[id].combinedOutcome(w.cluster.originals.outcomes[id], forwarders[w.topology.forwardingTopic(from.group)]); end { //nolint:exhaustive // the others are read again
+		switch end := all[id].combinedOutcome(w.cluster.forwardingLedger.outcomes[id], forwarders[w.topology.forwardingTopic(from.forwardingGroupIndex)]); end { //nolint:exhaustive // the others are read again
 		case eventlog.Delivered:
-			p.deliveredGroups |= 1 << w.topology.groups[from.group].bit
+			p.deliveredGroupMask |= 1 << w.topology.groups[from.forwardingGroupIndex].processedByBitIndex
 		case eventlog.LostAcked, eventlog.LostUnconfirmed, eventlog.LostRetention, eventlog.LostSkipped:
 			p.lossOutcome, p.lostCopy = end, lost
 		case eventlog.LostExpired:
 			// Only an exactly-once group reads the input of an aborted transaction again.
-			if all[id].lossOutcome == end || from.timedOut && w.topology.spec.Groups[from.group].Delivery != scenario.ExactlyOnce {
+			if all[id].lossOutcome == end || from.timedOut && w.topology.spec.Groups[from.forwardingGroupIndex].Delivery != scenario.ExactlyOnce {
 				p.lossOutcome, p.lostCopy = end, lost
 			}
 		case eventlog.LostClientCrash:
-			if w.topology.spec.Groups[from.group].Delivery == scenario.AtMostOnce { // the source record is never read again
+			if w.topology.spec.Groups[from.forwardingGroupIndex].Delivery == scenario.AtMostOnce { // the source record is never read again
 				p.lossOutcome, p.lostCopy = eventlog.LostSkipped, 0
 			}
 		}
@@ -133,13 +134,13 @@ func (w *world) forwardOutcomes(forwarders []uint32) []forwardOutcome {
 
 // combinedOutcome returns a record's final outcome, given its outcome in its own topic and the bit
 // mask of the groups that forward it.
-func (p *forwardOutcome) combinedOutcome(sourceOutcome eventlog.RecordOutcome, forwarders uint32) eventlog.RecordOutcome {
-	forwarders |= p.retryGroups
+func (o *forwardOutcome) combinedOutcome(sourceOutcome eventlog.RecordOutcome, forwarders uint32) eventlog.RecordOutcome {
+	forwarders |= o.retryGroupMask
 	switch {
-	case sourceOutcome != eventlog.Delivered || p.deliveredGroups&forwarders == forwarders:
+	case sourceOutcome != eventlog.Delivered || o.deliveredGroupMask&forwarders == forwarders:
 		return sourceOutcome
-	case p.lossOutcome != eventlog.Unsettled:
-		return p.lossOutcome
+	case o.lossOutcome != eventlog.OutcomeUndetermined:
+		return o.lossOutcome
 	}
 	return eventlog.InFlight
 }

@@ -2,15 +2,15 @@ package batch
 
 import "testing"
 
-// TestLedgerIgnoresZombieLeadersLongerLog covers docs/kafka.md H.13. Broker 1 is cut off from the
+// TestLossCountIgnoresZombieLeadersLongerLog covers docs/kafka.md H.13. Broker 1 is cut off from the
 // other servers but not from clients, and keeps accepting acks=1 writes from producer "one".
 // Producer "all" writes more slowly to its successor, which dies before the run ends. The partition
 // then has no leader and the zombie has the longest log, but the records acknowledged to "all" are
 // on the successor's disk and must not count as lost.
-func TestLedgerIgnoresZombieLeadersLongerLog(t *testing.T) {
+func TestLossCountIgnoresZombieLeadersLongerLog(t *testing.T) {
 	s := testScenario{
 		topics:   "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 1}}\n",
-		duration: "45 s", drain: "5 s",
+		duration: "45 s", drainTime: "5 s",
 		cluster: defaultCluster + ", features: {eligible_leader_replicas: false}",
 		producers: "  - {name: one, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: 1}}\n" +
 			"  - {name: all, topic: events, rate: 10/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 3000, delivery.timeout.ms: 60000}}\n",
@@ -22,12 +22,12 @@ func TestLedgerIgnoresZombieLeadersLongerLog(t *testing.T) {
 		o := s.run(i)
 		w := &s.runner.world
 		zombie, successor := &replicaAt(w, 0, 1).log, &replicaAt(w, 0, 2).log
-		if zombie.end <= successor.end || zombie.lastBatchEpoch() >= successor.lastBatchEpoch() {
+		if zombie.endOffset <= successor.endOffset || zombie.lastBatchEpoch() >= successor.lastBatchEpoch() {
 			t.Fatalf("the former leader's log ends at %d in epoch %d, its successor's at %d in epoch %d",
-				zombie.end, zombie.lastBatchEpoch(), successor.end, successor.lastBatchEpoch())
+				zombie.endOffset, zombie.lastBatchEpoch(), successor.endOffset, successor.lastBatchEpoch())
 		}
-		assertBetween(t, "records acknowledged with acks=all", o.value("records.acked{producer=all}"), 200, 450)
-		if lost := o.value("records.lost.acked{producer=all}"); lost != 0 {
+		assertBetween(t, "records acknowledged with acks=all", o.metricValue("records.acked{producer=all}"), 200, 450)
+		if lost := o.metricValue("records.lost.acked{producer=all}"); lost != 0 {
 			t.Errorf("%g records acknowledged with acks=all are lost", lost)
 		}
 	}

@@ -11,10 +11,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// expectedCrashLoss computes from the world's current state how many records a leader's crash must
-// lose. These are the records whose acknowledgement has been sent, but that are neither in the next
-// leader's log nor in a fetch response on its way there.
-func expectedCrashLoss(w *world, e *sim.Event, p kafka.PartitionID, lead, next nodeID, machineLost bool) int64 {
+// expectedRecordsLostInCrash computes from the current simulation state how many records a leader's
+// crash must lose. A record is lost if its acknowledgement has been sent, but it is neither in the
+// next leader's log nor in a fetch response on its way there.
+func expectedRecordsLostInCrash(w *world, e *sim.Event, p kafka.PartitionID, leader, next nodeID, machineLost bool) int64 {
 	sent := func(m *message) bool {
 		if machineLost {
 			return m.leftMachineAt < e.At // the NIC has transmitted the whole message
@@ -22,7 +22,7 @@ func expectedCrashLoss(w *world, e *sim.Event, p kafka.PartitionID, lead, next n
 		return m.sentAt < e.At // the message has been handed to the kernel
 	}
 	safe := map[batchID]bool{}
-	for _, held := range w.cluster.replicas[w.cluster.replicaOn(p, int(next))].log.entries {
+	for _, held := range w.cluster.replicas[w.cluster.replicaOnBroker(p, int(next))].log.entries {
 		safe[held.batch] = true
 	}
 	acked := map[batchID]bool{}
@@ -33,21 +33,21 @@ func expectedCrashLoss(w *world, e *sim.Event, p kafka.PartitionID, lead, next n
 	}
 	for i := range w.net.messages {
 		m := &w.net.messages[i]
-		if m.from != lead || !sent(m) {
+		if m.from != leader || !sent(m) {
 			continue
 		}
 		switch {
 		case m.kind == msgReplicaFetchReply && m.to == next:
-			for k := range m.parts {
-				if q := &m.parts[k]; q.partition == p && q.errorCode == fetchOK {
-					for _, carried := range m.entries[q.firstEntry:q.endEntry] {
+			for k := range m.partitions {
+				if q := &m.partitions[k]; q.partition == p && q.errorCode == fetchOK {
+					for _, carried := range m.logEntries[q.firstEntryIndex:q.endEntryIndex] {
 						safe[carried.batch] = true
 					}
 				}
 			}
 		case m.kind == msgProduceReply:
-			for k := range m.parts {
-				if q := &m.parts[k]; q.partition == p && producer.ProduceError(q.errorCode) == producer.ProduceOK {
+			for k := range m.partitions {
+				if q := &m.partitions[k]; q.partition == p && producer.ProduceError(q.errorCode) == producer.ProduceOK {
 					acked[q.batch] = true
 				}
 			}
@@ -62,13 +62,13 @@ func expectedCrashLoss(w *world, e *sim.Event, p kafka.PartitionID, lead, next n
 	return lost
 }
 
-// runLeaderCrashes runs replications of a scenario whose first fault kills the leader of partition
-// 0, checks each loss against expectedCrashLoss, and returns the losses. Each replication's fault
-// happens step later than the previous one's.
+// runLeaderCrashes repeatedly runs a scenario whose first fault kills the leader of partition 0,
+// and returns the number of records lost in each run. It checks each number against
+// expectedRecordsLostInCrash. The crash time advances by step from one run to the next.
 func runLeaderCrashes(t *testing.T, a testScenario, replications int, step time.Duration, machineLost bool) []float64 {
 	t.Helper()
 	s := a.newRunner(t)
-	fault := &s.runner.model.prepared.plan.spec.Faults[0]
+	fault := &s.runner.model.prepared.topology.spec.Faults[0]
 	var losses []float64
 	for i := range replications {
 		if i > 0 {
@@ -77,10 +77,10 @@ func runLeaderCrashes(t *testing.T, a testScenario, replications int, step time.
 		want := int64(-1)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			if e.Kind == evFaultStart && e.Entity == 0 {
-				want = expectedCrashLoss(w, e, 0, 0, 1, machineLost)
+				want = expectedRecordsLostInCrash(w, e, 0, 0, 1, machineLost)
 			}
 		})
-		got := o.value("records.lost.acked")
+		got := o.metricValue("records.lost.acked")
 		if int64(got) != want {
 			t.Errorf("replication %d lost %g records; at the crash %d were acknowledged and had not left", i, got, want)
 		}
@@ -89,8 +89,8 @@ func runLeaderCrashes(t *testing.T, a testScenario, replications int, step time.
 	return losses
 }
 
-// positiveShare returns the fraction of values that are greater than zero.
-func positiveShare(values []float64) float64 {
+// fractionPositive returns the fraction of values that are greater than zero.
+func fractionPositive(values []float64) float64 {
 	n := 0.0
 	for _, v := range values {
 		if v > 0 {
@@ -102,23 +102,23 @@ func positiveShare(values []float64) float64 {
 
 // TestLeaderCrashLosesExactlyUnreplicatedRecords covers docs/kafka.md J.1 and A.7. With acks=1, a
 // killed leader loses exactly the acknowledged records that it had not yet handed to the kernel in
-// a fetch response to the first ISR follower. The ledger must report that number in every
-// replication.
+// a fetch response to the first ISR follower. Every simulation run must report that number as lost.
 func TestLeaderCrashLosesExactlyUnreplicatedRecords(t *testing.T) {
 	losses := runLeaderCrashes(t, testScenario{
 		duration:  "2100 ms",
 		producers: "  - {name: p, topic: events, instances: 4, rate: 3000/s, record_size: 200 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
 		faults:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
-	}, scaledRuns(50), 0, false)
-	// Some records must be lost, or the comparison proves nothing. A record is exposed for part of
-	// a 0.3 ms fetch cycle, and at 3,000 records/s most cycles contain one.
-	assertBetween(t, "share of crashes with a loss", positiveShare(losses), 0.2, 1)
+	}, runCountForTestMode(50), 0, false)
+	// Some records must be lost, or the comparison proves nothing. A record is unreplicated for
+	// part of a 0.3 ms replica fetch cycle, and at 3,000 records/s most cycles contain a record.
+	assertBetween(t, "share of crashes with a loss", fractionPositive(losses), 0.2, 1)
 }
 
 // TestMachineLossAlsoLosesNICQueue covers docs/kafka.md J.1 and J.9. A lost machine also loses the
 // responses that its NIC had not transmitted. With 20 KB records on a 10 MB/s link, a response
 // takes at least 2 ms to transmit, so a batch's acknowledgement may be out while the fetch response
-// behind it is not. Both faults hit the same 60 replications at the same instant.
+// behind it is not. The test compares a process crash with a machine loss at the same instant,
+// using the same 60 seeds.
 func TestMachineLossAlsoLosesNICQueue(t *testing.T) {
 	a := testScenario{
 		cluster:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, network: 10 MB/s, network_shared: false}`,
@@ -126,7 +126,7 @@ func TestMachineLossAlsoLosesNICQueue(t *testing.T) {
 		producers: "  - {name: p, topic: events, instances: 4, rate: 120/s, record_size: 20 KB, client: java, config: {acks: 1, linger.ms: 0, request.timeout.ms: 3000}}\n",
 		faults:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}
-	n := scaledRuns(60)
+	n := runCountForTestMode(60)
 	killed := runLeaderCrashes(t, a, n, 0, false)
 	a.faults = "  - {at: 2 s, kind: machine_loss, target: broker 1}\n"
 	vanished := runLeaderCrashes(t, a, n, 0, true)
@@ -144,8 +144,8 @@ func TestMostCrashesLoseNothingAtLowRate(t *testing.T) {
 		duration:  "2100 ms",
 		producers: "  - {name: p, topic: events, rate: 500/s, record_size: 200 B, client: java, config: {acks: 1, linger.ms: 5}}\n",
 		faults:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
-	}, scaledRuns(200), 0, false)
-	assertBetween(t, "share of kills with a loss", positiveShare(losses), 0, 0.2)
+	}, runCountForTestMode(200), 0, false)
+	assertBetween(t, "share of kills with a loss", fractionPositive(losses), 0, 0.2)
 }
 
 // TestCrashLossAtHighRateIsHalfAFetchCycle covers the second half of docs/kafka.md J.1. With a
@@ -186,7 +186,8 @@ func TestCrashLossAtHighRateIsHalfAFetchCycle(t *testing.T) {
 		faults:    "  - {at: 150 ms, kind: broker_crash, target: broker 1}\n",
 	}, n, cycle/n, false)
 	want := rate * cycle.Seconds() / 2
-	// One seed in a thousand would miss this 99.9 % interval, and the seed is fixed.
+	// A correct model would fall outside this 99.9 % confidence interval for one seed in a
+	// thousand. The seed is fixed, so the test is not flaky.
 	if i := stats.MeanInterval(losses, 0.999); !i.Contains(want) || math.IsInf(i.Low, 0) {
 		t.Errorf("the mean loss is %.2f (99.9 %%: %.2f to %.2f), want %.2f = λ·C/2", average(losses), i.Low, i.High, want)
 	} else if i.High-i.Low > want/2 {

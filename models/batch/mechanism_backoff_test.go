@@ -29,7 +29,7 @@ func TestRetryBackoffCanExceedMaxPollInterval(t *testing.T) {
 	} {
 		text := testScenario{
 			duration:  "8 s",
-			drain:     "120 s",
+			drainTime: "120 s",
 			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B}\n",
 			consumers: "  - {group: g, topics: [events], members: 1, " + c.framework + "config: {max.poll.interval.ms: 10000}, " +
 				"processing: {time: 1 ms, " + c.fails + ", retries: {after: [" + c.after + "], then: dead_letter}}}\n",
@@ -40,18 +40,18 @@ func TestRetryBackoffCanExceedMaxPollInterval(t *testing.T) {
 		name, spec := c.framework+c.fails+", after "+c.after, mustParse(t, text)
 		_, rep, _ := runWithAndWithoutRecorder(t, spec, 0)
 		o := runResult{t, rep}
-		if o.value("records.retried") == 0 {
+		if o.metricValue("records.retried") == 0 {
 			t.Fatalf("%s: no record failed", name)
 		}
-		if n := o.value("rebalances"); n > 0 != c.leaves {
+		if n := o.metricValue("rebalances"); n > 0 != c.leaves {
 			t.Errorf("%s: %g rebalances", name, n)
 		}
 		if warns := strings.Contains(strings.Join(spec.AmbiguityWarnings(), "\n"), "max.poll.interval.ms"); warns != c.warns {
 			t.Errorf("%s: warnings %q", name, spec.AmbiguityWarnings())
 		}
 		if !c.leaves {
-			assertBetween(t, name+": records delivered", o.value("records.delivered"), o.value("records.generated"), o.value("records.generated"))
-			assertBetween(t, name+": records redelivered", o.value("records.duplicated.consumed"), 0, 0)
+			assertBetween(t, name+": records delivered", o.metricValue("records.delivered"), o.metricValue("records.generated"), o.metricValue("records.generated"))
+			assertBetween(t, name+": records redelivered", o.metricValue("records.duplicated.consumed"), 0, 0)
 		}
 	}
 }
@@ -75,7 +75,8 @@ func TestSpringBackoffStopsAllPartitions(t *testing.T) {
 		explanation, _ := explain.Explain(s, explain.MetricLag)
 		return share, explanation.RootCause
 	}
-	// A record fails every 2.5 s and blocks for 5 s: about 2 of 40 partitions, or the whole consumer.
+	// A record fails every 2.5 s and is retried after 5 s. On average, that blocks about 2 of the
+	// 40 partitions for a plain consumer, but all of them for a Spring consumer.
 	share, _ := promptShare("")
 	assertBetween(t, "share of records read within 1 s by a plain consumer", share, 0.8, 1)
 	share, why := promptShare("framework: spring, ")
@@ -95,9 +96,10 @@ func TestSmallFetchesStarveNoPartition(t *testing.T) {
 			producers: "  - {name: p, topic: events, rate: 110/s, record_size: 1 KB, keys: {count: 1000000}}\n",
 			consumers: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 10 ms}, config: {fetch.max.bytes: 20000}}\n",
 		}.newRunner(t).run(0)
-		lag, _ := o.maxValue("lag.time")
-		// The backlog grows to 6 s of traffic, and arrivals and turns vary by partition. A starved
-		// partition would wait for most of the 60 s.
+		lag, _ := o.maxOfDistribution("lag.time")
+		// The backlog grows to 6 s of traffic, and the lag of each partition varies with its
+		// arrivals and with its turn in the fetch order. A starved partition would wait for most of
+		// the 60 s.
 		assertBetween(t, client+": lag in seconds", float64(lag)/1e9, 4, 25)
 	}
 }

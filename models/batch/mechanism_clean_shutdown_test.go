@@ -34,28 +34,29 @@ func TestCleanShutdownFileKeepsBrokerEligibleToLead(t *testing.T) {
 				cluster:   `kafka: "4.3", ` + cluster + `, hardware: {profile: container, clean_load: 3 s, clean_load_p99: 3 s}`,
 				topics:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[4, 5]], config: {min.insync.replicas: 2}}\n",
 				duration:  "50 s",
-				drain:     "1 s",
+				drainTime: "1 s",
 				producers: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 				faults: "  - {at: 3 s, kind: broker_stop, target: broker 4}\n" +
 					"  - {at: 8 s, kind: broker_stop, target: broker 5, duration: 5 s}\n" + secondFault,
 			}.newRunner(t)
 			w := &s.runner.world
-			var back sim.Time
+			var leadsAgainAt sim.Time
 			o := s.runWithHook(0, func(w *world, e *sim.Event) {
-				if back == 0 && e.At > simTime(13*time.Second) && leaderID(w, 0) == 5 {
-					back = e.At
+				if leadsAgainAt == 0 && e.At > simTime(13*time.Second) && leaderBrokerID(w, 0) == 5 {
+					leadsAgainAt = e.At
 				}
 			})
-			if got := leaderID(w, 0); got != leader {
+			if got := leaderBrokerID(w, 0); got != leader {
 				t.Errorf("%s; %q: the leader is %d, want %d", cluster, secondFault, got, leader)
 			}
-			if n := o.value("elections.unclean"); n != 0 {
+			if n := o.metricValue("elections.unclean"); n != 0 {
 				t.Errorf("%s; %q: %g unclean elections", cluster, secondFault, n)
 			}
 			if secondFault == "" {
-				// Expect up to 2 s until the last heartbeat, which may wait for another broker's, 9
-				// s of session timeout, and up to 2 s until the next registration attempt.
-				assertBetween(t, "seconds from the stop to the next leader", (scenarioTime(back) - 8*time.Second).Seconds(), 9, 13.5)
+				// Expect up to 2 s until the stopping broker's last heartbeat, which may wait for
+				// another broker's heartbeat. Then come 9 s of session timeout, and up to 2 s until
+				// the next registration attempt.
+				assertBetween(t, "seconds from the stop to the next leader", (scenarioTime(leadsAgainAt) - 8*time.Second).Seconds(), 9, 13.5)
 			}
 		}
 	}
@@ -73,16 +74,16 @@ func TestControlledShutdownLosesUnfetchedAcks1Records(t *testing.T) {
 		cluster:   `kafka: "4.3", brokers: 3, controllers: 3, hardware: {profile: container, cores: 2}`,
 		topics:    "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
 		duration:  "16 s",
-		drain:     "5 s",
+		drainTime: "5 s",
 		producers: "  - {name: p, topic: events, rate: 120/s, record_size: 300 B, keys: {count: 1000}, client: franz-go, config: {acks: 1}}\n",
 		consumers: "  - {group: readers, topics: [events], members: 1, client: franz-go, processing: {time: 0.1 ms}}\n",
 		faults:    "  - {at: 10 s, kind: broker_stop, target: broker 1}\n  - {at: 12 s, kind: broker_stop, target: broker 2}\n",
 	}.newRunner(t)
-	runs := scaledRunsForRareEvents(40)
+	runs := runCountForRareEvents(40)
 	var lost []float64
 	runsWithLoss := 0.0
 	for i := range runs {
-		n := s.run(i).value("records.lost.acked")
+		n := s.run(i).metricValue("records.lost.acked")
 		lost = append(lost, n)
 		if n > 0 {
 			runsWithLoss++
@@ -101,7 +102,7 @@ func TestLogLoadingWaitsForActiveController(t *testing.T) {
 			cluster:   `kafka: "4.3", brokers: 2, controllers: 1, hardware: {profile: container, clean_load: 3 s, clean_load_p99: 3 s}`,
 			topics:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], config: {min.insync.replicas: 2}}\n",
 			duration:  "50 s",
-			drain:     "1 s",
+			drainTime: "1 s",
 			producers: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 			faults: "  - {at: 3 s, kind: broker_stop, target: broker 1}\n" +
 				"  - {at: 8 s, kind: broker_stop, target: broker 2, duration: 7 s}\n" +
@@ -118,7 +119,7 @@ func TestLogLoadingWaitsForActiveController(t *testing.T) {
 		if scenarioTime(ready) < 21*time.Second {
 			t.Errorf("the logs are loaded at %v", scenarioTime(ready))
 		}
-		if got := leaderID(&s.runner.world, 0); got != leader {
+		if got := leaderBrokerID(&s.runner.world, 0); got != leader {
 			t.Errorf("killed at %s, the broker leaves the partition to %d, want %d", killed, got, leader)
 		}
 	}

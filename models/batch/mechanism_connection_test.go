@@ -48,12 +48,12 @@ func TestProduceStallWhenLeaderIsCutOffFromClients(t *testing.T) {
 		{"franz-go", "", 90, 90, 91.8},
 	} {
 		s := testScenario{
-			duration: "100 s", drain: "30 s",
+			duration: "100 s", drainTime: "30 s",
 			producers: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: " + c.client + ", config: {acks: all" + c.config + "}}\n",
 			faults:    fmt.Sprintf("  - {at: 3 s, kind: partition, between: [[leader of events-0], [clients]], duration: %d s}\n", c.length),
 		}.newRunner(t)
-		for i := range scaledRuns(3) {
-			stall := s.run(i).value("produce.stall")
+		for i := range runCountForTestMode(3) {
+			stall := s.run(i).metricValue("produce.stall")
 			assertBetween(t, fmt.Sprintf("%s%s: stall of a cut of %v", c.client, c.config, time.Duration(c.length)*time.Second), stall, c.low, c.high)
 		}
 	}
@@ -70,18 +70,19 @@ func TestPausedLeaderStallsJavaForOneRequestTimeout(t *testing.T) {
 		consumers: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 0.1 ms}}\n",
 		faults:    "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 65 s}\n",
 	}.newRunner(t)
-	for i := range scaledRuns(20) {
+	for i := range runCountForTestMode(20) {
 		o := s.run(i)
-		assertBetween(t, "stall of writes", o.value("produce.stall"), 30, 30.4)
-		assertBetween(t, "records read twice", o.value("records.duplicated.consumed"), 0, 0)
+		assertBetween(t, "stall of writes", o.metricValue("produce.stall"), 30, 30.4)
+		assertBetween(t, "records read twice", o.metricValue("records.duplicated.consumed"), 0, 0)
 	}
 }
 
 // TestGroupSurvivesNetworkPartitionShorterThanSession cuts consumers off from their coordinator and
 // leader for 35 s. That is longer than their request timeout (Java: 30 s; franz-go: 10 s, plus 5 s
 // for a fetch) but shorter than their 45 s session, so the group does not rebalance. Consumption
-// resumes with the next SYN, at most 3 s after the heal (the gap between the SYN at 7 s and the
-// next attempt at 10 s), plus backoffs of up to a second.
+// resumes with the next TCP SYN, plus backoffs of up to a second. That SYN comes at most 3 s after
+// the network heals, which is the gap between the SYN at 7 s and the next connection attempt at 10
+// s.
 func TestGroupSurvivesNetworkPartitionShorterThanSession(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
 		s := testScenario{
@@ -91,18 +92,18 @@ func TestGroupSurvivesNetworkPartitionShorterThanSession(t *testing.T) {
 			consumers: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 0.1 ms}}\n",
 			faults:    "  - {at: 3 s, kind: partition, between: [[broker 1], [clients]], duration: 35 s}\n",
 		}.newRunner(t)
-		for i := range scaledRuns(20) {
+		for i := range runCountForTestMode(20) {
 			read := kafka.Offset(0)
-			back := time.Duration(0)
+			resumeDelay := time.Duration(0)
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
 				if done := w.cluster.consumers.groups[0].processedOffsets[0]; e.At < simTime(37*time.Second) {
 					read = done
-				} else if back == 0 && done > read {
-					back = scenarioTime(e.At) - 38*time.Second
+				} else if resumeDelay == 0 && done > read {
+					resumeDelay = scenarioTime(e.At) - 38*time.Second
 				}
 			})
-			assertBetween(t, client+": seconds after the heal until the group reads on", back.Seconds(), 0, 4.5)
-			assertBetween(t, client+": rebalances", o.value("rebalances"), 0, 0)
+			assertBetween(t, client+": seconds after the heal until the group reads on", resumeDelay.Seconds(), 0, 4.5)
+			assertBetween(t, client+": rebalances", o.metricValue("rebalances"), 0, 0)
 		}
 	}
 }
@@ -118,8 +119,8 @@ func TestResumedLeaderAppendsTwoRequestsFromClosedConnection(t *testing.T) {
 		producers: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
 		faults:    "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 35 s}\n",
 	}.newRunner(t)
-	for i := range scaledRuns(5) {
-		assertBetween(t, "records written twice", s.run(i).value("records.duplicated.produced"), 2, 2)
+	for i := range runCountForTestMode(5) {
+		assertBetween(t, "records written twice", s.run(i).metricValue("records.duplicated.produced"), 2, 2)
 	}
 }
 
@@ -139,8 +140,8 @@ func TestConsumerReconnectHonorsReconnectBackoff(t *testing.T) {
 			consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {" + c.config + "}}\n",
 			faults:    "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 2 s}\n",
 		}.newRunner(t)
-		for i := range scaledRuns(3) {
-			lag, _ := s.run(i).maxValue("lag.time")
+		for i := range runCountForTestMode(3) {
+			lag, _ := s.run(i).maxOfDistribution("lag.time")
 			assertBetween(t, "longest lag with "+c.config, time.Duration(lag).Seconds(), c.low, c.high)
 		}
 	}

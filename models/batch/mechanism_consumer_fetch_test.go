@@ -48,28 +48,28 @@ func TestKgoRefreshesMetadataOnlyAfterFetchFailure(t *testing.T) {
 		duration: "30 s", producers: kgoProducerYAML, consumers: kgoConsumerYAML,
 		faults: "  - {at: 5 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	clean, all := 0, scaledRunsForRareEvents(20)
+	clean, all := 0, runCountForRareEvents(20)
 	for n := range all {
-		var asked []time.Duration
+		var requested []time.Duration
 		again := false
 		s.runWithHook(n, func(w *world, e *sim.Event) {
 			switch {
 			case e.At < simTime(crash) || int(e.Entity) < w.topology.firstMemberNode:
 			case e.Kind == evMetadataRetry: // the previous attempt went to the dead broker
-				again = again || len(asked) < 2
-			case e.Kind == evMemberMetadata:
-				asked = append(asked, scenarioTime(e.At)-crash)
+				again = again || len(requested) < 2
+			case e.Kind == evConsumerMetadataRefresh:
+				requested = append(requested, scenarioTime(e.At)-crash)
 			}
 		})
-		if len(asked) < 2 {
-			t.Fatalf("replication %d: the reader asks for metadata %v after the crash", n, asked)
+		if len(requested) < 2 {
+			t.Fatalf("replication %d: the reader asks for metadata %v after the crash", n, requested)
 		}
-		assertBetween(t, "seconds from the crash to the first request", asked[0].Seconds(), 0, 0.1)
+		assertBetween(t, "seconds from the crash to the first request", requested[0].Seconds(), 0, 0.1)
 		if again {
-			continue // fetch failures during the retried request queued another refresh
+			continue // fetches failed while the first metadata request was being retried, which queued an extra refresh
 		}
 		clean++
-		assertBetween(t, "seconds from the crash to the second request", asked[1].Seconds(), 6.2, 9.4)
+		assertBetween(t, "seconds from the crash to the second request", requested[1].Seconds(), 6.2, 9.4)
 	}
 	if clean < all/4 {
 		t.Errorf("only %d of %d first requests went to a broker that lives", clean, all)
@@ -97,19 +97,19 @@ func leaderMoveScenario(duration, faults string) testScenario {
 // the validation to the old leader, which rejects it.
 func TestKgoMovedPartitionWaitsForFullFetchMaxWait(t *testing.T) {
 	s := leaderMoveScenario("10 s", "  - {at: 5 s, kind: broker_stop, target: broker 1}\n").newRunner(t)
-	for n := range scaledRuns(12) {
+	for n := range runCountForTestMode(12) {
 		rejections, paused := 0, false
 		o := s.runWithHook(n, func(w *world, _ *sim.Event) {
 			before := paused
 			paused = false
-			for k := range w.cluster.consumers.members[0].owned {
-				paused = paused || w.cluster.consumers.members[0].owned[k].validation == validationBackoff
+			for k := range w.cluster.consumers.members[0].ownedPartitions {
+				paused = paused || w.cluster.consumers.members[0].ownedPartitions[k].validation == validationBackoff
 			}
-			if paused && !before && w.cluster.consumers.members[0].leaders[0] == 0 {
+			if paused && !before && w.cluster.consumers.members[0].leaderByPartition[0] == 0 {
 				rejections++
 			}
 		})
-		most, _ := o.maxValue("lag.time")
+		most, _ := o.maxOfDistribution("lag.time")
 		assertBetween(t, "longest lag in seconds, without refusals of the old leader", time.Duration(most).Seconds()-float64(rejections), 4.9, 5.2)
 	}
 }
@@ -122,17 +122,17 @@ func TestKgoValidatesPositionBeforeFetchingFromNewLeader(t *testing.T) {
 	paused := 0
 	for n := range 12 {
 		var since sim.Time
-		asked := false
+		requested := false
 		s.runWithHook(n, func(w *world, e *sim.Event) {
-			owned := w.cluster.consumers.members[0].owned
+			owned := w.cluster.consumers.members[0].ownedPartitions
 			for k := range owned {
 				o := &owned[k]
-				if o.validation != validated && o.fetchingFrom >= 0 {
+				if o.validation != positionValidated && o.pendingFetchBroker >= 0 {
 					t.Fatalf("replication %d: a partition is fetched before its position is validated", n)
 				}
 				switch {
 				case o.validation == validationInFlight:
-					asked = true
+					requested = true
 					if since > 0 {
 						assertBetween(t, "seconds from a refusal to the next question", e.At.Sub(since).Seconds(), 1, 1.3)
 						since = 0
@@ -143,7 +143,7 @@ func TestKgoValidatesPositionBeforeFetchingFromNewLeader(t *testing.T) {
 				}
 			}
 		})
-		if !asked {
+		if !requested {
 			t.Errorf("replication %d: nobody validated a position", n)
 		}
 	}
@@ -165,8 +165,8 @@ func TestKgoBacksOffAfterUsingClosedIdleConnection(t *testing.T) {
 			faults:    "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 3 s}\n  - {at: 20 s, kind: broker_stop, target: broker 2}\n",
 		}.newRunner(t)
 		var all []float64
-		for n := range scaledRuns(10) {
-			all = append(all, s.run(n).value("produce.stall"))
+		for n := range runCountForTestMode(10) {
+			all = append(all, s.run(n).metricValue("produce.stall"))
 		}
 		return all
 	}
@@ -191,9 +191,9 @@ func TestFetchTimeoutDependsOnClient(t *testing.T) {
 		}.newRunner(t)
 		waited, wasInFlight := time.Duration(0), false
 		s.runWithHooks(0, func(w *world, _ *sim.Event) {
-			wasInFlight = w.cluster.consumers.members[0].fetchSources[0].inFlight
+			wasInFlight = w.cluster.consumers.members[0].fetchStateByBroker[0].inFlight
 		}, func(w *world, e *sim.Event) {
-			if r := &w.cluster.consumers.members[0].fetchSources[0]; e.Kind == evConsumerFetchTimeout && wasInFlight && !r.inFlight {
+			if r := &w.cluster.consumers.members[0].fetchStateByBroker[0]; e.Kind == evConsumerFetchTimeout && wasInFlight && !r.inFlight {
 				waited = e.At.Sub(r.sentAt)
 			}
 		})
@@ -216,17 +216,17 @@ func TestOffsetResetAfterRetentionDeletesPosition(t *testing.T) {
 		checked := false
 		s.runWithHook(0, func(w *world, e *sim.Event) {
 			m := &w.cluster.consumers.members[0]
-			if checked || e.At < simTime(3*time.Second) || len(m.owned) == 0 || m.owned[0].polledOffset <= 0 {
+			if checked || e.At < simTime(3*time.Second) || len(m.ownedPartitions) == 0 || m.ownedPartitions[0].polledOffset <= 0 {
 				return
 			}
 			checked = true
-			o := m.owned[0]
-			w.clients.onOffsetOutOfRange(e.At, 0, &o, &partitionData{from: o.polledOffset, hw: o.polledOffset + 100, to: o.polledOffset + 200})
+			o := m.ownedPartitions[0]
+			w.clients.onOffsetOutOfRange(e.At, 0, &o, &partitionData{fromOffset: o.polledOffset, highWatermark: o.polledOffset + 100, toOffset: o.polledOffset + 200})
 			if o.fetchOffset != want {
 				t.Errorf("%s goes on at %d, want %d", client, o.fetchOffset, want)
 			}
 			fresh := ownedPartition{polledEpoch: replication.NoEpoch}
-			w.clients.onOffsetOutOfRange(e.At, 0, &fresh, &partitionData{from: 0, hw: 100, to: 200})
+			w.clients.onOffsetOutOfRange(e.At, 0, &fresh, &partitionData{fromOffset: 0, highWatermark: 100, toOffset: 200})
 			if fresh.fetchOffset != positionLatest {
 				t.Errorf("%s, which has consumed nothing, goes on at %d, want the end", client, fresh.fetchOffset)
 			}
@@ -248,27 +248,27 @@ func TestPartitionErrorDoesNotBackOffWholeBroker(t *testing.T) {
 		done := false
 		s.runWithHook(0, func(w *world, e *sim.Event) {
 			m := &w.cluster.consumers.members[0]
-			if done || e.At < simTime(4*time.Second) || len(m.owned) < 2 || !m.fetchSources[0].inFlight || !m.polling {
+			if done || e.At < simTime(4*time.Second) || len(m.ownedPartitions) < 2 || !m.fetchStateByBroker[0].inFlight || !m.isWaitingInPoll {
 				return
 			}
 			done = true
 			// Answer the fetch in flight with no records for one partition and an error for the
 			// other.
-			s := &m.fetchSources[0]
+			s := &m.fetchStateByBroker[0]
 			id := w.net.newMessage(msgConsumerFetchReply, 0, m.node)
 			msg := &w.net.messages[id]
 			msg.requestNumber = s.requestID
-			for k := range m.owned {
-				o := &m.owned[k]
-				o.fetchingFrom = 0
-				p := partitionData{partition: o.partition, groupPartition: o.flatPartition, from: o.fetchOffset, pid: o.assignmentID}
+			for k := range m.ownedPartitions {
+				o := &m.ownedPartitions[k]
+				o.pendingFetchBroker = 0
+				p := partitionData{partition: o.partition, groupPartition: o.groupPartitionIndex, fromOffset: o.fetchOffset, kafkaProducerID: o.assignmentID}
 				if k == 1 {
 					p.errorCode = fetchUnknownEpoch
 				}
-				msg.parts = append(msg.parts, p)
+				msg.partitions = append(msg.partitions, p)
 			}
 			w.clients.onConsumerFetchReply(e.At, id)
-			if m := &w.cluster.consumers.members[0]; !m.fetchSources[0].inFlight {
+			if m := &w.cluster.consumers.members[0]; !m.fetchStateByBroker[0].inFlight {
 				t.Errorf("%s does not ask a broker again that had an error for one of two partitions", client)
 			}
 		})
@@ -291,13 +291,13 @@ func TestNoFetchFromBrokerWithBufferedData(t *testing.T) {
 	waited, isFetching := 0, false
 	a.newRunner(t).runWithHook(0, func(w *world, _ *sim.Event) {
 		m := &w.cluster.consumers.members[0]
-		if began := m.fetchSources[0].inFlight && !isFetching; began && len(m.owned) == 2 {
-			if m.owned[0].bufferedChunks > 0 || m.owned[1].bufferedChunks > 0 {
+		if began := m.fetchStateByBroker[0].inFlight && !isFetching; began && len(m.ownedPartitions) == 2 {
+			if m.ownedPartitions[0].bufferedChunkCount > 0 || m.ownedPartitions[1].bufferedChunkCount > 0 {
 				t.Fatal("a fetch is sent to a broker of which data is buffered")
 			}
 		}
-		isFetching = m.fetchSources[0].inFlight
-		if !isFetching && len(m.owned) == 2 && (m.owned[0].bufferedChunks > 0) != (m.owned[1].bufferedChunks > 0) {
+		isFetching = m.fetchStateByBroker[0].inFlight
+		if !isFetching && len(m.ownedPartitions) == 2 && (m.ownedPartitions[0].bufferedChunkCount > 0) != (m.ownedPartitions[1].bufferedChunkCount > 0) {
 			waited++
 		}
 	})

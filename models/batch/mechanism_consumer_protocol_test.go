@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// consumerProtocolRunner sets up a group of three consumers that use the KIP-848 protocol, with a
+// newConsumerProtocolRunner sets up a group of three consumers that use the KIP-848 protocol, with a
 // fault on the first one at 5 s.
-func consumerProtocolRunner(t *testing.T, client, config, duration, fault string) *testRunner {
+func newConsumerProtocolRunner(t *testing.T, client, config, duration, fault string) *testRunner {
 	t.Helper()
 	return testScenario{
 		topics:    threePartitionTopic,
@@ -24,9 +24,9 @@ func consumerProtocolRunner(t *testing.T, client, config, duration, fault string
 }
 
 // TestConsumerProtocolPausesOnlyReassignedPartitions checks that the remaining consumers keep their
-// partitions when one leaves or dies (docs/kafka.md C.2). Its partition waits for one 5 s
-// heartbeat, preceded by the session timeout after a crash. The new owner rereads only what a
-// crashed consumer had not committed.
+// partitions when one consumer leaves or dies (docs/kafka.md C.2). The departed consumer's
+// partition pauses for one 5 s heartbeat interval, plus the session timeout after a crash. The new
+// owner rereads only the records that a crashed consumer had not committed.
 func TestConsumerProtocolPausesOnlyReassignedPartitions(t *testing.T) {
 	for _, c := range []struct {
 		client, fault, duration string
@@ -38,13 +38,13 @@ func TestConsumerProtocolPausesOnlyReassignedPartitions(t *testing.T) {
 		{"java", "consumer_crash", "70 s", 39.9, 50.2, 1200},
 		{"franz-go", "consumer_crash", "70 s", 39.9, 50.2, 1200},
 	} {
-		s := consumerProtocolRunner(t, c.client, "", c.duration, c.fault)
+		s := newConsumerProtocolRunner(t, c.client, "", c.duration, c.fault)
 		for i := range effort.ByTestMode(1, 4, 10) {
 			paused := map[groupPartitionID]bool{}
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
-				for flat, since := range w.cluster.consumers.groups[0].stoppedAt {
+				for groupPartition, since := range w.cluster.consumers.groups[0].consumptionStoppedAt {
 					if since != sim.Never && since > simTime(time.Second) {
-						paused[groupPartitionID(flat)] = true
+						paused[groupPartitionID(groupPartition)] = true
 					}
 				}
 			})
@@ -52,10 +52,10 @@ func TestConsumerProtocolPausesOnlyReassignedPartitions(t *testing.T) {
 			if len(paused) != 1 {
 				t.Errorf("%s%d partitions stand still, one was the member's", name, len(paused))
 			}
-			assertBetween(t, name+"rebalance.pause", o.value("rebalance.pause"), c.minPause, c.maxPause)
-			assertBetween(t, name+"rebalances", o.value("rebalances"), 1, 1)
-			assertBetween(t, name+"records read twice", o.value("records.duplicated.consumed"), 0, c.maxDuplicates)
-			if n := o.value("records.lost.skipped") + o.value("records.in_flight_at_end"); n != 0 {
+			assertBetween(t, name+"rebalance.pause", o.metricValue("rebalance.pause"), c.minPause, c.maxPause)
+			assertBetween(t, name+"rebalances", o.metricValue("rebalances"), 1, 1)
+			assertBetween(t, name+"records read twice", o.metricValue("records.duplicated.consumed"), 0, c.maxDuplicates)
+			if n := o.metricValue("records.lost.skipped") + o.metricValue("records.in_flight_at_end"); n != 0 {
 				t.Errorf("%sreplication %d: %g records are not processed", name, i, n)
 			}
 		}
@@ -72,7 +72,7 @@ func TestConsumerProtocolSurvivesCoordinatorCrash(t *testing.T) {
 			producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
 			consumers: consumerGroupYAML("3", "consumer", client, ""),
 		}.newRunner(t)
-		for i := range scaledRuns(10) {
+		for i := range runCountForTestMode(10) {
 			dead := false
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
 				if coordinator := w.cluster.consumers.groups[0].coordinator; !dead && e.At > simTime(5*time.Second) && coordinator >= 0 {
@@ -80,7 +80,7 @@ func TestConsumerProtocolSurvivesCoordinatorCrash(t *testing.T) {
 					w.injector.injectFault(e.At, &scenario.Fault{Kind: scenario.BrokerCrash}, coordinator)
 				}
 			})
-			if n := o.value("rebalances"); n != 0 {
+			if n := o.metricValue("rebalances"); n != 0 {
 				t.Errorf("%s, replication %d: %g rebalances", client, i, n)
 			}
 		}
@@ -99,7 +99,7 @@ func TestRollingMigrationToConsumerProtocol(t *testing.T) {
 			consumers: consumerGroupYAML("3", c[0], c[1], ""),
 			faults:    "  - {at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 8 s, protocol: consumer}\n",
 		}.newRunner(t)
-		for i := range scaledRuns(10) {
+		for i := range runCountForTestMode(10) {
 			hadLeader, hasLeaderAtEnd := false, false
 			o := s.runWithHook(i, func(w *world, _ *sim.Event) {
 				hasLeaderAtEnd = w.cluster.consumers.groups[0].stateMachine.Leader() != groups.NoMember()
@@ -110,8 +110,8 @@ func TestRollingMigrationToConsumerProtocol(t *testing.T) {
 			}
 			// A partition waits for one heartbeat of its old owner and one of its new owner, at
 			// most 5 s each.
-			assertBetween(t, c[0]+" rebalance.pause", o.value("rebalance.pause"), 0.1, 10.2)
-			if n := o.value("records.lost.skipped") + o.value("records.duplicated.consumed") + o.value("records.in_flight_at_end"); n != 0 {
+			assertBetween(t, c[0]+" rebalance.pause", o.metricValue("rebalance.pause"), 0.1, 10.2)
+			if n := o.metricValue("records.lost.skipped") + o.metricValue("records.duplicated.consumed") + o.metricValue("records.in_flight_at_end"); n != 0 {
 				t.Errorf("%v, replication %d: %g records are not processed once", c, i, n)
 			}
 		}

@@ -12,31 +12,31 @@ import (
 // combinedModeCluster is a cluster whose brokers also act as controllers.
 const combinedModeCluster = `kafka: "4.3", brokers: 3, controllers: 0, hardware: container`
 
-// initialController returns the controller that is active at the start of replication n.
+// initialController returns the controller that is active at the start of simulation run n.
 func (s *testRunner) initialController(n int) nodeID {
 	w := &s.runner.world
 	w.reset(s.runner.model.prepared, n)
-	return w.cluster.controlPlane.active
+	return w.cluster.controlPlane.activeController
 }
 
-// measureHeartbeatOutage runs replication n of a scenario whose fault at 3 s takes down the active
+// measureHeartbeatOutage performs run n of a scenario whose fault at 3 s takes down the active
 // controller. For brokers 2 and 3, it returns the seconds until the new controller received their
 // first heartbeat.
 func measureHeartbeatOutage(s *testRunner, n int) (runResult, [2]float64) {
-	var back [2]float64
+	var outageSeconds [2]float64
 	o := s.runWithHooks(n, func(w *world, e *sim.Event) {
-		if e.Kind != evArrive || e.At < simTime(3*time.Second) {
+		if e.Kind != evMessageArrival || e.At < simTime(3*time.Second) {
 			return
 		}
 		m := &w.net.messages[e.Arg]
-		if m.kind != msgControl || m.subtype != controlHeartbeat || m.to != w.cluster.controlPlane.active || m.from < 1 || m.from > 2 {
+		if m.kind != msgControllerRequest || m.subtype != controlHeartbeat || m.to != w.cluster.controlPlane.activeController || m.from < 1 || m.from > 2 {
 			return
 		}
-		if i := m.from - 1; back[i] == 0 {
-			back[i] = (scenarioTime(e.At) - 3*time.Second).Seconds()
+		if i := m.from - 1; outageSeconds[i] == 0 {
+			outageSeconds[i] = (scenarioTime(e.At) - 3*time.Second).Seconds()
 		}
 	}, func(*world, *sim.Event) {})
-	return o, back
+	return o, outageSeconds
 }
 
 // TestBrokersFindNewControllerAfterHostLossOrCrash covers docs/kafka.md J.9. A heartbeat to a lost
@@ -57,17 +57,17 @@ func TestBrokersFindNewControllerAfterHostLossOrCrash(t *testing.T) {
 	means := map[string]float64{}
 	for _, kind := range []string{"machine_loss", "broker_crash"} {
 		s := testScenario{
-			cluster: combinedModeCluster, duration: "18 s", drain: "5 s",
+			cluster: combinedModeCluster, duration: "18 s", drainTime: "5 s",
 			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
 			faults:    "  - {at: 3 s, kind: " + kind + ", target: broker 1}\n",
 		}.newRunner(t)
 		var all []float64
 		for i := 0; len(all) < 2*n; i++ {
 			if s.initialController(i) != 0 {
-				continue // broker 1 is not the active controller in this replication
+				continue // broker 1 is not the active controller in this run
 			}
-			o, back := measureHeartbeatOutage(s, i)
-			for _, b := range back {
+			o, outageSeconds := measureHeartbeatOutage(s, i)
+			for _, b := range outageSeconds {
 				if kind == "machine_loss" {
 					// A heartbeat in flight at the time of the loss was sent a few ms earlier.
 					assertBetween(t, kind+": seconds away", b, 3.9, 10.2)
@@ -76,19 +76,20 @@ func TestBrokersFindNewControllerAfterHostLossOrCrash(t *testing.T) {
 				}
 				all = append(all, b)
 			}
-			if fenced := o.value("fencings"); fenced != 1 {
+			if fenced := o.metricValue("fencings"); fenced != 1 {
 				t.Errorf("%s: %g brokers were fenced, want the lost one", kind, fenced)
 			}
-			failover, _ := o.maxValue("leader.failover")
+			failover, _ := o.maxOfDistribution("leader.failover")
 			assertBetween(t, kind+": seconds until the next leader", time.Duration(failover).Seconds(), 10.5, 13.3)
-			if lost := o.value("records.lost.acked"); lost != 0 {
+			if lost := o.metricValue("records.lost.acked"); lost != 0 {
 				t.Errorf("%s: %g records acknowledged with acks=all are lost", kind, lost)
 			}
 		}
 		means[kind] = average(all)
 	}
-	// After a machine loss, the outage is x + 4 s or x + 8 s, about 6 to 8 s on average. After a
-	// crash, it is the later of x and the controller failover of about 2.3 s.
+	// Let x, between 0 and 2 s, be the time until a broker's next heartbeat. After a machine loss,
+	// the outage is x + 4 s or x + 8 s, about 6 to 8 s on average. After a process crash, it is the
+	// longer of x and the controller failover of about 2.3 s.
 	assertBetween(t, "mean time away after a machine's loss", means["machine_loss"], 4.7, 8)
 	assertBetween(t, "mean time away after the end of a process", means["broker_crash"], 1.8, 3.2)
 }
@@ -103,11 +104,11 @@ func TestDedicatedControllerCrashDoesNotAffectProducers(t *testing.T) {
 		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all}}\n",
 		faults:    "  - {at: 3 s, kind: controller_crash, target: active controller}\n",
 	}.newRunner(t)
-	for i := range scaledRuns(20) {
+	for i := range runCountForTestMode(20) {
 		o := s.run(i)
-		assertBetween(t, "stall", o.value("produce.stall"), 0, 0.5)
+		assertBetween(t, "stall", o.metricValue("produce.stall"), 0, 0.5)
 		for _, none := range []string{"fencings", "elections.clean", "isr.shrinks", "records.lost.acked"} {
-			if v := o.value(none); v != 0 {
+			if v := o.metricValue(none); v != 0 {
 				t.Errorf("%s is %g", none, v)
 			}
 		}
@@ -122,13 +123,13 @@ func TestControllerFailoverDelaysFencing(t *testing.T) {
 	s := testScenario{
 		cluster:   `kafka: "4.3", brokers: 3, controllers: 3, hardware: container`,
 		duration:  "18 s",
-		drain:     "5 s",
+		drainTime: "5 s",
 		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
 		faults: "  - {at: 3 s, kind: controller_crash, target: active controller}\n" +
 			"  - {at: 3 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	for i := range scaledRuns(20) {
-		failover, failed := s.run(i).maxValue("leader.failover")
+	for i := range runCountForTestMode(20) {
+		failover, failed := s.run(i).maxOfDistribution("leader.failover")
 		if !failed {
 			t.Fatal("no leader was elected")
 		}
@@ -156,15 +157,15 @@ func TestMinISRChangeAppliesOnlyAfterMetadataCommit(t *testing.T) {
 			"  - {at: 30 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}\n",
 	}.newRunner(t)
 	s.runWithHook(0, func(w *world, e *sim.Event) {
-		lead, state := replicaAt(w, 0, 1), &w.cluster.controlPlane.image[0]
+		lead, state := replicaAt(w, 0, 1), &w.cluster.controlPlane.committedPartitionStates[0]
 		switch {
 		case e.At > simTime(15*time.Second) && e.At < simTime(40*time.Second):
 			if state.ISR.Len() != 1 || state.ELR.Len() != 1 || lead.leaderState.MinISR != 2 {
 				t.Fatalf("%s: ISR %b, ELR %b, the leader's min ISR %d; want one, one, 2", scenarioTime(e.At), state.ISR, state.ELR, lead.leaderState.MinISR)
 			}
-		case e.At > simTime(50*time.Second) && (state.ELR != 0 || lead.leaderState.MinISR != 1 || lead.hw != lead.log.end):
+		case e.At > simTime(50*time.Second) && (state.ELR != 0 || lead.leaderState.MinISR != 1 || lead.highWatermark != lead.log.endOffset):
 			t.Fatalf("%s: ELR %b, the leader's min ISR %d, high watermark %d of %d; want none, 1, all", scenarioTime(e.At), state.ELR, lead.leaderState.MinISR,
-				lead.hw, lead.log.end)
+				lead.highWatermark, lead.log.endOffset)
 		}
 	})
 }
@@ -172,8 +173,8 @@ func TestMinISRChangeAppliesOnlyAfterMetadataCommit(t *testing.T) {
 // TestPausedLeaderDoesNotApplyConfigChange checks that a broker receives settings in metadata log
 // order, and not at all while it is paused. Broker 1 leads a full ISR and is paused at 10 s, and
 // broker 2 takes over at about 19 s. At 30 s, min.insync.replicas becomes 1. If broker 1 applied
-// that before the leader change, it would commit records that no other replica has (found by swarm
-// seed 709119).
+// that setting before the leader change, it would commit records that no other replica has (found
+// by TestSwarm with seed 709119).
 func TestPausedLeaderDoesNotApplyConfigChange(t *testing.T) {
 	s := testScenario{
 		topics:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 3}}\n",
@@ -216,10 +217,10 @@ func TestRestartedControllerVotesOnlyAfterStartup(t *testing.T) {
 			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 			faults:    c.faults,
 		}.newRunner(t)
-		for i := range scaledRuns(10) {
+		for i := range runCountForTestMode(10) {
 			active := sim.Time(0)
 			s.runWithHook(i, func(w *world, e *sim.Event) {
-				if active == 0 && e.At > simTime(12*time.Second) && w.cluster.controlPlane.active >= 0 {
+				if active == 0 && e.At > simTime(12*time.Second) && w.cluster.controlPlane.activeController >= 0 {
 					active = e.At
 				}
 			})
@@ -229,8 +230,8 @@ func TestRestartedControllerVotesOnlyAfterStartup(t *testing.T) {
 }
 
 // TestInitialActiveControllerIsRandom checks that each of three controllers, combined or dedicated,
-// is equally likely to be active at the start. A fault on a fixed controller leaves the cluster
-// without an active one in a third of the replications.
+// is equally likely to be active at the start. Crashing one particular controller must therefore
+// hit the active controller in a third of the runs.
 func TestInitialActiveControllerIsRandom(t *testing.T) {
 	for _, c := range []struct{ controllers, fault string }{
 		{"0", "machine_loss, target: broker 1"},
@@ -242,13 +243,13 @@ func TestInitialActiveControllerIsRandom(t *testing.T) {
 			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 			faults:    "  - {at: 1 s, kind: " + c.fault + "}\n",
 		}.newRunner(t)
-		n := scaledRuns(300)
+		n := runCountForTestMode(300)
 		slack := 4 * math.Sqrt(2.0/9/float64(n)) // four standard errors
 		first, without := map[int32]int{}, 0
 		for i := range n {
 			first[int32(s.initialController(i))]++
 			s.runWithHook(i, func(w *world, e *sim.Event) {
-				if e.Kind == evFaultStart && w.cluster.controlPlane.active < 0 {
+				if e.Kind == evFaultStart && w.cluster.controlPlane.activeController < 0 {
 					without++
 				}
 			})

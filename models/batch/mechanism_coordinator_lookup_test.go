@@ -8,7 +8,8 @@ import (
 )
 
 // twoDeadBrokersScenario has one consumer that reads from broker 1, while brokers 2 and 3 are
-// killed permanently at 5 s. In two of three replications, one of them is the group's coordinator.
+// killed permanently at 5 s. In two out of three runs, one of the dead brokers is the group's
+// coordinator.
 func twoDeadBrokersScenario(client string) testScenario {
 	return testScenario{
 		duration:  "30 s",
@@ -24,13 +25,13 @@ func twoDeadBrokersScenario(client string) testScenario {
 // partitions and rejoins. With two of three brokers dead, that happens in one lookup out of three.
 // The Java client keeps searching instead.
 func TestKgoLosesPartitionsWhenLookupHitsTwoDeadBrokers(t *testing.T) {
-	n := scaledRuns(30)
+	n := runCountForTestMode(30)
 	for _, client := range []string{"franz-go", "java"} {
 		s := twoDeadBrokersScenario(client).newRunner(t)
 		coordinatorDeaths, lostAssignments := 0, 0
 		for i := range n {
 			died := false
-			var gone, back sim.Time // when the consumer lost its partition, and when it regained it
+			var lostAt, regainedAt sim.Time // when the consumer lost its partition, and when it regained it
 			o := s.runWithHooks(i, func(w *world, e *sim.Event) {
 				if e.Kind == evFaultStart && w.cluster.consumers.groups[0].coordinator > 0 {
 					died = true
@@ -39,21 +40,21 @@ func TestKgoLosesPartitionsWhenLookupHitsTwoDeadBrokers(t *testing.T) {
 				if e.At < simTime(5*time.Second) {
 					return
 				}
-				switch owns := len(w.cluster.consumers.members[0].owned) > 0; {
-				case !owns && gone == 0:
-					gone = e.At
-				case owns && gone > 0 && back == 0:
-					back = e.At
+				switch owns := len(w.cluster.consumers.members[0].ownedPartitions) > 0; {
+				case !owns && lostAt == 0:
+					lostAt = e.At
+				case owns && lostAt > 0 && regainedAt == 0:
+					regainedAt = e.At
 				}
 			})
-			rebalances := o.value("rebalances")
+			rebalances := o.metricValue("rebalances")
 			if died {
 				coordinatorDeaths++
 			}
-			if (rebalances > 0) != (gone > 0) {
-				t.Errorf("%s, replication %d: %g rebalances, and partitions given up at %v", client, i, rebalances, gone)
+			if (rebalances > 0) != (lostAt > 0) {
+				t.Errorf("%s, replication %d: %g rebalances, and partitions given up at %v", client, i, rebalances, lostAt)
 			}
-			if gone == 0 {
+			if lostAt == 0 {
 				continue
 			}
 			lostAssignments++
@@ -63,24 +64,24 @@ func TestKgoLosesPartitionsWhenLookupHitsTwoDeadBrokers(t *testing.T) {
 			// The first attempt fails with the connection, and the second is rejected. The last
 			// attempt that may reach a dead broker comes 3 s (one heartbeat) + 1.2 × (0.25 + 0.5 +
 			// 1 + 2 + 4) s + 5 s after the crash.
-			assertBetween(t, "seconds from the crash to the loss", scenarioTime(gone).Seconds()-5, 0.5, 18.5)
+			assertBetween(t, "seconds from the crash to the loss", scenarioTime(lostAt).Seconds()-5, 0.5, 18.5)
 			// There is no new coordinator until the dead broker is fenced.
-			assertBetween(t, "seconds from the crash to the next assignment", scenarioTime(back).Seconds()-5, 7, 25)
+			assertBetween(t, "seconds from the crash to the next assignment", scenarioTime(regainedAt).Seconds()-5, 7, 25)
 		}
 		t.Logf("%s: %d of %d coordinators died, %d members lost their partitions", client, coordinatorDeaths, n, lostAssignments)
 		switch {
 		case client == "java" && lostAssignments > 0:
 			t.Errorf("%d Java members gave their partitions up", lostAssignments)
-		case client == "franz-go" && 2*lostAssignments < coordinatorDeaths: // expected share: 1 - (2/3)^4 = 80 %
+		case client == "franz-go" && 2*lostAssignments < coordinatorDeaths: // expected fraction of consumers that lose their partitions: 1 - (2/3)^4 = 80 %
 			t.Errorf("%d of %d members gave their partitions up whose coordinator died", lostAssignments, coordinatorDeaths)
 		}
 	}
 }
 
-// TestCoordinatorLookupOutcomes checks the result of one franz-go coordinator lookup for each
+// TestKgoCoordinatorLookupWithLiveAndDeadBrokers checks the result of one franz-go coordinator lookup for each
 // combination of live and dead brokers that it may query (retryable.Request). Only broker 1 is
 // alive.
-func TestCoordinatorLookupOutcomes(t *testing.T) {
+func TestKgoCoordinatorLookupWithLiveAndDeadBrokers(t *testing.T) {
 	done := false
 	twoDeadBrokersScenario("franz-go").newRunner(t).runWithHook(0, func(w *world, e *sim.Event) {
 		if done || e.At < simTime(6*time.Second) {
@@ -90,7 +91,7 @@ func TestCoordinatorLookupOutcomes(t *testing.T) {
 		m := &w.cluster.consumers.members[0]
 		for _, c := range []struct {
 			name          string
-			order         []nodeID // broker rotation, used from the end
+			order         []nodeID // order in which brokers are queried, last element first
 			hasDeadConn   bool     // the first broker's connection has closed without franz-go noticing
 			stale, gaveUp bool
 		}{
@@ -99,7 +100,7 @@ func TestCoordinatorLookupOutcomes(t *testing.T) {
 			{"two dead ones", []nodeID{0, 2, 1}, false, true, true},
 			{"a connection that has ended", []nodeID{2, 1}, true, false, false},
 		} {
-			m.kgo.remaining = append([]nodeID(nil), c.order...)
+			m.kgo.brokersLeftInCycle = append([]nodeID(nil), c.order...)
 			for b := range m.kgo.conns {
 				m.kgo.conns[b].incarnation = notConnected
 			}
@@ -126,10 +127,10 @@ func TestKgoMetadataRequestToDeadBrokerAddsBackoff(t *testing.T) {
 		duration: "30 s", producers: kgoProducerYAML,
 		faults: "  - {at: 5 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	n := scaledRuns(60)
+	n := runCountForTestMode(60)
 	var lost [4]int
 	for i := range n {
-		stall := s.run(i).value("produce.stall")
+		stall := s.run(i).metricValue("produce.stall")
 		if stall > 11 { // the election came after the third metadata request
 			continue
 		}
@@ -138,7 +139,8 @@ func TestKgoMetadataRequestToDeadBrokerAddsBackoff(t *testing.T) {
 		lost[k]++
 	}
 	t.Logf("metadata requests lost to the dead broker: %v", lost)
-	// The expected proportions are 8, 12, 6 and 1 out of 27.
+	// Out of 27 runs, 8, 12, 6 and 1 are expected to send 0, 1, 2 and 3 metadata requests to the
+	// dead broker.
 	if lost[0] < n/8 || lost[1] < n/5 || lost[2] < n/20 {
 		t.Errorf("of %d producers %v lost 0, 1, 2 and 3 metadata requests to the dead broker", n, lost)
 	}

@@ -13,7 +13,7 @@ import (
 func TestReplicaChecksEpochBeforeLeadership(t *testing.T) {
 	w := runWorldUntil(t, steadyScenario, 5*time.Second)
 	lead, _ := w.cluster.leaderOf(0)
-	leader := w.cluster.replicaOn(0, int(lead.broker))
+	leader := w.cluster.replicaOnBroker(0, int(lead.broker))
 	follower := replicaID(w.topology.partitions[0].firstReplica) + (replicaID(lead.index)+1)%replicaID(len(lead.leaderState.Followers))
 	for _, c := range []struct {
 		name    string
@@ -49,20 +49,20 @@ func TestConsumersGetFencedEpochAfterLeaderMoves(t *testing.T) {
 			consumers: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n",
 			faults:    "  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
 		}.newRunner(t)
-		first := 0 // replications in which the expected message delivered the new leader
+		first := 0 // number of runs in which the expected kind of message announced the new leader
 		for n := range 6 {
 			fenced, learnedLeader := 0, false
 			var kind messageKind // kind of the message that the current event delivers
 			s.runWithHooks(n, func(w *world, e *sim.Event) {
 				kind = 0
-				if e.Kind == evArrive || e.Kind == evProcess {
+				if e.Kind == evMessageArrival || e.Kind == evHandleMessage {
 					kind = w.net.messages[e.Arg].kind
 				}
 				if m := arrivingMessage(w, e, msgConsumerFetchReply); m != nil && e.At > simTime(5*time.Second) {
 					fenced += countFencedPartitions(t, m)
 				}
 			}, func(w *world, e *sim.Event) {
-				if e.At > simTime(5*time.Second) && !learnedLeader && w.cluster.consumers.members[0].leaders[0] != 0 {
+				if e.At > simTime(5*time.Second) && !learnedLeader && w.cluster.consumers.members[0].leaderByPartition[0] != 0 {
 					learnedLeader = true
 					if kind == wantKind {
 						first++
@@ -86,8 +86,8 @@ func TestConsumersGetFencedEpochAfterLeaderMoves(t *testing.T) {
 func countFencedPartitions(tb testing.TB, m *message) int {
 	tb.Helper()
 	fenced := 0
-	for k := range m.parts {
-		switch p := &m.parts[k]; p.errorCode {
+	for k := range m.partitions {
+		switch p := &m.partitions[k]; p.errorCode {
 		case fetchNotLeader:
 			tb.Error("a reader hears NOT_LEADER_OR_FOLLOWER")
 		case fetchFencedEpoch:
@@ -115,7 +115,7 @@ func TestKgoMetadataRequestTimesOutOnPausedBroker(t *testing.T) {
 			case asked == 0 && e.At > simTime(6*time.Second):
 				asked = e.At
 				k := &w.cluster.producers[0].kgo
-				k.remaining = append(k.remaining[:0], 0, 1) // the rotation is used from the end
+				k.brokersLeftInCycle = append(k.brokersLeftInCycle[:0], 0, 1) // franz-go picks the last element first
 				k.conns[1] = kgoConn{incarnation: notConnected}
 				if connected {
 					k.conns[1] = kgoConn{incarnation: w.net.processes[1].incarnation, lastUsedAt: e.At}
@@ -133,11 +133,11 @@ func TestKgoMetadataRequestTimesOutOnPausedBroker(t *testing.T) {
 	}
 }
 
-// TestAvailabilityExcludesPrologue checks that time before the scenario's start does not count
+// TestAvailabilityExcludesTimeBeforeScenarioStart checks that time before the scenario's start does not count
 // toward availability when brokers are fenced from the beginning.
-func TestAvailabilityExcludesPrologue(t *testing.T) {
+func TestAvailabilityExcludesTimeBeforeScenarioStart(t *testing.T) {
 	t.Parallel()
-	spec := mustParse(t, testScenario{producers: "  - {name: p, topic: events, rate: 50/s, record_size: 1 KiB}\n", duration: "5 s", drain: "5 s"}.yaml())
+	spec := mustParse(t, testScenario{producers: "  - {name: p, topic: events, rate: 50/s, record_size: 1 KiB}\n", duration: "5 s", drainTime: "5 s"}.yaml())
 	spec.Clusters[0].Config.SessionTimeout = 500 * time.Millisecond // shorter than the heartbeat interval of 2 s
 	model, err := New(spec)
 	if err != nil {

@@ -30,7 +30,7 @@ func TestEagerRebalanceIsShortBecauseHeartbeatsAreInPhase(t *testing.T) {
 		consumers: consumerGroupYAML("3", "eager", "java", "session.timeout.ms: 6000, heartbeat.interval.ms: 2000, partition.assignment.strategy: range"),
 		faults:    "  - {at: 3 s, kind: consumer_crash, target: member 1 of g, duration: 20 s}\n",
 	}.newRunner(t)
-	for i := range scaledRuns(10) {
+	for i := range runCountForTestMode(10) {
 		var apart, stop time.Duration
 		var first sim.Time
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
@@ -38,8 +38,8 @@ func TestEagerRebalanceIsShortBecauseHeartbeatsAreInPhase(t *testing.T) {
 				return
 			}
 			g := &w.cluster.consumers.groups[0]
-			for flat := range g.stoppedAt {
-				since := g.stoppedAt[flat]
+			for groupPartition := range g.consumptionStoppedAt {
+				since := g.consumptionStoppedAt[groupPartition]
 				if since == sim.Never || since < simTime(22*time.Second) {
 					continue
 				}
@@ -52,8 +52,8 @@ func TestEagerRebalanceIsShortBecauseHeartbeatsAreInPhase(t *testing.T) {
 				stop = max(stop, e.At.Sub(since))
 			}
 		})
-		if o.value("rebalances") < 2 {
-			t.Errorf("%g rebalances", o.value("rebalances"))
+		if o.metricValue("rebalances") < 2 {
+			t.Errorf("%g rebalances", o.metricValue("rebalances"))
 		}
 		if first == 0 {
 			t.Fatal("nobody stopped for the join")
@@ -79,12 +79,12 @@ func TestOffsetCommitExtendsSession(t *testing.T) {
 		var last, expired sim.Time
 		byCommit := false
 		s.runWithHooks(i, func(w *world, e *sim.Event) {
-			if e.Kind != evProcess || expired > 0 {
+			if e.Kind != evHandleMessage || expired > 0 {
 				return
 			}
 			m := &w.net.messages[e.Arg]
-			if (m.kind == msgGroup || m.kind == msgCommit) && w.memberOf(m.from) == 0 {
-				last, byCommit = e.At, m.kind == msgCommit
+			if (m.kind == msgGroupRequest || m.kind == msgOffsetCommit) && w.memberOf(m.from) == 0 {
+				last, byCommit = e.At, m.kind == msgOffsetCommit
 			}
 		}, func(w *world, e *sim.Event) {
 			if expired == 0 && e.At > simTime(5*time.Second) && w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
@@ -116,7 +116,7 @@ func TestStuckConsumerLeavesGroupOnlyInJava(t *testing.T) {
 		s := testScenario{
 			topics:    threePartitionTopic,
 			duration:  "60 s",
-			drain:     "1 s",
+			drainTime: "1 s",
 			producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
 			consumers: consumerGroupYAML("2", "cooperative", c.client, c.config),
 			faults:    "  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 1000000}\n",
@@ -148,13 +148,13 @@ func TestNewCoordinatorCanReuseUnstoredGeneration(t *testing.T) {
 		topics: `  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}
 `,
 		duration:  "90 s",
-		drain:     "1 s",
+		drainTime: "1 s",
 		producers: "  - {name: p, topic: events, rate: 400/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
 		consumers: "  - {group: g, topics: [events], members: 2, protocol: cooperative, processing: {time: 50 ms, distribution: fixed}, client: java, " +
 			"config: {session.timeout.ms: 6000, heartbeat.interval.ms: 2000}}\n",
 		faults: "  - {at: 1 s, kind: consumer_crash, target: member 2 of g}\n",
 	}.newRunner(t)
-	n, twice := scaledRuns(10), 0
+	n, twice := runCountForTestMode(10), 0
 	for i := range n {
 		first, both := nodeID(-1), false // the first coordinator to issue generation 2, and whether both members held it
 		var given sim.Time
@@ -169,7 +169,7 @@ func TestNewCoordinatorCanReuseUnstoredGeneration(t *testing.T) {
 			case state == groups.GroupStable && two.down && first >= 0 && g.coordinator != first:
 				w.injector.resumeBroker(e.At, first)
 				w.clients.startMember(e.At, 1)
-			case state == groups.GroupStable && one.stateMachine.Generation() == 2 && two.stateMachine.Generation() == 2 && one.ownedIndex[0] >= 0 && two.ownedIndex[0] >= 0:
+			case state == groups.GroupStable && one.stateMachine.Generation() == 2 && two.stateMachine.Generation() == 2 && one.ownedIndexByPartition[0] >= 0 && two.ownedIndexByPartition[0] >= 0:
 				both = true
 				if g.stateMachine.HasMember(one.stateMachine.Key()) {
 					t.Fatal("member 1 belongs to a generation that it has not joined")
@@ -180,19 +180,19 @@ func TestNewCoordinatorCanReuseUnstoredGeneration(t *testing.T) {
 			twice++
 		}
 	}
-	if twice < n/2 { // in the other replications, the poll ends before the session expires
+	if twice < n/2 { // in the remaining runs, the poll ends before the session expires
 		t.Errorf("in %d of %d replications only is generation 2 given out twice", twice, n)
 	}
 }
 
-// TestLagMatchesFluidApproximation covers docs/kafka.md J.15. A consumer with service rate µ under
+// TestLagGrowthAndDrainTimeMatchRateFormulas covers docs/kafka.md J.15. A consumer with service rate µ under
 // a load λ > µ for time t builds a peak lag of (λ − µ)·t, and needs peak/(µ − λ') to catch up under
 // the following load λ'. µ includes processing and the client's overhead for polls of ten records,
 // and arrivals are evenly spaced. Both formulas must hold within 2 %, plus the 50 ms sampling
 // interval for times.
-func TestLagMatchesFluidApproximation(t *testing.T) {
+func TestLagGrowthAndDrainTimeMatchRateFormulas(t *testing.T) {
 	const high, low, burst = 400.0, 50.0, 20.0
-	cost := host.ClientCostOf(scenario.FranzGo)
+	cost := host.ClientCPUCostOf(scenario.FranzGo)
 	service := 5*time.Millisecond + cost.PerConsumedRecord + cost.PerFetch/10
 	mu := 1 / service.Seconds()
 	s := testScenario{
@@ -202,7 +202,7 @@ func TestLagMatchesFluidApproximation(t *testing.T) {
 	}.newRunner(t)
 	peak, drained := int64(0), time.Duration(0)
 	o := s.runWithHook(0, func(w *world, e *sim.Event) {
-		if e.Kind != evTick {
+		if e.Kind != evSampleMetrics {
 			return
 		}
 		lag, _ := w.cluster.currentLag(e.At, 0)
@@ -214,7 +214,7 @@ func TestLagMatchesFluidApproximation(t *testing.T) {
 	assertBetween(t, "peak of the lag", float64(peak), 0.98*want, 1.02*want)
 	took := drained - 25*time.Second
 	assertBetween(t, "seconds to drain", took.Seconds(), 0.98*want/(mu-low)-0.2, 1.02*want/(mu-low)+0.2)
-	if lost := o.value("records.lost.acked"); lost != 0 {
+	if lost := o.metricValue("records.lost.acked"); lost != 0 {
 		t.Errorf("%g records are lost", lost)
 	}
 }
@@ -233,18 +233,18 @@ func TestIsolatedCoordinatorBlocksCommitsWithoutRebalance(t *testing.T) {
 		consumers: consumerGroupYAML("1", "cooperative", "franz-go", "auto.commit.interval.ms: 1000"),
 		faults:    isolateBroker1Fault,
 	}.newRunner(t)
-	n, isolatedRuns := scaledRuns(40), 0
+	n, isolatedRuns := runCountForTestMode(40), 0
 	for i := range n {
 		first, last, gap := int32(-1), simTime(0), time.Duration(0)
 		o := s.runWithHooks(i, func(w *world, e *sim.Event) {
 			if e.At < simTime(3*time.Second) {
 				first = int32(w.cluster.consumers.groups[0].coordinator)
 			}
-			if m := arrivingMessage(w, e, msgCommitReply); m != nil && groups.GroupError(m.errorCode) == groups.NoGroupError {
+			if m := arrivingMessage(w, e, msgOffsetCommitReply); m != nil && groups.GroupError(m.errorCode) == groups.NoGroupError {
 				gap, last = max(gap, e.At.Sub(last)), e.At
 			}
 		}, func(*world, *sim.Event) {})
-		if o.value("rebalances") != 0 {
+		if o.metricValue("rebalances") != 0 {
 			t.Errorf("replication %d: the group rebalances", i)
 		}
 		if first == 0 {
@@ -269,14 +269,14 @@ func TestOffsetCommitTimesOutAfterFiveSeconds(t *testing.T) {
 		faults:    "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
 	}.newRunner(t)
 	held := 0
-	for i := range scaledRuns(12) {
+	for i := range runCountForTestMode(12) {
 		rejectedAt := sim.Time(0)
 		var coordinator nodeID
 		s.runWithHooks(i, func(w *world, e *sim.Event) {
 			if e.At < simTime(3*time.Second) {
 				coordinator = w.cluster.consumers.groups[0].coordinator
 			}
-			if m := arrivingMessage(w, e, msgCommitReply); m != nil && rejectedAt == 0 && groups.GroupError(m.errorCode) == groups.CoordinatorNotAvailable {
+			if m := arrivingMessage(w, e, msgOffsetCommitReply); m != nil && rejectedAt == 0 && groups.GroupError(m.errorCode) == groups.CoordinatorNotAvailable {
 				rejectedAt = e.At
 			}
 		}, func(*world, *sim.Event) {})

@@ -34,7 +34,7 @@ func TestPendingCommitDelaysKgoMetadataResponse(t *testing.T) {
 			if m := arrivingMessage(w, e, msgMetadata); m != nil && int(m.from) >= w.topology.firstMemberNode {
 				requestedAt[int32(m.from)] = e.At
 			}
-			if m := arrivingMessage(w, e, msgGroupReply); m != nil && w.cluster.consumers.calls[m.call].response.Error == groups.CoordinatorNotAvailable {
+			if m := arrivingMessage(w, e, msgGroupReply); m != nil && w.cluster.consumers.coordinatorCalls[m.groupPayloadID].response.Error == groups.CoordinatorNotAvailable {
 				rejected++
 			}
 			m := arrivingMessage(w, e, msgMetadataReply)
@@ -47,7 +47,7 @@ func TestPendingCommitDelaysKgoMetadataResponse(t *testing.T) {
 			}
 			late++
 			for _, p := range w.clients.partitionMetadata(0, m.topicMetadata) {
-				if w.cluster.controlPlane.brokers[0].fenced && p.Leader == 1 {
+				if w.cluster.controlPlane.brokerRegistrations[0].fenced && p.Leader == 1 {
 					t.Errorf("replication %d: %.3f s after the crash an answer names the dead broker, which has been fenced", i, scenarioTime(e.At).Seconds()-3)
 				}
 			}

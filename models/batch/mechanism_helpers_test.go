@@ -12,10 +12,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// The mechanism tests check that the model reproduces behavior observed on real brokers
-// (docs/kafka.md J) and avoids the mistakes of a naive simulator (docs/kafka.md H). Two
-// observations are left out. J.10, a port proxy that accepts connections for a dead broker, is an
-// artifact of the test bed. J.14, cold virtual machines, is covered by the hardware profiles.
+// The tests in the mechanism_*_test.go files check that the model reproduces behavior observed on
+// real brokers (docs/kafka.md J) and avoids the mistakes of a naive simulator (docs/kafka.md H).
+// Two observations are left out. J.10, a port proxy that accepts connections for a dead broker, is
+// an artifact of the test bed. J.14, cold virtual machines, is covered by the hardware profiles.
 
 // A testScenario builds the YAML of a test's scenario from parts. By default it has three brokers
 // and one dedicated controller.
@@ -25,9 +25,9 @@ type testScenario struct {
 	producers string
 	consumers string
 	faults    string
-	duration  string // defaults to 30 s
-	drain     string // defaults to 60 s
-	warmup    string // defaults to 1 s
+	duration  string // how long producers generate load; defaults to 30 s
+	drainTime string // time allowed after the load for remaining records; defaults to 60 s
+	warmup    string // initial time excluded from the metrics; defaults to 1 s
 }
 
 // defaultTopic is the topic "events" with one partition, led by broker 1.
@@ -38,7 +38,7 @@ const defaultTopic = `  - {name: events, partitions: 1, replication_factor: 3, a
 const defaultCluster = `kafka: "4.3", brokers: 3, controllers: 1, hardware: container`
 
 // yaml returns the scenario as YAML text.
-func (a testScenario) yaml() string {
+func (s testScenario) yaml() string {
 	or := func(s, other string) string {
 		if s == "" {
 			return other
@@ -46,36 +46,36 @@ func (a testScenario) yaml() string {
 		return s
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "scenario: act\nduration: %s\ndrain: %s\nwarmup: %s\nreplications: 1\nseed: 7\n", or(a.duration, "30 s"), or(a.drain, "60 s"),
-		or(a.warmup, "1 s"))
-	fmt.Fprintf(&b, "cluster: {%s}\ntopics:\n%s", or(a.cluster, defaultCluster), or(a.topics, defaultTopic))
-	fmt.Fprintf(&b, "producers:\n%s", a.producers)
-	if a.consumers != "" {
-		fmt.Fprintf(&b, "consumers:\n%s", a.consumers)
+	fmt.Fprintf(&b, "scenario: act\nduration: %s\ndrain: %s\nwarmup: %s\nreplications: 1\nseed: 7\n", or(s.duration, "30 s"), or(s.drainTime, "60 s"),
+		or(s.warmup, "1 s"))
+	fmt.Fprintf(&b, "cluster: {%s}\ntopics:\n%s", or(s.cluster, defaultCluster), or(s.topics, defaultTopic))
+	fmt.Fprintf(&b, "producers:\n%s", s.producers)
+	if s.consumers != "" {
+		fmt.Fprintf(&b, "consumers:\n%s", s.consumers)
 	}
-	if a.faults != "" {
-		fmt.Fprintf(&b, "faults:\n%s", a.faults)
+	if s.faults != "" {
+		fmt.Fprintf(&b, "faults:\n%s", s.faults)
 	}
 	return b.String()
 }
 
-// A testRunner runs the replications of a test scenario and fails the test on any error.
+// A testRunner runs a test scenario with different seeds, and fails the test on any error.
 type testRunner struct {
 	t      testing.TB
 	runner *Runner
 }
 
 // newRunner parses the scenario and returns a runner for it.
-func (a testScenario) newRunner(tb testing.TB) *testRunner {
+func (s testScenario) newRunner(tb testing.TB) *testRunner {
 	tb.Helper()
-	model, err := New(mustParse(tb, a.yaml()))
+	model, err := New(mustParse(tb, s.yaml()))
 	if err != nil {
 		tb.Fatal(err)
 	}
 	return &testRunner{tb, model.NewRunner()}
 }
 
-// run runs replication n to completion.
+// run performs simulation run n to completion.
 func (s *testRunner) run(n int) runResult {
 	s.t.Helper()
 	rep, err := s.runner.Run(s.t.Context(), n)
@@ -85,13 +85,14 @@ func (s *testRunner) run(n int) runResult {
 	return runResult{s.t, rep}
 }
 
-// runWithHook runs replication n and calls hook after every event.
+// runWithHook performs simulation run n and calls hook after every event.
 func (s *testRunner) runWithHook(n int, hook func(w *world, e *sim.Event)) runResult {
 	s.t.Helper()
 	return s.runWithHooks(n, func(*world, *sim.Event) {}, hook)
 }
 
-// runWithHooks runs replication n and calls the given functions before and after every event.
+// runWithHooks performs simulation run n and calls the given functions before and after every
+// event.
 func (s *testRunner) runWithHooks(n int, before, after func(w *world, e *sim.Event)) runResult {
 	s.t.Helper()
 	w := &s.runner.world
@@ -113,7 +114,7 @@ func (s *testRunner) runWithHooks(n int, before, after func(w *world, e *sim.Eve
 	if w.failure != nil {
 		s.t.Fatal(w.failure)
 	}
-	if err := result.CheckConservation(rep); err != nil {
+	if err := result.CheckRecordConservation(rep); err != nil {
 		s.t.Fatal(err)
 	}
 	return runResult{s.t, rep}
@@ -122,7 +123,7 @@ func (s *testRunner) runWithHooks(n int, before, after func(w *world, e *sim.Eve
 // arrivingMessage returns the message of the given kind that event e delivers, or nil. It must be
 // called before the event is dispatched.
 func arrivingMessage(w *world, e *sim.Event, kind messageKind) *message {
-	if e.Kind != evArrive {
+	if e.Kind != evMessageArrival {
 		return nil
 	}
 	if m := &w.net.messages[e.Arg]; m.kind == kind && !w.net.isLostInSenderCrash(m) {
@@ -131,52 +132,52 @@ func arrivingMessage(w *world, e *sim.Event, kind messageKind) *message {
 	return nil
 }
 
-// A runResult gives a test access to the observations of one replication.
+// A runResult gives a test access to the metrics of one simulation run.
 type runResult struct {
-	t   testing.TB
-	rep result.Replication
+	t      testing.TB
+	result result.Replication
 }
 
 // observation returns the observation with the given name, and fails the test if there is none.
-func (o runResult) observation(name string) *result.Observation {
-	o.t.Helper()
-	for i := range o.rep.Observations {
-		if o.rep.Observations[i].Name == name {
-			return &o.rep.Observations[i]
+func (r runResult) observation(name string) *result.Observation {
+	r.t.Helper()
+	for i := range r.result.Observations {
+		if r.result.Observations[i].Name == name {
+			return &r.result.Observations[i]
 		}
 	}
-	o.t.Fatalf("no observation is called %s", name)
+	r.t.Fatalf("no observation is called %s", name)
 	return nil
 }
 
-// value returns the value of the named counter or gauge.
-func (o runResult) value(name string) float64 {
-	o.t.Helper()
-	return o.observation(name).Value
+// metricValue returns the value of the named counter or gauge.
+func (r runResult) metricValue(name string) float64 {
+	r.t.Helper()
+	return r.observation(name).Value
 }
 
-// maxValue returns the maximum of the named distribution, in its own unit, and whether it has any
+// maxOfDistribution returns the maximum of the named distribution, in its own unit, and whether it has any
 // samples.
-func (o runResult) maxValue(name string) (int64, bool) {
-	o.t.Helper()
-	d := o.observation(name)
+func (r runResult) maxOfDistribution(name string) (int64, bool) {
+	r.t.Helper()
+	d := r.observation(name)
 	if !d.Observed {
 		return 0, false
 	}
 	return d.Distribution.Max(), true
 }
 
-// simTime converts a time since the scenario's start to simulation time, which includes the
-// prologue.
+// simTime converts a time since the scenario's start to simulation time, which also includes the
+// setup period (prologueDuration) before the start.
 func simTime(d time.Duration) sim.Time { return sim.Time(prologueDuration).Add(d) }
 
 // scenarioTime converts a simulation time to the time since the scenario's start.
 func scenarioTime(at sim.Time) time.Duration { return at.Sub(sim.Time(prologueDuration)) }
 
-// leaderID returns the ID (from 1) of the broker that is registered as the leader of partition p,
+// leaderBrokerID returns the ID (from 1) of the broker that is registered as the leader of partition p,
 // or 0 if there is none.
-func leaderID(w *world, p int) int {
-	s := &w.cluster.controlPlane.image[p]
+func leaderBrokerID(w *world, p int) int {
+	s := &w.cluster.controlPlane.committedPartitionStates[p]
 	if s.Leader == kafka.NoReplica {
 		return 0
 	}
@@ -185,7 +186,7 @@ func leaderID(w *world, p int) int {
 
 // replicaAt returns the replica of partition p on the broker with the given ID.
 func replicaAt(w *world, p, id int) *replica {
-	return &w.cluster.replicas[w.cluster.replicaOn(kafka.PartitionID(p), id-1)]
+	return &w.cluster.replicas[w.cluster.replicaOnBroker(kafka.PartitionID(p), id-1)]
 }
 
 // assertBetween fails the test unless low ≤ got ≤ high.
@@ -205,10 +206,10 @@ func average(values []float64) float64 {
 	return sum / float64(len(values))
 }
 
-// scaledRuns returns the number of replications for a statistical test: n normally, and a tenth of
-// n with -short, which is enough to show the behavior.
-func scaledRuns(n int) int { return effort.ByTestMode(max(n/10, 1), n, n) }
+// runCountForTestMode returns the number of simulation runs for a statistical test: n normally, and
+// a tenth of n with -short, which is enough to show the behavior.
+func runCountForTestMode(n int) int { return effort.ByTestMode(max(n/10, 1), n, n) }
 
-// scaledRunsForRareEvents returns n normally and a quarter of n with -short, for behavior that does
-// not occur in every replication.
-func scaledRunsForRareEvents(n int) int { return effort.ByTestMode(max(n/4, 1), n, n) }
+// runCountForRareEvents returns the number of simulation runs for a test of behavior that does not
+// occur in every run: n normally, and a quarter of n with -short.
+func runCountForRareEvents(n int) int { return effort.ByTestMode(max(n/4, 1), n, n) }

@@ -22,18 +22,18 @@ func TestFollowerCrashStallsHighWatermarkUntilFenced(t *testing.T) {
 			faults:    "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
 		}.newRunner(t)
 		var stalls []float64
-		for i := range scaledRuns(25) {
+		for i := range runCountForTestMode(25) {
 			o := s.run(i)
-			if lost := o.value("records.lost.acked"); lost != 0 {
+			if lost := o.metricValue("records.lost.acked"); lost != 0 {
 				t.Errorf("%g acknowledged records are lost", lost)
 			}
-			stall := o.value("produce.stall")
+			stall := o.metricValue("produce.stall")
 			if acks == "all" {
 				assertBetween(t, "acks=all: produce.stall", stall, 6.9, 10.4)
 			} else {
 				assertBetween(t, "acks=1: produce.stall", stall, 0, 0.5)
 			}
-			waited, _ := o.maxValue("delivery.latency")
+			waited, _ := o.maxOfDistribution("delivery.latency")
 			assertBetween(t, "acks="+acks+": slowest delivery", time.Duration(waited).Seconds(), 6.9, 10.4)
 			stalls = append(stalls, time.Duration(waited).Seconds())
 		}
@@ -60,17 +60,17 @@ func TestProduceResponsesBelowMinISR(t *testing.T) {
 		}.newRunner(t)
 		var hw kafka.Offset
 		o := s.runWithHook(0, func(w *world, e *sim.Event) {
-			if lead := replicaAt(w, 0, 1); e.At < simTime(4*time.Second) {
-				hw = lead.hw
-			} else if lead.hw != hw {
-				t.Fatalf("the high watermark moved from %d to %d", hw, lead.hw)
+			if leader := replicaAt(w, 0, 1); e.At < simTime(4*time.Second) {
+				hw = leader.highWatermark
+			} else if leader.highWatermark != hw {
+				t.Fatalf("the high watermark moved from %d to %d", hw, leader.highWatermark)
 			}
 		})
-		assertBetween(t, "records acknowledged of 3,000", o.value("records.acked"), 2900, 3200)
-		if w := &s.runner.world; replicaAt(w, 0, 1).log.end-hw < 2500 {
-			t.Errorf("the log ends at %d, the high watermark is %d", replicaAt(w, 0, 1).log.end, hw)
+		assertBetween(t, "records acknowledged of 3,000", o.metricValue("records.acked"), 2900, 3200)
+		if w := &s.runner.world; replicaAt(w, 0, 1).log.endOffset-hw < 2500 {
+			t.Errorf("the log ends at %d, the high watermark is %d", replicaAt(w, 0, 1).log.endOffset, hw)
 		}
-		assertBetween(t, "produce.stall", o.value("produce.stall"), 0, 0.5)
+		assertBetween(t, "produce.stall", o.metricValue("produce.stall"), 0, 0.5)
 	})
 	for _, c := range []struct {
 		name, faults string
@@ -92,10 +92,10 @@ func TestProduceResponsesBelowMinISR(t *testing.T) {
 
 // checkProduceResponses runs a scenario in which broker 1 loses both followers at 3 s, and checks
 // its responses to requests received before and after the ISR shrank.
-func checkProduceResponses(t *testing.T, a testScenario, timedOut bool) {
+func checkProduceResponses(t *testing.T, a testScenario, wantTimeout bool) {
 	t.Helper()
 	s := a.newRunner(t)
-	for i := range scaledRuns(5) {
+	for i := range runCountForTestMode(5) {
 		count := map[producer.ProduceError]int{}
 		waited := 0
 		var shrunk sim.Time
@@ -107,14 +107,14 @@ func checkProduceResponses(t *testing.T, a testScenario, timedOut bool) {
 			if m == nil || e.At < simTime(3010*time.Millisecond) {
 				return
 			}
-			code := producer.ProduceError(m.parts[0].errorCode)
+			code := producer.ProduceError(m.partitions[0].errorCode)
 			if shrunk > 0 {
 				count[code]++
 			}
 			if shrunk == 0 && code != producer.ProduceOK {
 				t.Errorf("before the ISR shrinks a request hears %v", code)
 			}
-			if shrunk > 0 && code != producer.ProduceNotEnoughReplicas && e.At < simTime(33*time.Second) && timedOut {
+			if shrunk > 0 && code != producer.ProduceNotEnoughReplicas && e.At < simTime(33*time.Second) && wantTimeout {
 				t.Errorf("%v after the fault a request hears %v", scenarioTime(e.At)-3*time.Second, code)
 			}
 			if code == producer.ProduceTimedOut {
@@ -125,15 +125,15 @@ func checkProduceResponses(t *testing.T, a testScenario, timedOut bool) {
 		if shrunk == 0 {
 			t.Fatal("the ISR never shrank")
 		}
-		if timedOut && waited == 0 {
+		if wantTimeout && waited == 0 {
 			t.Error("no waiting request heard REQUEST_TIMED_OUT")
 		}
-		if !timedOut && (waited > 0 || count[producer.ProduceOK] == 0) {
+		if !wantTimeout && (waited > 0 || count[producer.ProduceOK] == 0) {
 			t.Errorf("%d requests timed out although a follower came back; answers: %v", waited, count)
 		}
 		// A connection is muted while a request waits, so each client's next attempt is read only
 		// after the timeout.
-		if timedOut && count[producer.ProduceNotEnoughReplicas] == 0 {
+		if wantTimeout && count[producer.ProduceNotEnoughReplicas] == 0 {
 			t.Errorf("no new attempt heard NOT_ENOUGH_REPLICAS: %v", count)
 		}
 		if n := count[producer.ProduceNotEnoughReplicasAfterAppend]; n > 0 {
@@ -142,7 +142,7 @@ func checkProduceResponses(t *testing.T, a testScenario, timedOut bool) {
 	}
 }
 
-// TestQuickRestartStillWaitsForSessionToLead covers docs/kafka.md J.12, H.9 and A.10. A killed
+// TestRestartedBrokerLeadsOnlyAfterOldSessionExpires covers docs/kafka.md J.12, H.9 and A.10. A killed
 // broker that restarts at once resumes fetching as soon as its logs are loaded (at least 2.3 s in
 // containers). It still has its old place in the ISR, so the stall of the partitions that it
 // follows ends then.
@@ -150,38 +150,38 @@ func checkProduceResponses(t *testing.T, a testScenario, timedOut bool) {
 // The partitions that it led have no leader until 9 s after its last heartbeat, when it is fenced
 // or its registration, retried every 2 s, is accepted: 7 to 11.3 s in total. If the registration
 // comes first, it moves the leaders without any fencing.
-func TestQuickRestartStillWaitsForSessionToLead(t *testing.T) {
+func TestRestartedBrokerLeadsOnlyAfterOldSessionExpires(t *testing.T) {
 	s := testScenario{
 		topics:    threePartitionTopic,
 		duration:  "16 s",
 		producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
 		faults:    "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 10 ms}\n",
 	}.newRunner(t)
-	n := scaledRunsForRareEvents(60)
+	n := runCountForRareEvents(60)
 	unfenced := 0
 	var follows []float64
 	for i := range n {
 		var moved sim.Time
 		longest := time.Duration(0)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
-			lead := replicaAt(w, 1, 2)
-			if e.At < simTime(2*time.Second) || lead.hw == lead.log.end {
+			leader := replicaAt(w, 1, 2)
+			if e.At < simTime(2*time.Second) || leader.highWatermark == leader.log.endOffset {
 				moved = e.At
 			}
 			if e.At < simTime(10*time.Second) {
 				longest = max(longest, e.At.Sub(moved))
 			}
 		})
-		if lost := o.value("records.lost.acked"); lost != 0 {
+		if lost := o.metricValue("records.lost.acked"); lost != 0 {
 			t.Errorf("%g acknowledged records are lost", lost)
 		}
 		follows = append(follows, longest.Seconds())
-		failover, failed := o.maxValue("leader.failover")
+		failover, failed := o.maxOfDistribution("leader.failover")
 		if !failed {
 			t.Error("the leader did not move")
 		}
 		assertBetween(t, "seconds without a leader", time.Duration(failover).Seconds(), 6.9, 11.3)
-		if o.value("fencings") == 0 {
+		if o.metricValue("fencings") == 0 {
 			unfenced++
 		}
 	}
@@ -199,7 +199,7 @@ func TestQuickRestartStillWaitsForSessionToLead(t *testing.T) {
 func TestQuorumLossFreezesISRAndHighWatermark(t *testing.T) {
 	s := testScenario{
 		cluster:  `kafka: "4.3", brokers: 3, controllers: 0, hardware: container`,
-		duration: "50 s", drain: "5 s",
+		duration: "50 s", drainTime: "5 s",
 		producers: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 10000}}\n" +
 			"  - {name: q, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 		faults: "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
@@ -209,20 +209,20 @@ func TestQuorumLossFreezesISRAndHighWatermark(t *testing.T) {
 		var hw kafka.Offset
 		s.runWithHooks(i, func(w *world, e *sim.Event) {
 			if m := arrivingMessage(w, e, msgProduceReply); m != nil && e.At > simTime(3*time.Second) && int(m.acks) != 1 {
-				count[producer.ProduceError(m.parts[0].errorCode)]++
+				count[producer.ProduceError(m.partitions[0].errorCode)]++
 			}
 		}, func(w *world, e *sim.Event) {
-			lead := replicaAt(w, 0, 1)
+			leader := replicaAt(w, 0, 1)
 			if e.At < simTime(4*time.Second) {
-				hw = lead.hw
-			} else if lead.hw != hw || lead.leaderState.ISR.Committed.Len() != 3 {
-				t.Fatalf("high watermark %d after %d, ISR %b", lead.hw, hw, lead.leaderState.ISR.Committed)
+				hw = leader.highWatermark
+			} else if leader.highWatermark != hw || leader.leaderState.ISR.Committed.Len() != 3 {
+				t.Fatalf("high watermark %d after %d, ISR %b", leader.highWatermark, hw, leader.leaderState.ISR.Committed)
 			}
 		})
 		if count[producer.ProduceTimedOut] == 0 || count[producer.ProduceNotEnoughReplicas] > 0 {
 			t.Errorf("answers at acks=all: %v", count)
 		}
-		if end := replicaAt(&s.runner.world, 0, 1).log.end; end-hw < 2000 {
+		if end := replicaAt(&s.runner.world, 0, 1).log.endOffset; end-hw < 2000 {
 			t.Errorf("the log ends at %d, the high watermark is %d", end, hw)
 		}
 	}
@@ -260,12 +260,12 @@ func TestUncleanAndLastKnownLeaderElections(t *testing.T) {
 		for i := range 3 {
 			electedAt := time.Duration(0)
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
-				if e.At > simTime(30*time.Second) && electedAt == 0 && leaderID(w, 0) != 0 {
+				if e.At > simTime(30*time.Second) && electedAt == 0 && leaderBrokerID(w, 0) != 0 {
 					electedAt = scenarioTime(e.At)
 				}
 			})
 			assertBetween(t, c.name+": seconds until somebody leads again", electedAt.Seconds(), c.low, c.high)
-			if n := o.value("elections.unclean"); n != c.wantUncleanElections {
+			if n := o.metricValue("elections.unclean"); n != c.wantUncleanElections {
 				t.Errorf("%s: %g unclean elections, want %g", c.name, n, c.wantUncleanElections)
 			}
 		}

@@ -27,30 +27,30 @@ func TestElectingLaggingISRReplicaLosesAcks1Records(t *testing.T) {
 	}
 }
 
-// measureShutdownTime runs replication n and returns how long after the fault broker 1's process
-// exited.
+// measureShutdownTime performs simulation run n and returns the time from the injected fault until
+// broker 1's process exited.
 func measureShutdownTime(s *testRunner, n int, fault time.Duration) (runResult, time.Duration) {
-	gone := time.Duration(0)
+	exitDelay := time.Duration(0)
 	o := s.runWithHook(n, func(w *world, e *sim.Event) {
-		if gone == 0 && e.At >= simTime(fault) && !w.net.processes[0].up {
-			gone = scenarioTime(e.At) - fault
+		if exitDelay == 0 && e.At >= simTime(fault) && !w.net.processes[0].up {
+			exitDelay = scenarioTime(e.At) - fault
 		}
 	})
-	return o, gone
+	return o, exitDelay
 }
 
 // TestControlledShutdownLosesMoreThanAKill covers docs/kafka.md J.2. Each broker applies the leader
 // change at its own time. If the new leader stops fetching before the old one stops accepting
 // writes, the acks=1 records in between are truncated. That window is tens of milliseconds.
-// Averaged over 60 replications, a shutdown must lose more than a kill, and no more than rate × 300
-// ms (the sum of two 99.99th percentile apply times).
+// Averaged over 60 runs, a shutdown must lose more than a kill, and no more than rate × 300 ms (the
+// sum of two 99.99th percentile apply times).
 //
-// The controller allows the exit at the broker's third heartbeat, 2.08 s after the signal, if the
+// The controller allows the exit at the broker's third heartbeat, 2.08 s after SIGTERM, if the
 // other brokers have sent a heartbeat by then, and otherwise 2 s later. The process then needs
 // another 50 ms.
 func TestControlledShutdownLosesMoreThanAKill(t *testing.T) {
 	const rate = 2000.0
-	n := scaledRuns(60)
+	n := runCountForTestMode(60)
 	a := testScenario{
 		duration:  "8 s",
 		producers: "  - {name: p, topic: events, instances: 2, rate: {shape: steps, steps: [{at: 0 s, rate: 2000/s}, {at: 2500 ms, rate: 10/s}]}, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 2}}\n",
@@ -62,19 +62,19 @@ func TestControlledShutdownLosesMoreThanAKill(t *testing.T) {
 	var shutdownLosses []float64
 	prompt := 0
 	for i := range n {
-		o, gone := measureShutdownTime(s, i, 2*time.Second)
-		lost := o.value("records.lost.acked")
+		o, exitDelay := measureShutdownTime(s, i, 2*time.Second)
+		lost := o.metricValue("records.lost.acked")
 		shutdownLosses = append(shutdownLosses, lost)
 		assertBetween(t, "records lost by a controlled shutdown", lost, 0, rate*0.3)
-		assertBetween(t, "seconds from the signal to the exit", gone.Seconds(), 0.05, 4.5)
-		if gone > 2*time.Second && gone < 2300*time.Millisecond {
+		assertBetween(t, "seconds from the signal to the exit", exitDelay.Seconds(), 0.05, 4.5)
+		if exitDelay > 2*time.Second && exitDelay < 2300*time.Millisecond {
 			prompt++
 		}
 	}
 	if average(shutdownLosses) <= average(crashLosses) {
 		t.Errorf("a controlled shutdown loses %.1f records in the mean, a kill %.1f", average(shutdownLosses), average(crashLosses))
 	}
-	assertBetween(t, "share of stops with a loss", positiveShare(shutdownLosses), 0.25, 1)
+	assertBetween(t, "share of stops with a loss", fractionPositive(shutdownLosses), 0.25, 1)
 	assertBetween(t, "share of exits about 2.15 s after the signal", float64(prompt)/float64(n), 0.75, 1)
 }
 
@@ -90,7 +90,7 @@ func TestFollowerBacksOffOneSecondInHalfOfElections(t *testing.T) {
 		producers: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: all}}\n",
 		faults:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	n := scaledRuns(120)
+	n := runCountForTestMode(120)
 	slept := 0.0
 	for i := range n {
 		var ledAt, appended, committed sim.Time
@@ -103,16 +103,16 @@ func TestFollowerBacksOffOneSecondInHalfOfElections(t *testing.T) {
 				if r.role == roleLeader {
 					ledAt = e.At
 				}
-			case appended == 0 && r.log.end > r.leaderState.EpochStart:
+			case appended == 0 && r.log.endOffset > r.leaderState.EpochStartOffset:
 				appended = e.At
-			case appended > 0 && r.leaderState.HW > r.leaderState.EpochStart:
+			case appended > 0 && r.leaderState.HW > r.leaderState.EpochStartOffset:
 				committed = e.At
 			}
 			if other := replicaAt(w, 0, 3); other.inBackoff && other.leaderEpoch == 1 {
 				asleep = true
 			}
 		})
-		if lost := o.value("records.lost.acked"); lost != 0 {
+		if lost := o.metricValue("records.lost.acked"); lost != 0 {
 			t.Fatalf("%g records acknowledged with acks=all are lost", lost)
 		}
 		wait := committed.Sub(max(ledAt, appended)).Seconds()
@@ -154,13 +154,13 @@ func TestFollowerBacksOffAgainAfterTruncation(t *testing.T) {
 			r := replicaAt(w, 0, 3)
 			switch {
 			case e.At < simTime(2*time.Second) || r.role != roleFollower || r.leaderEpoch == 0:
-			case r.log.end < end && truncated == 0:
+			case r.log.endOffset < end && truncated == 0:
 				truncated, slept = e.At, asleep
 			case truncated > 0 && fetches == 0 && !r.isBackingOff() && !r.inNextFetch:
 				fetches = e.At // the partition has been included in a fetch request
 			}
 			asleep = asleep || r.inBackoff && r.leaderEpoch == 1
-			end = r.log.end
+			end = r.log.endOffset
 		})
 		if truncated == 0 || fetches == 0 {
 			continue
@@ -193,9 +193,9 @@ func TestPausedLeaderLosesAcks1RecordsSentDuringPause(t *testing.T) {
 		producers: "  - {name: p, topic: events, rate: 200/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
 		faults:    pauseLeaderFault,
 	}.newRunner(t)
-	for i := range scaledRuns(15) {
+	for i := range runCountForTestMode(15) {
 		o := s.run(i)
-		assertBetween(t, "seconds of acknowledged records lost", o.value("records.lost.acked")/rate, paused-0.05, paused+0.7)
+		assertBetween(t, "seconds of acknowledged records lost", o.metricValue("records.lost.acked")/rate, paused-0.05, paused+0.7)
 	}
 }
 
@@ -232,8 +232,8 @@ func TestAdaptivePartitionerAvoidsPausedLeader(t *testing.T) {
 			faults:    pauseLeaderFault,
 		}.newRunner(t)
 		var lost []float64
-		for i := range scaledRuns(10) {
-			lost = append(lost, s.run(i).value("records.lost.acked")/third)
+		for i := range runCountForTestMode(10) {
+			lost = append(lost, s.run(i).metricValue("records.lost.acked")/third)
 		}
 		assertBetween(t, c.client+" with keys "+c.keys+": lost, of a third of the load", average(lost), c.low, c.high)
 	}
@@ -249,12 +249,12 @@ func TestPausedLeaderStallsAcksAllWithoutLoss(t *testing.T) {
 		producers: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: all}}\n",
 		faults:    pauseLeaderFault,
 	}.newRunner(t)
-	for i := range scaledRuns(15) {
+	for i := range runCountForTestMode(15) {
 		o := s.run(i)
-		if lost := o.value("records.lost.acked"); lost != 0 {
+		if lost := o.metricValue("records.lost.acked"); lost != 0 {
 			t.Errorf("%g records acknowledged with acks=all are lost", lost)
 		}
-		assertBetween(t, "stall", o.value("produce.stall"), 14.9, 16.5)
+		assertBetween(t, "stall", o.metricValue("produce.stall"), 14.9, 16.5)
 	}
 }
 
@@ -267,20 +267,20 @@ func TestRestartedExLeaderTruncates(t *testing.T) {
 		faults:    "  - {at: 2 s, kind: broker_crash, target: broker 1, duration: 13 s}\n",
 	}.newRunner(t)
 	truncatedRuns := 0
-	for i := range scaledRuns(5) {
+	for i := range runCountForTestMode(5) {
 		var atCrash, elected kafka.Offset
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			switch {
 			case e.Kind == evFaultStart:
-				atCrash = replicaAt(w, 0, 1).log.end
-			case elected == 0 && leaderID(w, 0) == 2:
-				elected = replicaAt(w, 0, 2).log.end
+				atCrash = replicaAt(w, 0, 1).log.endOffset
+			case elected == 0 && leaderBrokerID(w, 0) == 2:
+				elected = replicaAt(w, 0, 2).log.endOffset
 			}
 		})
 		w := &s.runner.world
 		old, now := &replicaAt(w, 0, 1).log, &replicaAt(w, 0, 2).log
-		if end := min(old.end, now.end); end < elected+1000 {
-			t.Fatalf("the logs end at %d and %d; the new leader began at %d", old.end, now.end, elected)
+		if end := min(old.endOffset, now.endOffset); end < elected+1000 {
+			t.Fatalf("the logs end at %d and %d; the new leader began at %d", old.endOffset, now.endOffset, elected)
 		}
 		for k := range min(len(old.entries), len(now.entries)) {
 			if old.entries[k].batch != now.entries[k].batch {
@@ -290,7 +290,7 @@ func TestRestartedExLeaderTruncates(t *testing.T) {
 		if elected < atCrash {
 			truncatedRuns++
 		}
-		if lost := o.value("records.lost.acked"); lost > float64(atCrash-elected) {
+		if lost := o.metricValue("records.lost.acked"); lost > float64(atCrash-elected) {
 			t.Errorf("%g acknowledged records are lost, but only %d were on the old leader alone", lost, atCrash-elected)
 		}
 	}
@@ -309,11 +309,11 @@ func TestShortLeaderPauseCausesOnlyLatencySpike(t *testing.T) {
 			producers: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: " + acks + "}}\n",
 			faults:    "  - {at: 3 s, kind: broker_pause, target: broker 1, duration: 5 s}\n",
 		}.newRunner(t)
-		for i := range scaledRuns(10) {
+		for i := range runCountForTestMode(10) {
 			o := s.run(i)
-			assertBetween(t, "stall", o.value("produce.stall"), 4.95, 5.3)
+			assertBetween(t, "stall", o.metricValue("produce.stall"), 4.95, 5.3)
 			for _, none := range []string{"fencings", "elections.clean", "records.lost.acked", "records.duplicated.produced"} {
-				if v := o.value(none); v != 0 {
+				if v := o.metricValue(none); v != 0 {
 					t.Errorf("acks=%s: %s is %g", acks, none, v)
 				}
 			}

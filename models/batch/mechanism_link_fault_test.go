@@ -38,7 +38,7 @@ func affectedClientsAt(t *testing.T, faults string, when time.Duration) (affecte
 	}
 	seen := false
 	(&testRunner{t, model.NewRunner()}).runWithHook(0, func(w *world, _ *sim.Event) {
-		if seen || w.engine.Now() < simTime(when) || w.net.links == nil {
+		if seen || w.engine.Now() < simTime(when) || w.net.linkFaults == nil {
 			return
 		}
 		seen = true
@@ -50,7 +50,7 @@ func affectedClientsAt(t *testing.T, faults string, when time.Duration) (affecte
 				p := w.topology.producers[w.producerOf(node)]
 				name = fmt.Sprintf("%s/%d", w.topology.spec.Producers[p.specIndex].Name, p.instance+1)
 			}
-			if link := w.net.links[w.net.linkIndex(node, 0)]; link.blockCount > 0 {
+			if link := w.net.linkFaults[w.net.linkIndex(node, 0)]; link.blockingFaultCount > 0 {
 				affected = append(affected, name+"=cut")
 			} else if link.delay > 0 {
 				affected = append(affected, name+"="+link.delay.String())
@@ -114,12 +114,12 @@ func TestRestartedMemberStaysCutOff(t *testing.T) {
 			faults: "  - {at: 2 s, kind: consumer_stop, target: members of g, duration: 3 s}\n" +
 				"  - {at: 4 s, kind: partition, between: [[member 1 of g], [broker 1, broker 2, broker 3]], duration: 20 s}\n",
 		}.newRunner(t).run(0)
-		lag, _ := o.maxValue("lag.time")
+		lag, _ := o.maxOfDistribution("lag.time")
 		// The lag lasts from the stop until the partition heals, plus a connection attempt of up to
 		// 20 s and the rebalance.
 		assertBetween(t, client+": lag in seconds", float64(lag)/1e9, 22, 46)
-		assertBetween(t, client+": produce.stall", o.value("produce.stall"), 0, 1)
-		assertBetween(t, client+": records delivered", o.value("records.delivered"), o.value("records.generated"), o.value("records.generated"))
+		assertBetween(t, client+": produce.stall", o.metricValue("produce.stall"), 0, 1)
+		assertBetween(t, client+": records delivered", o.metricValue("records.delivered"), o.metricValue("records.generated"), o.metricValue("records.generated"))
 	}
 }
 
@@ -133,7 +133,7 @@ func TestIsolatedProducerDoesNotBlockOtherTransactions(t *testing.T) {
 		consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {isolation.level: read_committed}}\n",
 		faults:    "  - {at: 4 s, kind: network_loss, target: producer victim, loss: 100 %, duration: 20 s}\n",
 	}.newRunner(t).run(0)
-	lag, _ := o.maxValue("lag.time")
+	lag, _ := o.maxOfDistribution("lag.time")
 	assertBetween(t, "lag in seconds", float64(lag)/1e9, 0, 2)
 }
 
@@ -150,8 +150,8 @@ func TestExplanationNamesTheClientOfANetworkFault(t *testing.T) {
 			consumers: "  - {group: g, topics: [events], members: 2, processing: {time: 0.1 ms}}\n",
 			faults:    "  - {at: 4 s, duration: 60 s, kind: " + c.fault + "}\n",
 		}.yaml()), 0)
-		if explanation, _ := explain.Explain(s, c.metric); explanation.Class != c.class || !strings.Contains(explanation.RootCause, c.why) {
-			t.Errorf("%s: class %q: %s", c.fault, explanation.Class, explanation.RootCause)
+		if explanation, _ := explain.Explain(s, c.metric); explanation.FailureMode != c.class || !strings.Contains(explanation.RootCause, c.why) {
+			t.Errorf("%s: class %q: %s", c.fault, explanation.FailureMode, explanation.RootCause)
 		}
 	}
 }
@@ -163,7 +163,7 @@ func TestOverlappingSlowdownsHealIndependently(t *testing.T) {
 		latency, _ := testScenario{
 			duration: "10 s", warmup: "6 s", faults: faults,
 			producers: "  - {name: p, topic: events, rate: 5/s, record_size: 100 B}\n",
-		}.newRunner(t).run(0).maxValue("produce.latency")
+		}.newRunner(t).run(0).maxOfDistribution("produce.latency")
 		return float64(latency)
 	}
 	const long = "  - {at: 1 s, kind: slow_cpu, target: broker 1, factor: 200}\n"

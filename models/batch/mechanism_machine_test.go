@@ -9,16 +9,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// recordsLostPerFault runs replication 0 and returns how many records each fault removed from the
-// replica of partition p on broker id.
+// recordsLostPerFault runs the scenario once and returns how many records each injected fault
+// removed from the replica of partition p on broker id.
 func recordsLostPerFault(s *testRunner, p, id int) []float64 {
 	var losses []float64
 	end := 0.0
 	s.runWithHooks(0, func(w *world, _ *sim.Event) {
-		end = float64(replicaAt(w, p, id).log.end)
+		end = float64(replicaAt(w, p, id).log.endOffset)
 	}, func(w *world, e *sim.Event) {
 		if e.Kind == evFaultStart {
-			losses = append(losses, end-float64(replicaAt(w, p, id).log.end))
+			losses = append(losses, end-float64(replicaAt(w, p, id).log.endOffset))
 		}
 	})
 	return losses
@@ -58,7 +58,7 @@ func TestFlushIntervalLimitsMachineLoss(t *testing.T) {
 	}{
 		{"log.flush.interval.ms: 1000", 1345, 1655, 1},
 		{"log.flush.scheduler.interval.ms: 500", 0, 140, 0},
-		{"log.flush.scheduler.interval.ms: 500, log.flush.interval.ms: 20000", 365, 590, 0}, // the flush happens 20 s after the start of the prologue
+		{"log.flush.scheduler.interval.ms: 500, log.flush.interval.ms: 20000", 365, 590, 0}, // the flush happens 20 s after the broker starts; the broker starts before the load does
 	} {
 		s := testScenario{
 			cluster:   defaultCluster + ", config: {" + c.config + "}",
@@ -129,17 +129,17 @@ func TestRetentionDeletesActiveSegmentOfIdleTopic(t *testing.T) {
 			return
 		}
 		for id := 1; id <= 3; id++ {
-			if log := &replicaAt(w, 0, id).log; log.start != log.end || log.end == 0 {
-				t.Fatalf("%s: the silent log of broker %d still holds %d to %d", scenarioTime(e.At), id, log.start, log.end)
+			if log := &replicaAt(w, 0, id).log; log.startOffset != log.endOffset || log.endOffset == 0 {
+				t.Fatalf("%s: the silent log of broker %d still holds %d to %d", scenarioTime(e.At), id, log.startOffset, log.endOffset)
 			}
-			if log := &replicaAt(w, 1, id).log; log.start != 0 {
-				t.Fatalf("%s: the busy log of broker %d begins at %d, want its only segment", scenarioTime(e.At), id, log.start)
+			if log := &replicaAt(w, 1, id).log; log.startOffset != 0 {
+				t.Fatalf("%s: the busy log of broker %d begins at %d, want its only segment", scenarioTime(e.At), id, log.startOffset)
 			}
 		}
 	})
 	// Expect 2 s at 100 records/s, ± four standard deviations. At most one poll and a 5 s commit
 	// interval would have been read again.
-	assertBetween(t, "records deleted unread", o.value("records.lost.retention"), 140, 270)
+	assertBetween(t, "records deleted unread", o.metricValue("records.lost.retention"), 140, 270)
 }
 
 // TestDiskLossResetsOffsetsOfEmptyLog loses a disk after retention has deleted all records. No
@@ -156,12 +156,12 @@ func TestDiskLossResetsOffsetsOfEmptyLog(t *testing.T) {
 	s.runWithHook(0, func(w *world, e *sim.Event) {
 		switch log := &w.cluster.replicas[0].log; {
 		case e.At < simTime(15*time.Second):
-			before = int64(log.end)
-			if e.At > simTime(14*time.Second) && log.start < log.end {
+			before = int64(log.endOffset)
+			if e.At > simTime(14*time.Second) && log.startOffset < log.endOffset {
 				t.Fatal("retention has left something")
 			}
 		default:
-			after = int64(log.end)
+			after = int64(log.endOffset)
 		}
 	})
 	if before == 0 || after != 0 {
@@ -190,9 +190,9 @@ func TestRackLossAlsoTakesDownItsControllers(t *testing.T) {
 			if e.At > simTime(24*time.Second) {
 				return
 			}
-			elected = elected || leaderID(w, lost) != lost+1
+			elected = elected || leaderBrokerID(w, lost) != lost+1
 			downControllers = 0
-			for _, v := range w.topology.voters {
+			for _, v := range w.topology.controllerNodeIDs {
 				if !w.net.processes[v].up {
 					downControllers++
 				}
@@ -220,7 +220,7 @@ func TestControllerQuorumSurvivesRackLoss(t *testing.T) {
 			faults:    "  - {at: 3 s, kind: rack_loss, target: rack a}\n",
 		}.newRunner(t)
 		elected := false
-		s.runWithHook(0, func(w *world, _ *sim.Event) { elected = elected || leaderID(w, 0) != 1 })
+		s.runWithHook(0, func(w *world, _ *sim.Event) { elected = elected || leaderBrokerID(w, 0) != 1 })
 		if elected != elects {
 			t.Errorf("controllers %s: another leader %v, want %v", controllers, elected, elects)
 		}
@@ -239,7 +239,7 @@ func TestIsolatedRackLosesLeadership(t *testing.T) {
 			faults:    "  - {at: 3 s, kind: partition, between: [[rack a], [" + others + "]]}\n",
 		}.newRunner(t)
 		elected := false
-		s.runWithHook(0, func(w *world, _ *sim.Event) { elected = elected || leaderID(w, 0) != 1 })
+		s.runWithHook(0, func(w *world, _ *sim.Event) { elected = elected || leaderBrokerID(w, 0) != 1 })
 		if !elected {
 			t.Errorf("rack a cut off from %s: broker 1 leads on", others)
 		}
@@ -320,7 +320,7 @@ func TestCPUSchedulingIsWorkConservingAndFair(t *testing.T) {
 				t.Fatalf("at %v somebody waits until %v for a processor that is free at %v", scenarioTime(e.At), scenarioTime(q.nextDispatchAt), scenarioTime(free))
 			}
 		}
-		for node, waiting := range q.waiting {
+		for node, waiting := range q.waitersByNode {
 			kind := 0
 			if w.net.isClient(nodeID(node)) {
 				kind = 1

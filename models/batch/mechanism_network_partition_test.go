@@ -34,7 +34,7 @@ func TestIsolatedLeaderLosesWritesUntilItSeesNewMetadata(t *testing.T) {
 		faults:    isolateBroker1Fault,
 	}.newRunner(t)
 	var delays []float64
-	for i := range scaledRuns(60) {
+	for i := range runCountForTestMode(60) {
 		stepDownDelay := time.Duration(0)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			if stepDownDelay == 0 && e.At > simTime(healed) && replicaAt(w, 0, 1).role == roleFollower {
@@ -48,7 +48,7 @@ func TestIsolatedLeaderLosesWritesUntilItSeesNewMetadata(t *testing.T) {
 		assertBetween(t, "seconds after the heal until the zombie hears", stepDownDelay.Seconds(), 0, 5.3)
 		// The 0.3 s tolerance covers lingering batches at both ends and the last response's
 		// transit.
-		lost := o.value("records.lost.acked") / rate
+		lost := o.metricValue("records.lost.acked") / rate
 		assertBetween(t, "seconds of records lost, less the cut and what followed", lost-20-stepDownDelay.Seconds(), -0.3, 0.1)
 	}
 	assertBetween(t, "mean time after the heal until the zombie hears", average(delays), 0.8, 3.7)
@@ -65,18 +65,18 @@ func TestReplicaFetcherRecoversByTCPRetransmission(t *testing.T) {
 		producers: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 		faults:    isolateBroker1Fault,
 	}.newRunner(t)
-	for i := range scaledRuns(10) {
-		back := time.Duration(0)
+	for i := range runCountForTestMode(10) {
+		recoveryDelay := time.Duration(0)
 		end := kafka.Offset(0)
 		s.runWithHook(i, func(w *world, e *sim.Event) {
 			r := replicaAt(w, 1, 1)
 			if e.At < simTime(22*time.Second) {
-				end = r.log.end
-			} else if back == 0 && r.log.end > end {
-				back = scenarioTime(e.At) - 23*time.Second
+				end = r.log.endOffset
+			} else if recoveryDelay == 0 && r.log.endOffset > end {
+				recoveryDelay = scenarioTime(e.At) - 23*time.Second
 			}
 		})
-		assertBetween(t, "seconds after the heal until broker 1 copies from broker 2 again", back.Seconds(), 5.6, 7.6)
+		assertBetween(t, "seconds after the heal until broker 1 copies from broker 2 again", recoveryDelay.Seconds(), 5.6, 7.6)
 	}
 }
 
@@ -94,19 +94,19 @@ func TestReplicaFetcherReconnectsAfterLongNetworkPartition(t *testing.T) {
 		faults:    "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 2]], duration: 48 s}\n",
 	}.newRunner(t)
 	var all []float64
-	for i := range scaledRunsForRareEvents(40) {
-		back := time.Duration(0)
+	for i := range runCountForRareEvents(40) {
+		recoveryDelay := time.Duration(0)
 		end := kafka.Offset(0)
 		s.runWithHook(i, func(w *world, e *sim.Event) {
 			r := replicaAt(w, 0, 2)
 			if e.At < simTime(cutAt+length-time.Second) {
-				end = r.log.end
-			} else if back == 0 && r.log.end > end {
-				back = scenarioTime(e.At) - cutAt - length
+				end = r.log.endOffset
+			} else if recoveryDelay == 0 && r.log.endOffset > end {
+				recoveryDelay = scenarioTime(e.At) - cutAt - length
 			}
 		})
-		assertBetween(t, "seconds after the heal until the follower fetches", back.Seconds(), 0, 6.1)
-		all = append(all, back.Seconds())
+		assertBetween(t, "seconds after the heal until the follower fetches", recoveryDelay.Seconds(), 0, 6.1)
+		all = append(all, recoveryDelay.Seconds())
 	}
 	assertBetween(t, "mean time after the heal until the follower fetches", average(all), 1, 3.5)
 }
@@ -120,15 +120,15 @@ func TestIsolatedBrokerIsUnfencedAtNextHeartbeat(t *testing.T) {
 	const healed = 18 * time.Second
 	s := testScenario{duration: "26 s", faults: strings.Replace(isolateBroker1Fault, "20 s", "15 s", 1)}.newRunner(t)
 	late := 0
-	for i := range scaledRuns(20) {
-		back := time.Duration(0)
+	for i := range runCountForTestMode(20) {
+		recoveryDelay := time.Duration(0)
 		s.runWithHook(i, func(w *world, e *sim.Event) {
-			if back == 0 && e.At > simTime(healed) && !w.cluster.controlPlane.brokers[0].fenced {
-				back = scenarioTime(e.At) - healed
+			if recoveryDelay == 0 && e.At > simTime(healed) && !w.cluster.controlPlane.brokerRegistrations[0].fenced {
+				recoveryDelay = scenarioTime(e.At) - healed
 			}
 		})
-		assertBetween(t, "seconds after the heal until the broker is unfenced", back.Seconds(), 0.01, 3.1)
-		if back > time.Second {
+		assertBetween(t, "seconds after the heal until the broker is unfenced", recoveryDelay.Seconds(), 0.01, 3.1)
+		if recoveryDelay > time.Second {
 			late++
 		}
 	}
@@ -158,22 +158,22 @@ func TestRejoiningBrokerCausesSecondProduceStall(t *testing.T) {
 			producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
 			faults:    c.fault,
 		}.newRunner(t)
-		for i := range scaledRuns(10) {
+		for i := range runCountForTestMode(10) {
 			var hw kafka.Offset
 			var moved sim.Time
 			longest := time.Duration(0)
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
-				lead := replicaAt(w, 1, 2)
+				leader := replicaAt(w, 1, 2)
 				if e.At < simTime(16*time.Second) || e.At > simTime(38*time.Second) {
 					moved = e.At
 					return
 				}
-				if lead.hw != hw || lead.hw == lead.log.end {
-					hw, moved = lead.hw, e.At
+				if leader.highWatermark != hw || leader.highWatermark == leader.log.endOffset {
+					hw, moved = leader.highWatermark, e.At
 				}
 				longest = max(longest, e.At.Sub(moved))
 			})
-			if lost := o.value("records.lost.acked"); lost != 0 {
+			if lost := o.metricValue("records.lost.acked"); lost != 0 {
 				t.Errorf("%g records acknowledged with acks=all are lost", lost)
 			}
 			assertBetween(t, c.name+": second stall of broker 2's partition", longest.Seconds(), c.low, c.high)
@@ -188,7 +188,7 @@ func TestRejoiningBrokerCausesSecondProduceStall(t *testing.T) {
 // quarters of that range, which fails by chance with probability 2 × 0.75^60.
 func TestISRShrinksAfterReplicaLagTimeMax(t *testing.T) {
 	s := testScenario{
-		duration: "52 s", drain: "5 s",
+		duration: "52 s", drainTime: "5 s",
 		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 60000}}\n",
 		faults:    "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 3]]}\n",
 	}.newRunner(t)
@@ -196,7 +196,7 @@ func TestISRShrinksAfterReplicaLagTimeMax(t *testing.T) {
 	for i := range 60 {
 		shrunk := time.Duration(0)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
-			if shrunk == 0 && e.At > simTime(3*time.Second) && w.cluster.controlPlane.image[0].ISR.Len() == 2 {
+			if shrunk == 0 && e.At > simTime(3*time.Second) && w.cluster.controlPlane.committedPartitionStates[0].ISR.Len() == 2 {
 				shrunk = scenarioTime(e.At) - 3*time.Second
 			}
 		})
@@ -205,10 +205,10 @@ func TestISRShrinksAfterReplicaLagTimeMax(t *testing.T) {
 		assertBetween(t, "seconds from the cut to the shrink", shrunk.Seconds(), 29.4, 45.3)
 		early = early || shrunk < 33750*time.Millisecond
 		late = late || shrunk > 41250*time.Millisecond
-		if n := o.value("fencings"); n != 0 {
+		if n := o.metricValue("fencings"); n != 0 {
 			t.Errorf("%g brokers were fenced", n)
 		}
-		assertBetween(t, "stall, less the time to the shrink", o.value("produce.stall")-shrunk.Seconds(), -1, 1.5)
+		assertBetween(t, "stall, less the time to the shrink", o.metricValue("produce.stall")-shrunk.Seconds(), -1, 1.5)
 	}
 	if !early || !late {
 		t.Errorf("the shrinks do not fill 30 to 45 s: early %v, late %v", early, late)

@@ -13,26 +13,26 @@ func TestLargeBatchesAreSplit(t *testing.T) {
 		topics:    "  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2, max.message.bytes: 5000}}\n",
 		producers: "  - {name: p, topic: events, rate: 2000/s, record_size: 1000 B, client: java, config: {linger.ms: 20}}\n",
 		consumers: consumerGroupYAML("1", "cooperative", "java", ""),
-		duration:  "5 s", drain: "5 s",
+		duration:  "5 s", drainTime: "5 s",
 	}.newRunner(t)
 	o := s.runWithHook(0, func(*world, *sim.Event) {})
-	if got, all := o.value("records.delivered"), o.value("records.generated"); got != all || all < 9000 {
+	if got, all := o.metricValue("records.delivered"), o.metricValue("records.generated"); got != all || all < 9000 {
 		t.Errorf("%v of %v records were delivered", got, all)
 	}
 	split, largest := 0, int32(0)
 	w := &s.runner.world
 	for i := range w.cluster.batches {
 		switch b := &w.cluster.batches[i]; {
-		case b.outcome == batchGroupRecord:
+		case b.outcome == batchFromGroupCoordinator:
 		case b.recordCount == 0:
 			split++
 		default:
 			largest = max(largest, b.bytes)
 		}
 	}
-	// One partition receives about 20 records in 20 ms, of which 16 fit into batch.size. The first
-	// split keeps all of them in one batch. Then 7 fit into half of its 16,061 bytes, and finally 3
-	// into half of 7,061.
+	// One partition receives about 20 records in 20 ms, of which 16 fit into batch.size, making a
+	// batch of 16,061 bytes. The first split keeps all 16 in one batch. Each further split halves
+	// the size limit, which gives 7 records (7,061 bytes) and finally 3 records (3,061 bytes).
 	if split < 500 || largest != 3061 {
 		t.Errorf("%d batches were split, and the largest that was not has %d bytes, want 3061", split, largest)
 	}
@@ -46,7 +46,7 @@ func TestOnlyOversizedRecordsAreRejected(t *testing.T) {
 		producers: "  - {name: p, topic: events, rate: 500/s, record_size: {mean: 1000 B, p99: 6000 B}, client: java," +
 			" config: {linger.ms: 20, batch.size: 100000}}\n",
 		consumers: consumerGroupYAML("1", "cooperative", "java", ""),
-		duration:  "5 s", drain: "5 s",
+		duration:  "5 s", drainTime: "5 s",
 	}.newRunner(t)
 	o := s.runWithHook(0, func(*world, *sim.Event) {})
 	oversized := 0
@@ -59,10 +59,10 @@ func TestOnlyOversizedRecordsAreRejected(t *testing.T) {
 	if oversized < 10 {
 		t.Fatalf("%d records are too large: too few to show anything", oversized)
 	}
-	if got := o.value("records.lost.expired"); got != float64(oversized) {
+	if got := o.metricValue("records.lost.expired"); got != float64(oversized) {
 		t.Errorf("%v records were given up, want the %d that are too large", got, oversized)
 	}
-	if got, want := o.value("records.delivered"), o.value("records.generated")-float64(oversized); got != want {
+	if got, want := o.metricValue("records.delivered"), o.metricValue("records.generated")-float64(oversized); got != want {
 		t.Errorf("%v records were delivered, want %v", got, want)
 	}
 }

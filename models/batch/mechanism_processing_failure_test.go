@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// failingConsumerRunner sets up one consumer, with the given processing settings, on a single
+// newFailingConsumerRunner sets up one consumer, with the given processing settings, on a single
 // partition that receives records for four seconds.
-func failingConsumerRunner(t *testing.T, processing string) *testRunner {
+func newFailingConsumerRunner(t *testing.T, processing string) *testRunner {
 	t.Helper()
 	return testScenario{
 		topics:    "  - {name: events, partitions: 1, replication_factor: 1}\n",
@@ -26,26 +26,26 @@ func TestFailingRecordBlocksItsPartition(t *testing.T) {
 	for _, c := range []struct {
 		retries         string
 		delayPerFailure time.Duration
-		skippedShare    float64 // fraction of the failing records
+		skippedShare    float64 // fraction of the failing records that is expected to be skipped
 	}{
 		{"", 5 * time.Second, 0},
 		{", retries: {after: [2 s, 1500 ms], then: skip}", 3500 * time.Millisecond, 1},
 		{", retries: {after: [1 s, 3 s], then: block}", 7 * time.Second, 0}, // attempts at 0, 1, 4 and 7 s
 	} {
-		s := failingConsumerRunner(t, "failures: {share: 0.2 %, lasts: 5 s}"+c.retries)
-		for i := range scaledRuns(6) {
+		s := newFailingConsumerRunner(t, "failures: {share: 0.2 %, lasts: 5 s}"+c.retries)
+		for i := range runCountForTestMode(6) {
 			o := s.run(i)
-			n := o.value("records.retried")
+			n := o.metricValue("records.retried")
 			if n == 0 {
 				continue
 			}
 			// The first failure occurs during the load, and the last record is processed when all
 			// failures have ended. Each attempt needs a fetch, and an idle consumer's fetch may
 			// wait for fetch.max.wait.ms.
-			longest, _ := o.maxValue("lag.time")
+			longest, _ := o.maxOfDistribution("lag.time")
 			all := n * c.delayPerFailure.Seconds()
 			assertBetween(t, fmt.Sprintf("longest lag with %g failures%s", n, c.retries), float64(longest)/1e9, all-4, all+0.5*n+0.2)
-			assertBetween(t, "records skipped"+c.retries, o.value("records.lost.skipped"), c.skippedShare*n, c.skippedShare*n)
+			assertBetween(t, "records skipped"+c.retries, o.metricValue("records.lost.skipped"), c.skippedShare*n, c.skippedShare*n)
 		}
 	}
 }
@@ -54,16 +54,16 @@ func TestFailingRecordBlocksItsPartition(t *testing.T) {
 // skipped record is lost, a dead-lettered one counts as delivered, and neither delays other
 // records.
 func TestSkipAndDeadLetterDoNotBlockPartition(t *testing.T) {
-	skips := failingConsumerRunner(t, "failures: {share: 5 %, lasts: forever}, on_failure: skip").run(0)
-	deadLetters := failingConsumerRunner(t, "failures: {share: 5 %, lasts: forever}, on_failure: dead_letter").run(0)
-	n := skips.value("records.generated")
+	skips := newFailingConsumerRunner(t, "failures: {share: 5 %, lasts: forever}, on_failure: skip").run(0)
+	deadLetters := newFailingConsumerRunner(t, "failures: {share: 5 %, lasts: forever}, on_failure: dead_letter").run(0)
+	n := skips.metricValue("records.generated")
 	mean := 0.05 * n
 	tolerance := 5 * math.Sqrt(mean) // five standard errors of a Poisson count
-	assertBetween(t, "records skipped", skips.value("records.lost.skipped"), mean-tolerance, mean+tolerance)
-	assertBetween(t, "dead letters beside as many skipped", deadLetters.value("records.dead_lettered")-skips.value("records.lost.skipped"), 0, 0)
-	assertBetween(t, "delivered with dead letters", deadLetters.value("records.delivered"), n, n)
+	assertBetween(t, "records skipped", skips.metricValue("records.lost.skipped"), mean-tolerance, mean+tolerance)
+	assertBetween(t, "dead letters beside as many skipped", deadLetters.metricValue("records.dead_lettered")-skips.metricValue("records.lost.skipped"), 0, 0)
+	assertBetween(t, "delivered with dead letters", deadLetters.metricValue("records.delivered"), n, n)
 	for _, o := range []runResult{skips, deadLetters} {
-		longest, _ := o.maxValue("lag.time")
+		longest, _ := o.maxOfDistribution("lag.time")
 		assertBetween(t, "lag in seconds", float64(longest)/1e9, 0, 0.5)
 	}
 }
@@ -73,15 +73,15 @@ func TestSkipAndDeadLetterDoNotBlockPartition(t *testing.T) {
 // instead of waiting.
 func TestRetryTopicReordersRecordsWithoutBlocking(t *testing.T) {
 	for _, commit := range []string{"after_processing", "after_each_poll"} {
-		s := failingConsumerRunner(t, "failures: {share: 2 %, lasts: 3 s}, on_failure: retry_topic, retries: {after: [2 s, 4 s], then: skip}}, commit: "+commit+", config: {")
+		s := newFailingConsumerRunner(t, "failures: {share: 2 %, lasts: 3 s}, on_failure: retry_topic, retries: {after: [2 s, 4 s], then: skip}}, commit: "+commit+", config: {")
 		o := s.run(0)
-		n := o.value("records.retried")
+		n := o.metricValue("records.retried")
 		assertBetween(t, "records that fail", n, 8, 72) // 40 expected, ± five standard errors
-		assertBetween(t, "records delivered", o.value("records.delivered"), o.value("records.generated"), o.value("records.generated"))
-		assertBetween(t, "records out of order", o.value("records.out_of_order"), n-1, n)
-		late, _ := o.maxValue("delivery.latency")
+		assertBetween(t, "records delivered", o.metricValue("records.delivered"), o.metricValue("records.generated"), o.metricValue("records.generated"))
+		assertBetween(t, "records out of order", o.metricValue("records.out_of_order"), n-1, n)
+		late, _ := o.maxOfDistribution("delivery.latency")
 		assertBetween(t, "the latest in seconds", float64(late)/1e9, 6, 6+3*0.5+0.2) // each attempt's fetch may wait for fetch.max.wait.ms
-		longest, _ := o.maxValue("lag.time")
+		longest, _ := o.maxOfDistribution("lag.time")
 		assertBetween(t, "lag in seconds", float64(longest)/1e9, 0, 0.5)
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-// processingTimes runs replication 0 and returns the times at which records were processed, in
-// ascending order.
-func (s *testRunner) processingTimes() []time.Duration {
+// recordCompletionTimes runs the scenario once and returns the times at which records were
+// processed, in ascending order.
+func (s *testRunner) recordCompletionTimes() []time.Duration {
 	s.t.Helper()
 	_, eventLog, err := s.runner.Record(s.t.Context(), 0)
 	if err != nil {
@@ -50,7 +50,7 @@ func TestProcessingRateTracksDownstreamSlowdowns(t *testing.T) {
   - {at: 15 s, kind: slow_downstream, target: clients, factor: 2, duration: 10 s}
   - {at: 30 s, kind: consumer_pause, target: member 1 of g, duration: 5 s}
 `,
-			}.newRunner(t).processingTimes()
+			}.newRunner(t).recordCompletionTimes()
 			for _, phase := range []struct {
 				from, to time.Duration
 				factor   float64
@@ -90,7 +90,7 @@ func TestCrashedConsumerCountsOnlyFinishedRecords(t *testing.T) {
 		faults: `  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 20, duration: 10 s}
   - {at: 16 s, kind: consumer_crash, target: member 1 of g}
 `,
-	}.newRunner(t).processingTimes()
+	}.newRunner(t).recordCompletionTimes()
 	n := 0
 	for _, at := range reads {
 		if at >= 5*time.Second {

@@ -8,9 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// TestServiceCrashLosesBufferedRecords checks that a service that responds as soon as its record is
-// buffered has confirmed records that are lost when it crashes. A service that waits for the
-// acknowledgement has not.
+// TestServiceCrashLosesBufferedRecords compares two services that crash. One responds as soon as
+// its record is in the producer's buffer, and so loses records that it has already confirmed. The
+// other waits for Kafka's acknowledgement, and loses no confirmed record.
 func TestServiceCrashLosesBufferedRecords(t *testing.T) {
 	t.Parallel()
 	for answers, keeps := range map[string]bool{"buffered": false, "acknowledged": true} {
@@ -21,7 +21,7 @@ func TestServiceCrashLosesBufferedRecords(t *testing.T) {
 				"requests: [{name: phones, to: api, rate: 200/s}]\n",
 			faults: "  - {at: 5 s, kind: service_crash, target: instance 1 of api, duration: 5 s}\n", duration: "12 s",
 		}.newRunner(t).run(0)
-		answered, acked := o.value("requests.answered"), o.value("records.acked")
+		answered, acked := o.metricValue("requests.answered"), o.metricValue("records.acked")
 		if acked < 1000 || (answered <= acked) != keeps {
 			t.Errorf("%s: %.0f requests are answered, and %.0f records acknowledged", answers, answered, acked)
 		}
@@ -39,7 +39,7 @@ func TestConsumerProcessingWaitsForServiceCalls(t *testing.T) {
 				"services: {api: {threads: 9, time: 0 s, publishes: events}, store: {threads: 9, time: 50 ms}}\n" +
 				"requests: [{name: phones, to: api, rate: 15/s, arrivals: even}]\n", duration: "20 s",
 		}.newRunner(t).run(0)
-		if lost := o.value("records.in_flight_at_end"); lost > 0 {
+		if lost := o.metricValue("records.in_flight_at_end"); lost > 0 {
 			t.Errorf("%.0f records are not processed", lost)
 		}
 		return o.observation("view.age").Distribution
@@ -75,11 +75,11 @@ func TestFailedServiceCallFollowsFailurePolicy(t *testing.T) {
 				"requests: [{name: phones, to: api, rate: 20/s, arrivals: even}]\n",
 			faults: "  - {at: 5 s, kind: service_crash, target: store, duration: 3 s}\n", duration: "12 s",
 		}.newRunner(t).run(0)
-		assertBetween(t, "records skipped"+c.rule, o.value("records.lost.skipped"), c.skipped, c.skipped)
-		assertBetween(t, "records delivered"+c.rule, o.value("records.delivered"), 240-c.skipped, 240-c.skipped)
+		assertBetween(t, "records skipped"+c.rule, o.metricValue("records.lost.skipped"), c.skipped, c.skipped)
+		assertBetween(t, "records delivered"+c.rule, o.metricValue("records.delivered"), 240-c.skipped, 240-c.skipped)
 		if c.rule != "" {
-			assertBetween(t, "dead letters"+c.rule, o.value("records.dead_lettered"), c.deadLettered*0.85, c.deadLettered*1.15)
-			assertBetween(t, "records retried"+c.rule, o.value("records.retried"), c.retried, c.retried)
+			assertBetween(t, "dead letters"+c.rule, o.metricValue("records.dead_lettered"), c.deadLettered*0.85, c.deadLettered*1.15)
+			assertBetween(t, "records retried"+c.rule, o.metricValue("records.retried"), c.retried, c.retried)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// consumerStopRunner sets up a group of three consumers, the first of which shuts down at 5 s.
-func consumerStopRunner(t *testing.T, protocol, client, config, commit, faultOptions string) *testRunner {
+// newConsumerShutdownRunner sets up a group of three consumers, the first of which shuts down at 5 s.
+func newConsumerShutdownRunner(t *testing.T, protocol, client, config, commit, faultOptions string) *testRunner {
 	t.Helper()
 	return testScenario{
 		topics:    threePartitionTopic,
@@ -43,12 +43,12 @@ func TestConsumerShutdownTriggersImmediateRebalance(t *testing.T) {
 		{"cooperative", "franz-go", "after_processing", 0},
 		{"cooperative", "franz-go", "before_processing", 0},
 	}[:effort.ByTestMode(3, 6, 6)] {
-		s := consumerStopRunner(t, c.protocol, c.client, "session.timeout.ms: 45000", c.commit, "")
-		for i := range scaledRuns(3) {
-			var gone, left sim.Time
+		s := newConsumerShutdownRunner(t, c.protocol, c.client, "session.timeout.ms: 45000", c.commit, "")
+		for i := range runCountForTestMode(3) {
+			var rebalanceStartAt, left sim.Time
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
-				if gone == 0 && e.At > simTime(5*time.Second) && w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
-					gone = e.At
+				if rebalanceStartAt == 0 && e.At > simTime(5*time.Second) && w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
+					rebalanceStartAt = e.At
 				}
 				if left == 0 && e.At > simTime(5*time.Second) && w.cluster.consumers.members[0].down {
 					left = e.At
@@ -57,12 +57,12 @@ func TestConsumerShutdownTriggersImmediateRebalance(t *testing.T) {
 			name := fmt.Sprintf("%s %s %s: ", c.protocol, c.client, c.commit)
 			// The consumer finishes a few records of 0.5 ms each, and then needs a commit and a
 			// round trip.
-			assertBetween(t, name+"seconds until the coordinator rebalances", scenarioTime(gone).Seconds(), 5, 5.1)
+			assertBetween(t, name+"seconds until the coordinator rebalances", scenarioTime(rebalanceStartAt).Seconds(), 5, 5.1)
 			assertBetween(t, name+"seconds until the process ends", scenarioTime(left).Seconds(), 5, 5.1)
-			assertBetween(t, name+"rebalance.pause", o.value("rebalance.pause"), 0, 4)
-			assertBetween(t, name+"rebalances", o.value("rebalances"), 1, 2)
-			assertBetween(t, name+"records read twice", o.value("records.duplicated.consumed"), 0, c.maxDuplicates)
-			if n := o.value("records.lost.skipped") + o.value("records.in_flight_at_end"); n != 0 {
+			assertBetween(t, name+"rebalance.pause", o.metricValue("rebalance.pause"), 0, 4)
+			assertBetween(t, name+"rebalances", o.metricValue("rebalances"), 1, 2)
+			assertBetween(t, name+"records read twice", o.metricValue("records.duplicated.consumed"), 0, c.maxDuplicates)
+			if n := o.metricValue("records.lost.skipped") + o.metricValue("records.in_flight_at_end"); n != 0 {
 				t.Errorf("%sreplication %d: %g records are not processed", name, i, n)
 			}
 		}
@@ -74,13 +74,13 @@ func TestConsumerShutdownTriggersImmediateRebalance(t *testing.T) {
 // partitions wait for it and no rebalance occurs.
 func TestStaticMemberRestartCausesNoRebalance(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
-		s := consumerStopRunner(t, "cooperative", client, "session.timeout.ms: 45000, group.instance.id: fixed", "after_processing", ", duration: 15 s")
+		s := newConsumerShutdownRunner(t, "cooperative", client, "session.timeout.ms: 45000, group.instance.id: fixed", "after_processing", ", duration: 15 s")
 		o := s.run(0)
-		if n := o.value("rebalances"); n != 0 {
+		if n := o.metricValue("rebalances"); n != 0 {
 			t.Errorf("%s: %g rebalances", client, n)
 		}
-		assertBetween(t, client+": rebalance.pause", o.value("rebalance.pause"), 15, 16)
-		if n := o.value("records.duplicated.consumed"); n != 0 {
+		assertBetween(t, client+": rebalance.pause", o.metricValue("rebalance.pause"), 15, 16)
+		if n := o.metricValue("records.duplicated.consumed"); n != 0 {
 			t.Errorf("%s: %g records are read twice", client, n)
 		}
 	}
@@ -100,7 +100,7 @@ func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
   - {at: 8 s, kind: consumer_stop, target: member 1 of g, duration: 100 ms}
 `,
 	}.newRunner(t)
-	for i := range scaledRuns(5) {
+	for i := range runCountForTestMode(5) {
 		ended, began := sim.Time(0), sim.Time(0)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			m := &w.cluster.consumers.members[0]
@@ -118,7 +118,7 @@ func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
 		if began != ended {
 			t.Errorf("replication %d: it ended at %v and began at %v", i, scenarioTime(ended), scenarioTime(began))
 		}
-		if n := o.value("records.duplicated.consumed") + o.value("records.lost.skipped") + o.value("records.in_flight_at_end"); n != 0 {
+		if n := o.metricValue("records.duplicated.consumed") + o.metricValue("records.lost.skipped") + o.metricValue("records.in_flight_at_end"); n != 0 {
 			t.Errorf("replication %d: %g records were read twice, skipped, or not at all", i, n)
 		}
 	}
@@ -137,8 +137,8 @@ func TestStoppingStoppedConsumerWarns(t *testing.T) {
 `,
 	}.newRunner(t)
 	o := s.run(0)
-	if len(o.rep.Warnings) != 1 {
-		t.Errorf("warnings: %q", o.rep.Warnings)
+	if len(o.result.Warnings) != 1 {
+		t.Errorf("warnings: %q", o.result.Warnings)
 	}
 }
 
@@ -153,7 +153,7 @@ func TestGroupMetadataRecordReplicatesImmediately(t *testing.T) {
 		producers: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: all}}\n",
 		consumers: consumerGroupYAML("2", "eager", "franz-go", ""),
 	}.newRunner(t)
-	for i := range scaledRuns(5) {
+	for i := range runCountForTestMode(5) {
 		var complete, stable sim.Time
 		s.runWithHook(i, func(w *world, e *sim.Event) {
 			switch w.cluster.consumers.groups[0].stateMachine.State() { //nolint:exhaustive // the others come before
@@ -210,8 +210,9 @@ func TestBrokerExitsAfterRegistrationTimeout(t *testing.T) {
 			}
 		})
 		w := &s.runner.world
-		// Broker 2 waits for the controller, and then for the fresh session that the controller
-		// gives to its unfenced old incarnation: 14 s from its first request.
+		// Broker 2 first waits for the controller to return. The controller gives broker 2's old,
+		// still unfenced incarnation a fresh session, which must expire too. In total, that takes
+		// 14 s from the broker's first registration request.
 		assertBetween(t, "seconds until broker 1 exits", (scenarioTime(exited) - 10*time.Second).Seconds(), limit, limit+0.1)
 		if w.net.processes[0].up || len(w.warnings) != 1 {
 			t.Errorf("broker 1 is up: %v; warnings: %q", w.net.processes[0].up, w.warnings)
@@ -227,8 +228,8 @@ func TestBrokerExitsAfterRegistrationTimeout(t *testing.T) {
 			"  - {at: 3 s, kind: broker_crash, target: broker 3, duration: 80 s}\n",
 	}.newRunner(t)
 	s.runWithHook(0, func(w *world, e *sim.Event) {
-		if e.At > simTime(4*time.Second) && w.cluster.controlPlane.active >= 0 {
-			t.Fatalf("%s: node %d is the active controller", scenarioTime(e.At), w.cluster.controlPlane.active+1)
+		if e.At > simTime(4*time.Second) && w.cluster.controlPlane.activeController >= 0 {
+			t.Fatalf("%s: node %d is the active controller", scenarioTime(e.At), w.cluster.controlPlane.activeController+1)
 		}
 	})
 }
@@ -245,14 +246,14 @@ func TestRestartedConsumerJoinsAfterStartupTime(t *testing.T) {
 			consumers: "  - {group: g, topics: [events], members: 2, startup: 4 s, processing: {time: 0.5 ms}}\n",
 			faults:    "  - {at: 5 s, kind: " + kind + ", target: member 1 of g, duration: 3 s}\n",
 		}.newRunner(t)
-		var back sim.Time
+		var restartedAt sim.Time
 		s.runWithHook(0, func(w *world, e *sim.Event) {
-			if back == 0 && e.At > simTime(7*time.Second) && !w.cluster.consumers.members[0].down {
-				back = e.At
+			if restartedAt == 0 && e.At > simTime(7*time.Second) && !w.cluster.consumers.members[0].down {
+				restartedAt = e.At
 			}
 		})
-		if scenarioTime(back) != 12*time.Second {
-			t.Errorf("%s: the member runs again at %v, want 12 s", kind, scenarioTime(back))
+		if scenarioTime(restartedAt) != 12*time.Second {
+			t.Errorf("%s: the member runs again at %v, want 12 s", kind, scenarioTime(restartedAt))
 		}
 	}
 }
@@ -299,7 +300,7 @@ func TestRollingRestartStopsOneConsumerAtATime(t *testing.T) {
 			t.Errorf("%s: up to %d members are away at a time, want %d; they ended %v times, want once each", c.faults, maxDown, c.maxDown, ends)
 		}
 		assertBetween(t, c.faults+": seconds until the last one is back", scenarioTime(last).Seconds()-5, c.durationRange[0], c.durationRange[1])
-		if read, all := o.value("records.delivered"), o.value("records.generated"); read != all {
+		if read, all := o.metricValue("records.delivered"), o.metricValue("records.generated"); read != all {
 			t.Errorf("%s: %v of %v records were delivered", c.faults, read, all)
 		}
 	}

@@ -54,9 +54,9 @@ func TestOpenTransactionBlocksReadCommittedConsumers(t *testing.T) {
 			// up to 2 s until the next check, and the consumer's fetch latency.
 			assertBetween(t, "the wait of who reads what is committed, in s,", waits[0].Seconds(), 9.9, 12.2)
 			assertBetween(t, "the wait of who reads everything, in s,", waits[1].Seconds(), 0, 5)
-			if o.value("records.in_flight_at_end") != 0 || o.value("records.lost.acked") != 0 || o.value("records.lost.skipped") != 0 {
+			if o.metricValue("records.in_flight_at_end") != 0 || o.metricValue("records.lost.acked") != 0 || o.metricValue("records.lost.skipped") != 0 {
 				t.Errorf("%v records are in flight at the end, %v acknowledged ones are lost, %v were skipped; want none",
-					o.value("records.in_flight_at_end"), o.value("records.lost.acked"), o.value("records.lost.skipped"))
+					o.metricValue("records.in_flight_at_end"), o.metricValue("records.lost.acked"), o.metricValue("records.lost.skipped"))
 			}
 		})
 	}
@@ -96,17 +96,17 @@ func TestTransactionsStallWhileStateLogIsUnavailable(t *testing.T) {
 			producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, " + x.transactions + "client: java}\n",
 			faults:    "  - {at: 5 s, kind: broker_crash, target: broker 3, duration: 20 s}\n",
 		}.newRunner(t).run(0)
-		latency, _ := o.maxValue("produce.latency")
+		latency, _ := o.maxOfDistribution("produce.latency")
 		assertBetween(t, x.name+": the longest wait of a record, in s,", float64(latency)/1e9, x.low, x.high)
-		if lost := o.value("records.lost.expired"); lost > 0 {
+		if lost := o.metricValue("records.lost.expired"); lost > 0 {
 			t.Errorf("%s: %v records are lost", x.name, lost)
 		}
 	}
 }
 
-// TestCoordinatorWriteLatencyMatchesReplicationLatency checks that the estimated commit latency of
-// a coordinator's record matches that of producer records, whose replication is simulated request
-// by request.
+// TestCoordinatorWriteLatencyMatchesReplicationLatency compares two replication latencies. The
+// latency of a record written by a coordinator is only estimated. It must match the latency of
+// producer records, whose replication is simulated request by request.
 func TestCoordinatorWriteLatencyMatchesReplicationLatency(t *testing.T) {
 	mean := func(acks string) float64 {
 		o := testScenario{producers: fmt.Sprintf("  - {name: p, topic: events, rate: 100/s, record_size: 100 B, config: {acks: %s, linger.ms: 0}}\n", acks)}.newRunner(t).run(0)
@@ -144,10 +144,10 @@ func TestTimedOutTransactionLosesItsRecords(t *testing.T) {
 					client, x.every),
 				consumers: x.consumers,
 			}.newRunner(t).run(0)
-			name, lost := client+", "+x.name, o.value("records.lost.expired")
-			assertBetween(t, name+": the share of records that is lost", lost/o.value("records.generated"), x.low, x.high)
-			assertBetween(t, name+": records neither lost nor delivered", o.value("records.generated")-lost-o.value("records.delivered"), 0, 0)
-			assertBetween(t, name+": phantom records", o.value("records.phantom"), 0, 0)
+			name, lost := client+", "+x.name, o.metricValue("records.lost.expired")
+			assertBetween(t, name+": the share of records that is lost", lost/o.metricValue("records.generated"), x.low, x.high)
+			assertBetween(t, name+": records neither lost nor delivered", o.metricValue("records.generated")-lost-o.metricValue("records.delivered"), 0, 0)
+			assertBetween(t, name+": phantom records", o.metricValue("records.phantom"), 0, 0)
 		}
 	}
 }
@@ -166,14 +166,14 @@ func TestForwardingConsumerWithTimedOutTransactions(t *testing.T) {
 					"  - {name: g, transactions: {every: 8 s}, config: {transaction.timeout.ms: 3000}}\n",
 				consumers: fmt.Sprintf("  - {group: g, topics: [events], members: 1, forward: copies, delivery: %s, client: %s, processing: {time: 0.1 ms}, config: {auto.offset.reset: earliest}}\n",
 					delivery, client),
-				duration: "15 s", drain: "15 s",
+				duration: "15 s", drainTime: "15 s",
 			}.newRunner(t)
 			o := s.run(0)
 			name := client + ", " + delivery
 			copies, _ := committedCopyCounts(&s.runner.world)
 			assertBetween(t, name+": committed copies", float64(len(copies)), 0, 0)
-			assertBetween(t, name+": "+end, o.value(end), o.value("records.generated"), o.value("records.generated"))
-			if s.runner.world.cluster.consumers.members[0].hasFailed {
+			assertBetween(t, name+": "+end, o.metricValue(end), o.metricValue("records.generated"), o.metricValue("records.generated"))
+			if s.runner.world.cluster.consumers.members[0].hasForwardingFailed {
 				t.Errorf("%s: the consumer has stopped", name)
 			}
 		}
@@ -191,7 +191,7 @@ func TestPollLongerThanTransactionTimeoutWarns(t *testing.T) {
 			"  - {name: g, config: {transaction.timeout.ms: 2000}}\n",
 		consumers: "  - {group: g, topics: [events], members: 1, forward: copies, delivery: exactly_once, client: java, processing: {time: 50 ms}, config: {max.poll.records: 100}}\n",
 	}.newRunner(t).run(0)
-	if !slices.ContainsFunc(o.rep.Warnings, func(w string) bool { return strings.Contains(w, "longer than transaction.timeout.ms") }) {
-		t.Errorf("no warning names the timeout: %q", o.rep.Warnings)
+	if !slices.ContainsFunc(o.result.Warnings, func(w string) bool { return strings.Contains(w, "longer than transaction.timeout.ms") }) {
+		t.Errorf("no warning names the timeout: %q", o.result.Warnings)
 	}
 }

@@ -9,63 +9,65 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// InFlight describes which of a partition's records are exposed to a fault at each instant of a
-// run.
-type InFlight struct {
-	// Unreplicated holds the spans in which acknowledged records exist only on the leader. They are
-	// lost if the leader's process dies during the span.
-	Unreplicated []InFlightSpan
-	// Unprocessed holds, for each group that reads the topic, the spans in which records are
-	// written but not processed yet. They are delayed if the leader becomes unresponsive during the
-	// span.
-	Unprocessed [][]InFlightSpan
+// InFlightRecords describes when a partition's records were not yet replicated or not yet processed
+// during a run. A fault injected at such a time would lose or delay them.
+type InFlightRecords struct {
+	// UnreplicatedIntervals holds the time intervals in which acknowledged records exist only on
+	// the leader. Those records are lost if the leader's process dies during the interval.
+	UnreplicatedIntervals []InFlightInterval
+	// UnprocessedIntervalsByGroup holds, for each consumer group that reads the topic, the time
+	// intervals in which records are written but not processed yet. Those records are delayed if
+	// the leader becomes unresponsive during the interval.
+	UnprocessedIntervalsByGroup [][]InFlightInterval
 }
 
-// An InFlightSpan is a time span that a number of records spend in one state.
-type InFlightSpan struct {
-	Span    Interval
-	Records int64
+// An InFlightInterval is a time interval during which a number of records are unreplicated or
+// unprocessed.
+type InFlightInterval struct {
+	Span        Interval
+	RecordCount int64
 }
 
-// MeasureInFlight runs the given replication as Run does, and also returns the records in flight
-// for each partition of the scenario's topics. One run without faults thereby shows what a fault at
-// any instant would affect.
-func (r *Runner) MeasureInFlight(ctx context.Context, number int) (result.Replication, []InFlight, error) {
-	r.inFlightMeter = &inFlightMeter{world: &r.world, processedAt: make([][]sim.Time, len(r.model.prepared.plan.groups))}
+// MeasureInFlight performs the simulation run with the given index, as Run does, and also returns
+// the records in flight for each partition of the scenario's topics. One run without faults thereby
+// shows which records a fault at any instant would affect.
+func (r *Runner) MeasureInFlight(ctx context.Context, runIndex int) (result.Replication, []InFlightRecords, error) {
+	r.inFlightMeter = &inFlightMeter{world: &r.world, processedAt: make([][]sim.Time, len(r.model.prepared.topology.groups))}
 	defer func() { r.inFlightMeter = nil }()
-	out, err := r.Run(ctx, number)
+	out, err := r.Run(ctx, runIndex)
 	if err != nil {
 		return out, nil, err
 	}
 	return out, r.inFlightMeter.results(), nil
 }
 
-// An inFlightMeter records when responses leave a leader's process, because they survive its crash
-// from then on (docs/kafka.md J.1), and when groups process records. A nil meter does nothing.
+// An inFlightMeter records when produce and replica fetch responses leave a leader's process, and
+// when consumer groups process records. Once a response has left the process, it survives the
+// leader's crash (docs/kafka.md J.1). A nil meter does nothing.
 type inFlightMeter struct {
 	world *world // read only
 	// The following times are indexed by batch, and are Never until the event has happened.
-	ackSentAt, replicatedAt []sim.Time   // when the batch's acknowledgement, and its copy for the next leader, were sent
+	ackSentAt, replicatedAt []sim.Time   // when the leader sent the batch's acknowledgement, and when it sent the batch to the next leader
 	processedAt             [][]sim.Time // by group, when the batch's last record was processed
 }
 
 // onSend records a message that leaves a process at m.sentAt.
 func (x *inFlightMeter) onSend(m *message) {
 	if x != nil {
-		x.recordSend(m)
+		x.recordSendTimes(m)
 	}
 }
 
-func (x *inFlightMeter) recordSend(m *message) {
+func (x *inFlightMeter) recordSendTimes(m *message) {
 	w := x.world
 	x.ackSentAt, x.replicatedAt = padWithNever(x.ackSentAt, len(w.cluster.batches)), padWithNever(x.replicatedAt, len(w.cluster.batches))
-	for k := range m.parts {
-		p := &m.parts[k]
+	for k := range m.partitions {
+		p := &m.partitions[k]
 		switch {
 		case m.kind == msgProduceReply && scenario.Acks(m.acks) == scenario.AcksLeader && producer.ProduceError(p.errorCode) == producer.ProduceOK:
 			x.ackSentAt[p.batch] = min(x.ackSentAt[p.batch], m.sentAt)
 		case m.kind == msgReplicaFetchReply && p.errorCode == fetchOK && w.cluster.isNextLeader(p.partition, m.to):
-			for _, e := range m.entries[p.firstEntry:p.endEntry] {
+			for _, e := range m.logEntries[p.firstEntryIndex:p.endEntryIndex] {
 				x.replicatedAt[e.batch] = min(x.replicatedAt[e.batch], m.sentAt)
 			}
 		}
@@ -80,8 +82,8 @@ func padWithNever(times []sim.Time, n int) []sim.Time {
 	return times
 }
 
-// onProcessed records that a group has processed a record of a batch. The last call for a batch
-// determines its time.
+// onProcessed records that a consumer group has processed one record of a batch. The batch counts
+// as processed at the time of the last such call.
 func (x *inFlightMeter) onProcessed(group int, batch batchID, at sim.Time) {
 	if x != nil {
 		x.processedAt[group] = padWithNever(x.processedAt[group], int(batch)+1)
@@ -89,31 +91,31 @@ func (x *inFlightMeter) onProcessed(group int, batch batchID, at sim.Time) {
 	}
 }
 
-// results returns the in-flight spans of each partition. It omits spans that never ended or that
-// have no positive length.
-func (x *inFlightMeter) results() []InFlight {
+// results returns, for each partition, the time intervals in which records were in flight. It omits
+// intervals that never ended or that have no positive length.
+func (x *inFlightMeter) results() []InFlightRecords {
 	w := x.world
-	partitions := make([]InFlight, 0, len(w.topology.partitions))
+	partitions := make([]InFlightRecords, 0, len(w.topology.partitions))
 	for i := range w.topology.partitions {
 		if topic := &w.topology.topics[w.topology.partitions[i].topic]; !topic.internal { // internal topics come last
-			partitions = append(partitions, InFlight{Unprocessed: make([][]InFlightSpan, len(topic.subscribers))})
+			partitions = append(partitions, InFlightRecords{UnprocessedIntervalsByGroup: make([][]InFlightInterval, len(topic.subscribers))})
 		}
 	}
 	for id := range x.ackSentAt {
 		b := &w.cluster.batches[id]
-		if b.outcome == batchGroupRecord {
+		if b.outcome == batchFromGroupCoordinator {
 			continue
 		}
-		add := func(to *[]InFlightSpan, from, until sim.Time) {
+		add := func(to *[]InFlightInterval, from, until sim.Time) {
 			if from < until && until != sim.Never {
-				*to = append(*to, InFlightSpan{Interval{sinceStart(from), sinceStart(until)}, int64(b.recordCount)})
+				*to = append(*to, InFlightInterval{Interval{timeSinceScenarioStart(from), timeSinceScenarioStart(until)}, int64(b.recordCount)})
 			}
 		}
 		p := &partitions[b.partition]
-		add(&p.Unreplicated, x.ackSentAt[id], x.replicatedAt[id])
+		add(&p.UnreplicatedIntervals, x.ackSentAt[id], x.replicatedAt[id])
 		for i, r := range w.topology.topics[w.topology.partitions[b.partition].topic].subscribers {
 			if done := x.processedAt[r.group]; id < len(done) && b.appendCount > 0 {
-				add(&p.Unprocessed[i], b.firstAppendAt, done[id])
+				add(&p.UnprocessedIntervalsByGroup[i], b.firstAppendAt, done[id])
 			}
 		}
 	}

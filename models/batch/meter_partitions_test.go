@@ -29,32 +29,32 @@ func TestPartitionImpactsSumToRunTotals(t *testing.T) {
 	t.Parallel()
 	s := mixedBrokerFaultsScenario().newRunner(t)
 	plain := s.run(0)
-	s.runner.partitionMeter = newPartitionMeter(s.runner.model.prepared.plan)
-	s.runner.partitionMeter.faultInstants = append(s.runner.partitionMeter.faultInstants, sim.Never) // keeps the meter from ending the run early
+	s.runner.partitionMeter = newPartitionMeter(s.runner.model.prepared.topology)
+	s.runner.partitionMeter.faultBoundaryTimes = append(s.runner.partitionMeter.faultBoundaryTimes, sim.Never) // keeps the meter from ending the run early
 	o := s.run(0)
-	if o.rep.Fingerprint != plain.rep.Fingerprint {
-		t.Errorf("the run has fingerprint %v when it is looked at, and else %v", o.rep.Fingerprint, plain.rep.Fingerprint)
+	if o.result.Fingerprint != plain.result.Fingerprint {
+		t.Errorf("the run has fingerprint %v when it is looked at, and else %v", o.result.Fingerprint, plain.result.Fingerprint)
 	}
 	sums := map[string]float64{}
 	for _, p := range s.runner.partitionMeter.partitionImpacts(&s.runner.world) {
-		sums["produce.stall"] = max(sums["produce.stall"], (p.Stall.To - p.Stall.From).Seconds())
+		sums["produce.stall"] = max(sums["produce.stall"], (p.LongestWriteStall.To - p.LongestWriteStall.From).Seconds())
 		sums["leaderless.time"] += p.Leaderless.Seconds()
 		sums["under_replicated.time"] += p.UnderReplicated.Seconds()
 		sums["under_min_isr.time"] += p.UnderMinISR.Seconds()
 		sums["records.lost.acked"] += float64(p.LostAcked)
 		sums["records.truncated"] += float64(p.Truncated)
-		sums["records.phantom"] += float64(p.Phantom)
+		sums["records.phantom"] += float64(p.FailedButWritten)
 		sums["records.duplicated.produced"] += float64(p.Duplicated)
 		sums["elections.clean"] += float64(p.CleanElections + p.PreferredElections)
 		sums["elections.unclean"] += float64(p.UncleanElections)
 		sums["isr.shrinks"] += float64(p.ISRShrinks)
 		sums["isr.expands"] += float64(p.ISRExpands)
 		for _, r := range p.Groups {
-			sums["records.out_of_order"] += float64(r.OutOfOrder)
+			sums["records.out_of_order"] += float64(r.OutOfOrderRecords)
 		}
 	}
 	for name, sum := range sums { // order: each is compared by itself
-		assertBetween(t, "the sum of "+name, sum, o.value(name)-1e-6, o.value(name)+1e-6)
+		assertBetween(t, "the sum of "+name, sum, o.metricValue(name)-1e-6, o.metricValue(name)+1e-6)
 	}
 	for _, name := range []string{"records.lost.acked", "elections.clean", "leaderless.time", "isr.shrinks"} {
 		if sums[name] == 0 {
@@ -74,18 +74,18 @@ func TestMeasureImpactStopsAtFullRecovery(t *testing.T) {
 	}
 	assertBetween(t, "the end of the view", v.RecoveredAt.Seconds(), 35, 50)
 	for i, p := range v.Partitions {
-		if last := p.States[len(p.States)-1]; last != (PartitionState{}) {
+		if last := p.StatesAtFaultBoundaries[len(p.StatesAtFaultBoundaries)-1]; last != (PartitionState{}) {
 			t.Errorf("partition %d lacks something at the end: %+v", i, last)
 		}
-		if len(p.States) != 7 {
-			t.Errorf("partition %d was looked at %d times, want each beginning and end of a fault, and the last", i, len(p.States))
+		if len(p.StatesAtFaultBoundaries) != 7 {
+			t.Errorf("partition %d was looked at %d times, want each beginning and end of a fault, and the last", i, len(p.StatesAtFaultBoundaries))
 		}
 	}
 }
 
-// TestUnreplicatedRecordsPredictCrashLoss checks, in 30 replications, that the records that are
-// unreplicated at 2 s in a run without faults are exactly those lost if the leader crashes at that
-// time.
+// TestUnreplicatedRecordsPredictCrashLoss counts the records that are unreplicated at 2 s in a run
+// without faults. A run with the same seed, in which the leader crashes at 2 s, must lose exactly
+// that many. The test tries 30 seeds.
 func TestUnreplicatedRecordsPredictCrashLoss(t *testing.T) {
 	t.Parallel()
 	a := testScenario{
@@ -95,19 +95,19 @@ func TestUnreplicatedRecordsPredictCrashLoss(t *testing.T) {
 	baseline := a.newRunner(t)
 	a.faults = "  - {at: 2 s, kind: broker_crash, target: broker 1}\n"
 	faulty := a.newRunner(t)
-	n, runsWithLoss := scaledRuns(30), 0
+	n, runsWithLoss := runCountForTestMode(30), 0
 	for i := range n {
 		_, inFlight, err := baseline.runner.MeasureInFlight(t.Context(), i)
 		if err != nil {
 			t.Fatal(err)
 		}
 		want := int64(0)
-		for _, x := range inFlight[0].Unreplicated {
+		for _, x := range inFlight[0].UnreplicatedIntervals {
 			if x.Span.From < 2*time.Second && x.Span.To >= 2*time.Second {
-				want += x.Records
+				want += x.RecordCount
 			}
 		}
-		if lost := faulty.run(i).value("records.lost.acked"); lost != float64(want) {
+		if lost := faulty.run(i).metricValue("records.lost.acked"); lost != float64(want) {
 			t.Errorf("replication %d loses %g records in a crash, and its leader had %d alone", i, lost, want)
 		}
 		if want > 0 {

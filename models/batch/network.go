@@ -29,8 +29,8 @@ const (
 	// tcpDelayedAck is the longest time a receiver delays an ACK when it has no data to piggyback
 	// it on (TCP_DELACK_MIN).
 	tcpDelayedAck = 40 * time.Millisecond
-	// tcpRTTSmoothing gives each new RTT sample a weight of 1/8 (RFC 6298).
-	tcpRTTSmoothing = 8
+	// tcpRTTSmoothingDivisor gives each new RTT sample a weight of 1/8 (RFC 6298).
+	tcpRTTSmoothingDivisor = 8
 )
 
 // Kafka's socket buffer sizes limit the bytes in flight on a connection. They are the defaults of a
@@ -38,31 +38,31 @@ const (
 // replica.socket.receive.buffer.bytes, and of a Java consumer's receive.buffer.bytes. kgo leaves
 // its buffers to the kernel's autotuning.
 const (
-	brokerSocketBuffer   = 100 << 10
-	replicaSocketBuffer  = 64 << 10
-	consumerSocketBuffer = 64 << 10
+	brokerSocketBufferBytes   = 100 << 10
+	replicaSocketBufferBytes  = 64 << 10
+	consumerSocketBufferBytes = 64 << 10
 )
 
-// A lognormal delay is approximated by latencySteps equally likely values, the quantiles (i +
-// ½)/latencySteps. The largest is at z = 3.66, so the tail is represented down to a probability of
-// 1.2e-4.
+// A lognormal delay is approximated by latencyQuantileCount equally likely values. Value i is the
+// quantile at probability (i+½)/latencyQuantileCount. The largest value is at z = 3.66, so the tail
+// is represented down to a probability of 1.2e-4.
 const (
-	latencyBits  = 12
-	latencySteps = 1 << latencyBits
+	latencyTableIndexBits = 12
+	latencyQuantileCount  = 1 << latencyTableIndexBits
 )
 
 // A latencyTable approximates a lognormal delay by equally likely values, in nanoseconds.
-type latencyTable [latencySteps]int32
+type latencyTable [latencyQuantileCount]int32
 
-func newLatencyTable(latency scenario.Latency, share float64) *latencyTable {
+func newLatencyTable(latency scenario.Latency, scale float64) *latencyTable {
 	sigma := 0.0
 	if latency.P99 > latency.Median {
-		sigma = math.Log(float64(latency.P99)/float64(latency.Median)) / rng.Z99
+		sigma = math.Log(float64(latency.P99)/float64(latency.Median)) / rng.StdNormalP99
 	}
 	t := new(latencyTable)
 	for i := range t {
-		z := distuv.UnitNormal.Quantile((float64(i) + 0.5) / latencySteps)
-		t[i] = int32(min(math.MaxInt32, share*float64(latency.Median)*math.Exp(sigma*z)))
+		z := distuv.UnitNormal.Quantile((float64(i) + 0.5) / latencyQuantileCount)
+		t[i] = int32(min(math.MaxInt32, scale*float64(latency.Median)*math.Exp(sigma*z)))
 	}
 	return t
 }
@@ -82,18 +82,18 @@ func (n *network) send(id msgID, ready sim.Time) {
 		n.engine.Schedule(ready, evClientSend, m.from, int64(id))
 	default:
 		m.sentAt, m.leftMachineAt = sim.Never, sim.Never
-		n.clientSend(ready, id)
+		n.sendFromClient(ready, id)
 	}
 }
 
-// clientSend charges a client the CPU time for sending a request and then transmits the request.
-func (n *network) clientSend(now sim.Time, id msgID) {
+// sendFromClient charges a client the CPU time for sending a request and then transmits the request.
+func (n *network) sendFromClient(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	if n.enqueueIfCPUBusy(now, int(m.to), id, evClientSend, m.from) {
 		return
 	}
 	m.grantedCPU = false
-	n.transmit(id, n.machines.RunClientWork(int(m.to), m.from, now, n.clientCPUTime(m.to, m.from)).Add(n.drawClientDelay(m.to, m.stream)))
+	n.transmit(id, n.machines.RunClientWork(int(m.to), m.from, now, n.clientCPUTime(m.to, m.from)).Add(n.drawClientDelay(m.to, m.rngIndex)))
 }
 
 // transmit puts a message on the network. The message leaves the process at ready, leaves the
@@ -103,24 +103,24 @@ func (n *network) transmit(id msgID, ready sim.Time) {
 	m.sentAt, m.leftMachineAt = ready, ready
 	n.inFlightMeter.onSend(m)
 	if int(m.from) < n.topology.brokerCount && !m.isControlPlane() {
-		m.leftMachineAt = n.machines.NetworkOut(int(m.from), ready, m.bytes)
+		m.leftMachineAt = n.machines.SendOnNIC(int(m.from), ready, m.bytes)
 		n.brokers[m.from].bytesOut += m.bytes
 	}
 	arrive := m.leftMachineAt.Add(n.drawLatency(m))
 	if n.isClient(m.to) {
-		arrive = arrive.Add(n.drawClientDelay(m.from, m.stream))
+		arrive = arrive.Add(n.drawClientDelay(m.from, m.rngIndex))
 	}
-	if m.bytes > replicaSocketBuffer {
+	if m.bytes > replicaSocketBufferBytes {
 		arrive = arrive.Add(n.flowControlDelay(m, n.receiveWindow(m)))
 	}
 	if n.linkFaultCount > 0 {
-		f := &n.links[n.linkIndex(m.from, m.to)]
-		if f.blockCount > 0 {
-			m.blocked = true
+		f := &n.linkFaults[n.linkIndex(m.from, m.to)]
+		if f.blockingFaultCount > 0 {
+			m.blockedByNetworkFault = true
 			n.blockedMessages = append(n.blockedMessages, id)
 			return
 		}
-		arrive = arrive.Add(n.drawLinkDelay(f, m.stream))
+		arrive = arrive.Add(n.drawLinkDelay(f, m.rngIndex))
 	}
 	n.scheduleArrival(arrive, id)
 }
@@ -134,7 +134,7 @@ func (n *network) scheduleArrival(at sim.Time, id msgID) {
 		at = max(at, *last)
 		*last = at
 	}
-	n.engine.Schedule(at, evArrive, m.to, int64(id))
+	n.engine.Schedule(at, evMessageArrival, m.to, int64(id))
 }
 
 // isClient reports whether a node is a producer or consumer. Clients connect only to brokers.
@@ -166,23 +166,23 @@ func (n *network) drawClientDelay(b nodeID, stream int32) time.Duration {
 
 // drawLatency draws the one-way network delay of a message.
 func (n *network) drawLatency(m *message) time.Duration {
-	return n.drawOneWayDelay(m.from, m.to, m.stream)
+	return n.drawOneWayDelay(m.from, m.to, m.rngIndex)
 }
 
 // drawOneWayDelay draws the network delay between two nodes, which is half the round-trip time
 // between their racks.
 func (n *network) drawOneWayDelay(from, to nodeID, stream int32) time.Duration {
-	return n.delayFromRandomBits(from, to, n.netStreams[stream].Uint64())
+	return n.delayFromRandomBits(from, to, n.latencyRNGs[stream].Uint64())
 }
 
 // delayFromRandomBits maps 64 random bits to a one-way delay between two nodes.
 func (n *network) delayFromRandomBits(from, to nodeID, bits uint64) time.Duration {
-	rtt := &n.prepared.rtts[n.rttIndex(from)*(n.topology.serverCount+1)+n.rttIndex(to)]
+	rtt := &n.prepared.networkDelayTables[n.rttIndex(from)*(n.topology.serverCount+1)+n.rttIndex(to)]
 	table := rtt.crossRack
 	if n.nodeRack[from] == n.nodeRack[to] {
 		table = rtt.sameRack
 	}
-	return time.Duration(table[bits>>(64-latencyBits)])
+	return time.Duration(table[bits>>(64-latencyTableIndexBits)])
 }
 
 // flowControlDelay returns the extra transfer time of a message that exceeds the receiver's socket
@@ -199,26 +199,27 @@ func (n *network) flowControlDelay(m *message, window int64) time.Duration {
 	}
 	rtt := 2 * n.drawLatency(m)
 	if n.linkFaultCount > 0 {
-		rtt += 2 * n.links[n.linkIndex(m.from, m.to)].delay
+		rtt += 2 * n.linkFaults[n.linkIndex(m.from, m.to)].delay
 	}
 	wait := rtt - n.machines.host.Hardware(int(b)).NetworkBurst.TimeFor(unit.Bytes(window))
 	return time.Duration(rounds) * max(0, wait)
 }
 
-// receiveWindow returns the socket buffer size that limits a fetch response, whose receiver reads
-// continuously. Other messages are unlimited here. Requests to a broker, which does not read from a
-// muted connection, are limited in receive.
+// receiveWindow returns the size of the socket buffer that limits the transfer of a fetch response,
+// whose receiver reads continuously. For all other messages it returns math.MaxInt64. Requests to a
+// broker are limited in network.receive instead, because a broker does not read from a muted
+// connection.
 func (n *network) receiveWindow(m *message) int64 {
 	if m.kind == msgReplicaFetchReply {
-		return replicaSocketBuffer
+		return replicaSocketBufferBytes
 	}
 	if m.kind != msgConsumerFetchReply {
 		return math.MaxInt64
 	}
 	if n.clientLibrary(m.to) == scenario.FranzGo {
-		return brokerSocketBuffer
+		return brokerSocketBufferBytes
 	}
-	return consumerSocketBuffer
+	return consumerSocketBufferBytes
 }
 
 // A retransmitTimer models a kernel's TCP retransmission schedule. It fires after initialTimeout,
@@ -227,30 +228,30 @@ type retransmitTimer struct {
 	initialTimeout time.Duration
 	linearRetries  int
 	clockPhase     time.Duration // offset of the kernel's clock ticks
-	connectTimeout time.Duration // the schedule restarts after this time; 0 means never
+	connectTimeout time.Duration // a new connection attempt restarts the retransmission schedule after this time; 0 means never
 }
 
 // Kernel timers are rounded up to the granularity of the timer wheel, which grows with the timeout:
 // 4 ms for timeouts of up to 63 ticks, and eight times coarser at each further level. A timer that
 // falls exactly on a boundary fires at the next one (kernel/time/timer.c, calc_index, at 250 Hz).
 const (
-	kernelTick       = 4 * time.Millisecond
-	timerWheelSpan   = 63 * kernelTick
-	timerWheelFactor = 8
+	kernelTick                = 4 * time.Millisecond
+	timerWheelFirstLevelRange = 63 * kernelTick
+	timerWheelLevelFactor     = 8
 )
 
 // expiryTime returns when a kernel timer that is set at setAt with the given wait actually fires.
 func (t *retransmitTimer) expiryTime(setAt sim.Time, wait time.Duration) sim.Time {
 	granularity := kernelTick
-	for span := timerWheelSpan; wait >= span; span *= timerWheelFactor {
-		granularity *= timerWheelFactor
+	for span := timerWheelFirstLevelRange; wait >= span; span *= timerWheelLevelFactor {
+		granularity *= timerWheelLevelFactor
 	}
 	due := time.Duration(setAt) + wait + t.clockPhase
 	return sim.Time(due.Truncate(granularity) + granularity - t.clockPhase)
 }
 
-// firstRetransmitAfter returns when a message first sent at sent gets through a network partition
-// that ends at heal. That is the time of the first retransmission at or after heal.
+// firstRetransmitAfter returns the time of the first TCP retransmission at or after heal, the end
+// of a network partition. The message was first transmitted at time sent.
 func (t *retransmitTimer) firstRetransmitAfter(sent, heal sim.Time) sim.Time {
 	at := sent
 	first := (t.initialTimeout + kernelTick - 1).Truncate(kernelTick)
@@ -280,17 +281,18 @@ func (n *network) synRetransmitTimer(node nodeID, connectTimeout time.Duration) 
 	return retransmitTimer{initialTimeout: tcpSYNTimeout, linearRetries: tcpSYNLinearRetries, clockPhase: n.kernelClockPhase(node), connectTimeout: connectTimeout}
 }
 
-// reconnectTime returns when a server that has been trying to connect since from gets through a
-// network partition that ends at heal. Each attempt lasts twice as long as the previous one
-// (socket.connection.setup.timeout.ms and its maximum, ±20 %; ClusterConnectionStates).
+// reconnectTime returns when a server reconnects after a network partition. The server starts
+// connecting at time from, and the partition ends at time heal. Each attempt lasts twice as long as
+// the previous one (socket.connection.setup.timeout.ms and its maximum, ±20 %;
+// ClusterConnectionStates).
 //
-// If cycle is positive, the server is active only during the first half of each cycle. It notices a
-// timeout at the end of an active half and starts the next attempt with the next cycle. A cycle of
-// 0 means that it tries continuously.
+// If cycle is positive, the server is active only during the first half of each cycle. It detects a
+// timeout at the end of an active half and starts the next attempt with the next cycle. If cycle is
+// 0, the server tries continuously.
 func (n *network) reconnectTime(stream int32, node nodeID, from, heal sim.Time, cycle time.Duration) sim.Time {
 	timer := n.synRetransmitTimer(node, 0)
 	for attempt := int32(0); ; attempt++ {
-		timeout := producer.BackOff(&n.netStreams[stream], scenario.Java, connectionSetupTimeout, maxConnectionSetupTimeout, attempt)
+		timeout := producer.ExponentialBackoff(&n.latencyRNGs[stream], scenario.Java, connectionSetupTimeout, maxConnectionSetupTimeout, attempt)
 		if cycle > 0 {
 			timeout = (timeout + cycle/2 + cycle - 1).Truncate(cycle) - cycle/2
 		}
@@ -304,7 +306,7 @@ func (n *network) reconnectTime(stream int32, node nodeID, from, heal sim.Time, 
 // kernelClockPhase returns the random offset of the clock ticks of a node's kernel.
 func (n *network) kernelClockPhase(node nodeID) time.Duration {
 	clock := rng.New(n.seed, entityName("kernel", n.rttIndex(node)+1), "clock")
-	return clock.UniformDuration(0, kernelTick*timerWheelFactor*timerWheelFactor*timerWheelFactor)
+	return clock.UniformDuration(0, kernelTick*timerWheelLevelFactor*timerWheelLevelFactor*timerWheelLevelFactor)
 }
 
 // isLostInSenderCrash reports whether a message never left its sender, because the process died
@@ -315,7 +317,7 @@ func (n *network) isLostInSenderCrash(m *message) bool {
 		return false
 	}
 	if m.fromIncarnation < p.lastDeadIncarnation {
-		return true // sent by an earlier incarnation, which is long gone
+		return true // the sender has died at least twice since it sent the message
 	}
 	if p.diedWithMachine {
 		return m.leftMachineAt >= p.diedAt
@@ -333,7 +335,9 @@ func (n *network) isHeldByPausedSender(m *message) bool {
 // isControlPlane reports whether a message travels between a broker and a controller. Such messages
 // are few and small and have dedicated threads at both ends, so they do not compete with client and
 // replication traffic for the NIC or the CPU.
-func (m *message) isControlPlane() bool { return m.kind == msgControl || m.kind == msgControlReply }
+func (m *message) isControlPlane() bool {
+	return m.kind == msgControllerRequest || m.kind == msgControllerReply
+}
 
 // onArrive handles a message that reaches the kernel of its receiver.
 func (n *network) onArrive(now sim.Time, id msgID) {
@@ -344,12 +348,12 @@ func (n *network) onArrive(now sim.Time, id msgID) {
 	}
 	if n.isHeldByPausedSender(m) {
 		p := &n.processes[m.from]
-		p.deferredEvents = append(p.deferredEvents, sim.Event{Kind: evArrive, Entity: m.to, Arg: int64(id)})
+		p.deferredEvents = append(p.deferredEvents, sim.Event{Kind: evMessageArrival, Entity: m.to, Arg: int64(id)})
 		return
 	}
-	if n.linkFaultCount > 0 && n.links[n.linkIndex(m.from, m.to)].blockCount > 0 && m.leftMachineAt < now {
+	if n.linkFaultCount > 0 && n.linkFaults[n.linkIndex(m.from, m.to)].blockingFaultCount > 0 && m.leftMachineAt < now {
 		// The link was partitioned while the message was in transit.
-		m.blocked = true
+		m.blockedByNetworkFault = true
 		n.blockedMessages = append(n.blockedMessages, id)
 		return
 	}
@@ -368,7 +372,7 @@ func (n *network) onArrive(now sim.Time, id msgID) {
 	}
 	if int(m.to) < n.topology.brokerCount && !m.isControlPlane() {
 		b := int(m.to)
-		in := n.machines.NetworkIn(b, now, m.bytes)
+		in := n.machines.ReceiveOnNIC(b, now, m.bytes)
 		n.brokers[b].bytesIn += m.bytes
 		if m.conn >= 0 {
 			// A small message can overtake large ones on other connections, but not on its own
@@ -378,7 +382,7 @@ func (n *network) onArrive(now sim.Time, id msgID) {
 			c.lastReceivedAt = in
 		}
 		if in > now {
-			n.engine.Schedule(in, evReceive, m.to, int64(id))
+			n.engine.Schedule(in, evTakeRequestFromSocket, m.to, int64(id))
 			return
 		}
 		n.receive(now, id)
@@ -386,17 +390,17 @@ func (n *network) onArrive(now sim.Time, id msgID) {
 	}
 	switch {
 	case to.paused:
-		to.deferredEvents = append(to.deferredEvents, sim.Event{Kind: evProcess, Entity: m.to, Arg: int64(id)})
+		to.deferredEvents = append(to.deferredEvents, sim.Event{Kind: evHandleMessage, Entity: m.to, Arg: int64(id)})
 	case n.isClient(m.to):
-		n.clientReceive(now, id)
+		n.receiveAtClient(now, id)
 	default:
 		n.handler.handleMessage(now, id)
 	}
 }
 
-// clientReceive charges a client the CPU time for a response and then passes the response to its
+// receiveAtClient charges a client the CPU time for a response and then passes the response to its
 // handler.
-func (n *network) clientReceive(now sim.Time, id msgID) {
+func (n *network) receiveAtClient(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	if n.enqueueIfCPUBusy(now, int(m.from), id, evClientReceive, m.to) {
 		return
@@ -408,7 +412,7 @@ func (n *network) clientReceive(now sim.Time, id msgID) {
 		*last = max(*last, done)
 	}
 	if done > now {
-		n.engine.Schedule(done, evProcess, m.to, int64(id))
+		n.engine.Schedule(done, evHandleMessage, m.to, int64(id))
 		return
 	}
 	n.handler.handleMessage(now, id)
@@ -423,7 +427,7 @@ func (n *network) isPortClosed(m *message) bool {
 		return false
 	}
 	switch m.kind { //nolint:exhaustive // the others are answers, or for the controller that is in the same process
-	case msgProduce, msgReplicaFetch, msgConsumerFetch, msgMetadata, msgConnect, msgGroup, msgCommit, msgOffsets, msgValidateOffset:
+	case msgProduce, msgReplicaFetch, msgConsumerFetch, msgMetadata, msgConnect, msgGroupRequest, msgOffsetCommit, msgOffsetFetch, msgValidateOffset:
 		return true
 	default:
 		return false
@@ -434,7 +438,7 @@ func (n *network) isPortClosed(m *message) bool {
 // listening. The reset reaches the sender half a round trip later.
 func (n *network) sendReset(now sim.Time, id msgID) {
 	m := &n.messages[id]
-	arrive := now.Add(n.drawOneWayDelay(m.to, m.from, m.stream))
+	arrive := now.Add(n.drawOneWayDelay(m.to, m.from, m.rngIndex))
 	if m.conn >= 0 && n.isClient(m.from) {
 		// The reset arrives after the dead process's last response that is still in transit.
 		arrive = max(arrive, n.lastResponseArrival(m.conn))
@@ -447,7 +451,7 @@ type process struct {
 	up                  bool
 	hostUp              bool
 	paused              bool
-	voting              bool // the node's controller, if any, has started and takes part in elections
+	votesInQuorum       bool // the node's controller, if any, has started and takes part in elections
 	diedWithMachine     bool
 	incarnation         incarnation // incremented at every start
 	lastDeadIncarnation incarnation // -1 if the process has never died
@@ -462,16 +466,16 @@ func (n *network) incarnationOf(node nodeID) incarnation { return n.processes[no
 func (n *network) killProcess(now sim.Time, node nodeID, machineLost bool) {
 	p := &n.processes[node]
 	if p.paused {
-		n.pausedCount--
+		n.pausedProcessCount--
 	}
-	p.up, p.paused, p.voting = false, false, false
+	p.up, p.paused, p.votesInQuorum = false, false, false
 	p.lastDeadIncarnation, p.diedAt, p.diedWithMachine = p.incarnation, now, machineLost
 	if machineLost {
 		p.hostUp = false
 	}
 	for _, e := range p.deferredEvents {
 		switch e.Kind {
-		case evArrive, evProcess, evReceive, evRead, evIOThread, evRespond, evClientSend, evClientReceive:
+		case evMessageArrival, evHandleMessage, evTakeRequestFromSocket, evNetworkThreadRead, evPassRequestToIOThread, evSendResponse, evClientSend, evClientReceive:
 			n.handler.dropMessage(now, msgID(e.Arg))
 		case evConnectionReset:
 			n.handler.releaseMessage(msgID(e.Arg))
@@ -491,7 +495,7 @@ func (n *network) startProcess(node nodeID) {
 func (n *network) pauseProcess(now sim.Time, node nodeID) {
 	p := &n.processes[node]
 	if !p.paused {
-		n.pausedCount++
+		n.pausedProcessCount++
 	}
 	p.paused, p.pausedAt = true, now
 }
@@ -500,7 +504,7 @@ func (n *network) pauseProcess(now sim.Time, node nodeID) {
 func (n *network) resumeProcess(now sim.Time, node nodeID) {
 	p := &n.processes[node]
 	if p.paused {
-		n.pausedCount--
+		n.pausedProcessCount--
 	}
 	p.paused = false
 	for _, e := range p.deferredEvents {

@@ -24,17 +24,17 @@ const responsesUntilCloseDetected = 2
 
 // A connectionPool holds all connections between clients and brokers.
 type connectionPool struct {
-	all     []connection
-	free    []connID
-	current []connID // latest connection for each client and broker
-	brokers int
+	all                      []connection
+	free                     []connID
+	currentByClientAndBroker []connID // latest connection for each client and broker
+	brokerCount              int
 }
 
 // newConnectionPool returns a pool with one connection from each client to each broker.
 func newConnectionPool(clients, brokers int) connectionPool {
-	c := connectionPool{current: make([]connID, clients*brokers), brokers: brokers}
-	for i := range c.current {
-		c.current[i] = c.open(nodeID(i % brokers))
+	c := connectionPool{currentByClientAndBroker: make([]connID, clients*brokers), brokerCount: brokers}
+	for i := range c.currentByClientAndBroker {
+		c.currentByClientAndBroker[i] = c.open(nodeID(i % brokers))
 	}
 	return c
 }
@@ -53,7 +53,7 @@ func (c *connectionPool) open(broker nodeID) connID {
 // replace closes a client's connection to a broker on the client side and opens a new one for
 // subsequent requests.
 func (c *connectionPool) replace(client producerID, broker nodeID) {
-	slot := &c.current[int(client)*c.brokers+int(broker)]
+	slot := &c.currentByClientAndBroker[int(client)*c.brokerCount+int(broker)]
 	old := *slot
 	*slot = c.open(broker)
 	c.all[old].closed = true
@@ -77,11 +77,11 @@ func (c *connectionPool) lastArrival(m *message, toClient bool) *sim.Time {
 	return &c.all[m.conn].lastArrivalAt[direction]
 }
 
-// connectionTo returns the connection that keeps a client's requests to broker b in order. A
-// producer uses it for produce requests, and a kgo consumer for the requests that share its
-// general-purpose broker connection.
+// connectionTo returns the current connection from the client at node to broker b. Requests on one
+// connection stay in order. A producer sends its produce requests on this connection. A franz-go
+// consumer uses it as its general-purpose connection to the broker.
 func (n *network) connectionTo(node, b nodeID) connID {
-	return n.connections.current[int(n.producerOf(node))*n.topology.brokerCount+int(b)]
+	return n.connections.currentByClientAndBroker[int(n.producerOf(node))*n.topology.brokerCount+int(b)]
 }
 
 // closeConnection closes a client's connection to broker b on the client side.
@@ -122,7 +122,7 @@ func (n *network) holdIfMuted(now sim.Time, id msgID) bool {
 	case c.activeRequest != noMessage:
 		n.pushMessage(&c.queue, id)
 	case now < c.mutedUntil:
-		n.engine.Schedule(c.mutedUntil, evReceive, m.to, int64(id))
+		n.engine.Schedule(c.mutedUntil, evTakeRequestFromSocket, m.to, int64(id))
 	default:
 		c.activeRequest = id
 		return false
@@ -151,7 +151,7 @@ func (n *network) unmute(conn connID, at sim.Time) {
 	at = max(at, c.throttledUntil)
 	c.activeRequest, c.mutedUntil = noMessage, at
 	if next := n.popMessage(&c.queue); next != noMessage {
-		n.engine.Schedule(at, evReceive, n.messages[next].to, int64(next))
+		n.engine.Schedule(at, evTakeRequestFromSocket, n.messages[next].to, int64(next))
 	}
 }
 

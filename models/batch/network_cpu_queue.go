@@ -18,28 +18,28 @@ const newestFirstProbability = 0.98
 
 // A cpuWaiter is a message waiting for a CPU core, and the event to dispatch when it gets one.
 type cpuWaiter struct {
-	message msgID
-	kind    sim.Kind
+	message   msgID
+	eventKind sim.Kind
 }
 
 // A runQueue holds the work waiting for CPU cores that several processes share.
 type runQueue struct {
-	shares         host.FairScheduler
-	waiting        [][]cpuWaiter // per node, in arrival order
+	fairScheduler  host.FairScheduler
+	waitersByNode  [][]cpuWaiter // per node, in arrival order
 	waitingNodes   []int32       // nodes that have queued work
 	nextDispatchAt sim.Time      // Never if the queue is empty
 	random         rng.Stream
 }
 
 func newRunQueue(nodes int, random rng.Stream) runQueue {
-	return runQueue{shares: host.NewFairScheduler(nodes), waiting: make([][]cpuWaiter, nodes), nextDispatchAt: sim.Never, random: random}
+	return runQueue{fairScheduler: host.NewFairScheduler(nodes), waitersByNode: make([][]cpuWaiter, nodes), nextDispatchAt: sim.Never, random: random}
 }
 
-// chargeCPUShare adds work to the CPU time that a node has used on the cores of broker b, if those
+// chargeFairScheduler adds work to the CPU time that a node has used on the cores of broker b, if those
 // cores are shared.
-func (m *machines) chargeCPUShare(b int, node nodeID, work time.Duration) {
-	if q := &m.runQueues[m.host.CPUGroupID(b)]; q.waiting != nil {
-		q.shares.RecordRun(int32(node), work)
+func (m *machines) chargeFairScheduler(b int, node nodeID, work time.Duration) {
+	if q := &m.runQueues[m.host.SharedCPUID(b)]; q.waitersByNode != nil {
+		q.fairScheduler.ChargeCPUTime(int32(node), work)
 	}
 }
 
@@ -47,18 +47,18 @@ func (m *machines) chargeCPUShare(b int, node nodeID, work time.Duration) {
 // it did. When a core becomes free, an event of the given kind is dispatched for the message in
 // node's process. Dedicated cores serve work in FIFO order and need no queue.
 func (n *network) enqueueIfCPUBusy(now sim.Time, b int, id msgID, kind sim.Kind, node nodeID) bool {
-	q := &n.machines.runQueues[n.machines.host.CPUGroupID(b)]
-	if q.waiting == nil || n.messages[id].grantedCPU || (n.isClient(node) && n.machines.host.Hardware(b).ClientCPU == 0) {
+	q := &n.machines.runQueues[n.machines.host.SharedCPUID(b)]
+	if q.waitersByNode == nil || n.messages[id].grantedCPU || (n.isClient(node) && n.machines.host.Hardware(b).ClientCPU == 0) {
 		return false
 	}
 	freeAt := n.machines.host.CPUAvailableAt(now, b)
 	if freeAt == now && len(q.waitingNodes) == 0 {
 		return false
 	}
-	if len(q.waiting[node]) == 0 {
+	if len(q.waitersByNode[node]) == 0 {
 		q.waitingNodes = append(q.waitingNodes, int32(node))
 	}
-	q.waiting[node] = append(q.waiting[node], cpuWaiter{id, kind})
+	q.waitersByNode[node] = append(q.waitersByNode[node], cpuWaiter{id, kind})
 	if freeAt < q.nextDispatchAt {
 		q.nextDispatchAt = freeAt
 		n.engine.Schedule(freeAt, evCPUAvailable, sim.Entity(b), 0)
@@ -68,7 +68,7 @@ func (n *network) enqueueIfCPUBusy(now sim.Time, b int, id msgID, kind sim.Kind,
 
 // onCPUAvailable hands the free cores of broker b to queued work.
 func (n *network) onCPUAvailable(now sim.Time, b nodeID) {
-	q := &n.machines.runQueues[n.machines.host.CPUGroupID(int(b))]
+	q := &n.machines.runQueues[n.machines.host.SharedCPUID(int(b))]
 	if q.nextDispatchAt != now {
 		return
 	}
@@ -76,7 +76,7 @@ func (n *network) onCPUAvailable(now sim.Time, b nodeID) {
 	for len(q.waitingNodes) > 0 && freeAt == now {
 		node, t := n.popCPUWaiter(q)
 		n.messages[t.message].grantedCPU = !n.processes[node].paused
-		n.handler.dispatch(sim.Event{At: now, Kind: t.kind, Entity: node, Arg: int64(t.message)})
+		n.handler.dispatch(sim.Event{At: now, Kind: t.eventKind, Entity: node, Arg: int64(t.message)})
 		freeAt = n.machines.host.CPUAvailableAt(now, int(b))
 	}
 	q.nextDispatchAt = sim.Never
@@ -89,11 +89,11 @@ func (n *network) onCPUAvailable(now sim.Time, b nodeID) {
 // popCPUWaiter removes and returns the message that runs next. A message never overtakes an older
 // one with the same kind, sender and receiver.
 func (n *network) popCPUWaiter(q *runQueue) (node nodeID, next cpuWaiter) {
-	index := q.shares.PickNext(q.waitingNodes)
+	index := q.fairScheduler.PickNext(q.waitingNodes)
 	node = nodeID(q.waitingNodes[index])
-	waiting := q.waiting[node]
+	waiting := q.waitersByNode[node]
 	i := len(waiting) - 1
-	isCPUBound := n.messages[waiting[i].message].kind == msgLeaderChange // this thread has been running, so it gets no wake-up preference
+	isCPUBound := n.messages[waiting[i].message].kind == msgLeaderChange // the metadata thread was already running, so the scheduler does not favor it as a waking thread
 	if i > 0 && (isCPUBound || !q.random.Bernoulli(newestFirstProbability)) {
 		i = q.random.IntN(len(waiting))
 	}
@@ -103,7 +103,7 @@ func (n *network) popCPUWaiter(q *runQueue) (node nodeID, next cpuWaiter) {
 		return m.kind == chosen.kind && m.from == chosen.from && m.to == chosen.to
 	})
 	next = waiting[i]
-	q.waiting[node] = slices.Delete(waiting, i, i+1)
+	q.waitersByNode[node] = slices.Delete(waiting, i, i+1)
 	if len(waiting) == 1 {
 		q.waitingNodes = slices.Delete(q.waitingNodes, index, index+1)
 	}
@@ -113,6 +113,6 @@ func (n *network) popCPUWaiter(q *runQueue) (node nodeID, next cpuWaiter) {
 // hasResponseWaitingForCPU reports whether a response from broker b is queued for a CPU core in the
 // client's process.
 func (n *network) hasResponseWaitingForCPU(b, client nodeID) bool {
-	q := &n.machines.runQueues[n.machines.host.CPUGroupID(int(b))]
-	return q.waiting != nil && slices.ContainsFunc(q.waiting[client], func(t cpuWaiter) bool { return n.messages[t.message].from == b })
+	q := &n.machines.runQueues[n.machines.host.SharedCPUID(int(b))]
+	return q.waitersByNode != nil && slices.ContainsFunc(q.waitersByNode[client], func(t cpuWaiter) bool { return n.messages[t.message].from == b })
 }

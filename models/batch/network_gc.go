@@ -14,56 +14,57 @@ import (
 type jvmHeap struct {
 	random               rng.Stream
 	cpuUntilGC           time.Duration // CPU time remaining until the next collection
-	idleChargedUntil     sim.Time      // the broker's idle CPU usage has been deducted up to this time
+	idleCPUChargedUntil  sim.Time      // background CPU use up to this time has been subtracted from cpuUntilGC
 	pauseStart, pauseEnd sim.Time      // start and end of the latest GC pause
 }
 
 // newJVMHeap returns a heap at a random point between two collections.
 func newJVMHeap(h *scenario.Hardware, random rng.Stream) jvmHeap {
-	p := jvmHeap{random: random}
+	heap := jvmHeap{random: random}
 	if h.GCEvery.Median > 0 {
-		p.cpuUntilGC = p.random.UniformDuration(0, p.random.LognormalDuration(h.GCEvery.Median, h.GCEvery.P99))
+		heap.cpuUntilGC = heap.random.UniformDuration(0, heap.random.LognormalDuration(h.GCEvery.Median, h.GCEvery.P99))
 	}
-	return p
+	return heap
 }
 
-// chargeGC counts CPU work that finishes at end toward the next garbage collection of broker b, and
-// starts a collection if one is due. A collection occupies only one core in the model: the
-// collector has a thread per core, but other processes on a shared machine still get their share.
-func (m *machines) chargeGC(b int, end sim.Time, work time.Duration) {
+// chargeCPUTowardGC counts CPU work toward the next garbage collection of broker b, and starts a
+// collection if one is due. The work finishes at time end. In the model, a collection occupies only
+// one core. The real collector has a thread per core, but other processes on a shared machine still
+// get CPU time.
+func (m *machines) chargeCPUTowardGC(b int, end sim.Time, work time.Duration) {
 	h := m.host.Hardware(b)
 	if h.GCEvery.Median == 0 {
 		return
 	}
-	p := &m.heaps[b]
-	p.cpuUntilGC -= time.Duration(float64(work)/m.host.CPUSlowdown(b)) + time.Duration(h.CPUIdle*float64(max(0, end.Sub(p.idleChargedUntil))))
-	p.idleChargedUntil = max(p.idleChargedUntil, end)
-	if p.cpuUntilGC > 0 || end < p.pauseEnd {
+	heap := &m.heaps[b]
+	heap.cpuUntilGC -= time.Duration(float64(work)/m.host.CPUSlowdown(b)) + time.Duration(h.CPUIdle*float64(max(0, end.Sub(heap.idleCPUChargedUntil))))
+	heap.idleCPUChargedUntil = max(heap.idleCPUChargedUntil, end)
+	if heap.cpuUntilGC > 0 || end < heap.pauseEnd {
 		return
 	}
-	pause := p.random.LognormalDuration(h.GCPause.Median, h.GCPause.P99)
-	p.pauseStart, p.pauseEnd = m.host.ServeBackground(end, b, pause)
-	m.chargeCPUShare(b, nodeID(b), pause)
-	p.cpuUntilGC = p.random.LognormalDuration(h.GCEvery.Median, h.GCEvery.P99)
+	pause := heap.random.LognormalDuration(h.GCPause.Median, h.GCPause.P99)
+	heap.pauseStart, heap.pauseEnd = m.host.RunOnBackgroundThread(end, b, pause)
+	m.chargeFairScheduler(b, nodeID(b), pause)
+	heap.cpuUntilGC = heap.random.LognormalDuration(h.GCEvery.Median, h.GCEvery.P99)
 }
 
 // resetHeap gives broker b the empty heap of a newly started process.
 func (m *machines) resetHeap(now sim.Time, b int) {
-	p := &m.heaps[b]
-	p.idleChargedUntil, p.pauseStart, p.pauseEnd = now, 0, 0
+	heap := &m.heaps[b]
+	heap.idleCPUChargedUntil, heap.pauseStart, heap.pauseEnd = now, 0, 0
 	if h := m.host.Hardware(b); h.GCEvery.Median > 0 {
-		p.cpuUntilGC = p.random.LognormalDuration(h.GCEvery.Median, h.GCEvery.P99)
+		heap.cpuUntilGC = heap.random.LognormalDuration(h.GCEvery.Median, h.GCEvery.P99)
 	}
 }
 
 // deferIfGCPaused reschedules a message's event for the end of the current GC pause of broker b,
 // and reports whether the broker is in such a pause.
 func (n *network) deferIfGCPaused(now sim.Time, b int, id msgID, kind sim.Kind) bool {
-	p := &n.machines.heaps[b]
-	if now < p.pauseStart || now >= p.pauseEnd {
+	heap := &n.machines.heaps[b]
+	if now < heap.pauseStart || now >= heap.pauseEnd {
 		return false
 	}
 	n.messages[id].grantedCPU = false // the message must queue for a core again after the pause
-	n.engine.Schedule(p.pauseEnd, kind, sim.Entity(b), int64(id))
+	n.engine.Schedule(heap.pauseEnd, kind, sim.Entity(b), int64(id))
 	return true
 }

@@ -10,19 +10,19 @@ import (
 // noNode stands in for the sender of a request that does not cross the network.
 const noNode nodeID = -1
 
-// linkIndex returns the index in network.links of the link between two nodes, in either direction.
-// At least one of them is a server: clients do not connect to each other, so the table has nodes ×
-// servers entries and grows linearly with the number of clients.
+// linkIndex returns the index in network.linkFaults of the link between two nodes, in either
+// direction. At least one of the nodes is a server, because clients do not connect to each other.
+// The table therefore has nodes × servers entries and grows linearly with the number of clients.
 func (n *network) linkIndex(a, b nodeID) int {
 	return int(max(a, b))*n.topology.serverCount + int(min(a, b))
 }
 
 // A linkFault is the combined effect of the active network faults on one link.
 type linkFault struct {
-	blockCount int32 // number of active faults that block the link
-	loss       float64
-	delay      time.Duration
-	jitter     time.Duration
+	blockingFaultCount    int32 // number of active faults that block the link
+	packetLossProbability float64
+	delay                 time.Duration
+	jitter                time.Duration
 }
 
 // blocksAllTraffic reports whether a network fault lets no packets through.
@@ -34,23 +34,23 @@ func blocksAllTraffic(f *scenario.Fault) bool {
 func (l *linkFault) apply(f *scenario.Fault, sign int) {
 	switch {
 	case blocksAllTraffic(f):
-		l.blockCount += int32(sign)
+		l.blockingFaultCount += int32(sign)
 	case f.Kind == scenario.NetworkDelay:
 		l.delay += time.Duration(sign) * f.Delay
 		l.jitter += time.Duration(sign) * f.Jitter
 	default:
 		// Packet losses are independent, so the delivery rates multiply.
-		deliveryRate := (1 - l.loss) * math.Pow(1-f.Loss, float64(sign))
-		l.loss = min(1, max(0, 1-deliveryRate))
-		if sign < 0 && l.loss < 1e-12 {
-			l.loss = 0
+		deliveryRate := (1 - l.packetLossProbability) * math.Pow(1-f.Loss, float64(sign))
+		l.packetLossProbability = min(1, max(0, 1-deliveryRate))
+		if sign < 0 && l.packetLossProbability < 1e-12 {
+			l.packetLossProbability = 0
 		}
 	}
 }
 
 // canReach reports whether no fault blocks the link between two nodes.
 func (n *network) canReach(a, b nodeID) bool {
-	return n.linkFaultCount == 0 || n.links[n.linkIndex(a, b)].blockCount == 0
+	return n.linkFaultCount == 0 || n.linkFaults[n.linkIndex(a, b)].blockingFaultCount == 0
 }
 
 // canProducersReach reports whether at least one producer of a topic can reach broker b. For a
@@ -79,24 +79,24 @@ func (n *network) canProducersReach(topic int, b nodeID) bool {
 // drawLinkDelay draws the time that a faulty link adds to one message: its delay, plus the
 // retransmissions of lost packets, each of which is lost again with the same probability.
 func (n *network) drawLinkDelay(f *linkFault, stream int32) time.Duration {
-	s := &n.netStreams[stream]
+	s := &n.latencyRNGs[stream]
 	d := f.delay
 	if f.jitter > 0 {
 		d += s.UniformDuration(-f.jitter, f.jitter)
 	}
 	retransmitDelay := time.Duration(0)
-	for f.loss > 0 && retransmitDelay < time.Minute && s.Float64() < f.loss {
+	for f.packetLossProbability > 0 && retransmitDelay < time.Minute && s.Float64() < f.packetLossProbability {
 		retransmitDelay = max(tcpMinRTO, 2*retransmitDelay)
 	}
 	return max(d+retransmitDelay, 0)
 }
 
-// drawRoundTripPenalty draws the time that delay and packet loss add to a request and its response,
+// drawRoundTripFaultDelay draws the time that delay and packet loss add to a request and its response,
 // for exchanges that are not simulated as messages.
-func (n *network) drawRoundTripPenalty(a, b nodeID, stream int32) time.Duration {
+func (n *network) drawRoundTripFaultDelay(a, b nodeID, stream int32) time.Duration {
 	if n.linkFaultCount == 0 {
 		return 0
 	}
-	f := &n.links[n.linkIndex(a, b)]
+	f := &n.linkFaults[n.linkIndex(a, b)]
 	return n.drawLinkDelay(f, stream) + n.drawLinkDelay(f, stream)
 }

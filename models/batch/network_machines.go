@@ -23,8 +23,8 @@ import (
 // rest runs in the background and does not delay the request: the kernel's protocol processing,
 // write-back, and garbage collection if the profile does not model GC pauses.
 const (
-	readCostDivisor    = 4 // reading takes 1/4 of the fixed cost
-	respondCostDivisor = 4 // responding takes 1/4 of the fixed cost
+	requestReadCPUDivisor  = 4 // reading a request takes 1/4 of the fixed CPU time per request
+	responseSendCPUDivisor = 4 // sending a response takes 1/4 of the fixed CPU time per request
 )
 
 // smallMessageBytes is the payload of one network packet. Messages up to this size cause no
@@ -33,32 +33,33 @@ const smallMessageBytes = 1448
 
 // machines models the CPU, network and disk of the brokers' hosts as requests use them.
 type machines struct {
-	host             host.Machines
-	heaps            []jvmHeap
-	diskReads        []diskReadHistory // indexed by broker
-	runQueues        []runQueue        // indexed by host.Machines.CPUGroupID
-	applyStreams     []rng.Stream      // per broker: random stream for metadata apply times
-	fsyncStreams     []rng.Stream
-	lifecycleStreams []rng.Stream // per broker: random stream for startup and shutdown times
+	host              host.Machines
+	heaps             []jvmHeap
+	diskReads         []diskReadHistory // indexed by broker
+	runQueues         []runQueue        // indexed by host.Machines.SharedCPUID
+	metadataApplyRNGs []rng.Stream      // per broker: random stream for metadata apply times
+	fsyncRNGs         []rng.Stream
+	lifecycleRNGs     []rng.Stream // per broker: random stream for startup and shutdown times
 }
 
-// NetworkIn receives bytes on the NIC of broker b and returns when the last byte has arrived.
-func (m *machines) NetworkIn(b int, now sim.Time, bytes int64) sim.Time {
+// ReceiveOnNIC receives bytes on the NIC of broker b and returns when the last byte has arrived.
+func (m *machines) ReceiveOnNIC(b int, now sim.Time, bytes int64) sim.Time {
 	return m.host.Receive(now, b, unit.Bytes(bytes))
 }
 
-// NetworkOut sends bytes on the NIC of broker b and returns when the last byte has left.
-func (m *machines) NetworkOut(b int, at sim.Time, bytes int64) sim.Time {
+// SendOnNIC sends bytes on the NIC of broker b and returns when the last byte has left.
+func (m *machines) SendOnNIC(b int, at sim.Time, bytes int64) sim.Time {
 	return m.host.Send(at, b, unit.Bytes(bytes))
 }
 
-// splitCPUCost splits the CPU time of a message on broker b into the fixed cost, the per-byte cost
-// on the request's own threads, and the per-byte cost in the background.
-func (m *machines) splitCPUCost(b int, bytes int64) (fixed, inline, background time.Duration) {
-	fixed = m.host.RequestCost(b, 0)
-	inline = m.host.RequestCost(b, unit.Bytes(bytes)) - fixed
+// splitRequestCPUTime splits the CPU time of a message on broker b into three parts. fixed is
+// independent of the message size. inline is the per-byte time on the threads that handle the
+// request. background is the per-byte time that does not delay the request.
+func (m *machines) splitRequestCPUTime(b int, bytes int64) (fixed, inline, background time.Duration) {
+	fixed = m.host.RequestCPUTime(b, 0)
+	inline = m.host.RequestCPUTime(b, unit.Bytes(bytes)) - fixed
 	if bytes > smallMessageBytes {
-		background = inline - inline/host.ThreadTimeDivisor
+		background = inline - inline/host.RequestThreadCPUDivisor
 		inline -= background
 	}
 	return fixed, inline, background
@@ -67,11 +68,11 @@ func (m *machines) splitCPUCost(b int, bytes int64) (fixed, inline, background t
 // ReadRequest runs a network thread's work of reading a request and returns its completion time. If
 // the thread was idle, its wake-up delay is added.
 func (m *machines) ReadRequest(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
-	fixed, inline, background := m.splitCPUCost(b, bytes)
-	work := fixed/readCostDivisor + inline/2
-	start, end := m.host.ServeNetwork(at, b, work)
+	fixed, inline, background := m.splitRequestCPUTime(b, bytes)
+	work := fixed/requestReadCPUDivisor + inline/2
+	start, end := m.host.RunOnNetworkThread(at, b, work)
 	if background > 0 {
-		m.host.ServeBackground(at, b, background)
+		m.host.RunOnBackgroundThread(at, b, background)
 	}
 	m.chargeCPU(b, end, work+background)
 	return addWakeUpDelay(at, start, end, wake)
@@ -79,9 +80,9 @@ func (m *machines) ReadRequest(b int, at sim.Time, bytes int64, wake time.Durati
 
 // HandleRequest runs an I/O thread's work on a request and returns its completion time.
 func (m *machines) HandleRequest(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
-	fixed, inline, _ := m.splitCPUCost(b, bytes)
-	work := fixed - fixed/readCostDivisor - fixed/respondCostDivisor + inline - inline/2
-	start, end := m.host.ServeIO(at, b, work)
+	fixed, inline, _ := m.splitRequestCPUTime(b, bytes)
+	work := fixed - fixed/requestReadCPUDivisor - fixed/responseSendCPUDivisor + inline - inline/2
+	start, end := m.host.RunOnIOThread(at, b, work)
 	m.chargeCPU(b, end, work)
 	return addWakeUpDelay(at, start, end, wake)
 }
@@ -89,10 +90,10 @@ func (m *machines) HandleRequest(b int, at sim.Time, bytes int64, wake time.Dura
 // HandleResponse runs the work of a dedicated broker thread, such as a replica fetcher, on a
 // received response and returns its completion time.
 func (m *machines) HandleResponse(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
-	fixed, inline, background := m.splitCPUCost(b, bytes)
-	start, end := m.host.ServeBackground(at, b, fixed+inline)
+	fixed, inline, background := m.splitRequestCPUTime(b, bytes)
+	start, end := m.host.RunOnBackgroundThread(at, b, fixed+inline)
 	if background > 0 {
-		m.host.ServeBackground(at, b, background)
+		m.host.RunOnBackgroundThread(at, b, background)
 	}
 	m.chargeCPU(b, end, fixed+inline+background)
 	return addWakeUpDelay(at, start, end, wake)
@@ -101,12 +102,12 @@ func (m *machines) HandleResponse(b int, at sim.Time, bytes int64, wake time.Dur
 // SendResponse runs a network thread's work of sending a response and returns when the response
 // leaves the process.
 func (m *machines) SendResponse(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
-	fixed, inline, background := m.splitCPUCost(b, bytes)
-	start, end := m.host.ServeNetwork(at, b, fixed/respondCostDivisor+inline)
+	fixed, inline, background := m.splitRequestCPUTime(b, bytes)
+	start, end := m.host.RunOnNetworkThread(at, b, fixed/responseSendCPUDivisor+inline)
 	if background > 0 {
-		m.host.ServeBackground(start, b, background)
+		m.host.RunOnBackgroundThread(start, b, background)
 	}
-	m.chargeCPU(b, end, fixed/respondCostDivisor+inline+background)
+	m.chargeCPU(b, end, fixed/responseSendCPUDivisor+inline+background)
 	return addWakeUpDelay(at, start, end, wake)
 }
 
@@ -114,25 +115,26 @@ func (m *machines) SendResponse(b int, at sim.Time, bytes int64, wake time.Durat
 // requests, as background work. in and out are the bytes of one request and its response.
 func (n *network) addRepeatedRequestLoad(now sim.Time, b int, count, in, out float64) {
 	m, broker := &n.machines, &n.brokers[b]
-	work := time.Duration(count * float64(m.host.RequestCost(b, unit.Bytes(in+out))))
-	_, end := m.host.ServeBackground(now, b, work)
+	work := time.Duration(count * float64(m.host.RequestCPUTime(b, unit.Bytes(in+out))))
+	_, end := m.host.RunOnBackgroundThread(now, b, work)
 	m.chargeCPU(b, end, work)
 	received, sent := int64(count*in), int64(count*out)
-	m.NetworkIn(b, now, received)
-	m.NetworkOut(b, now, sent)
+	m.ReceiveOnNIC(b, now, received)
+	m.SendOnNIC(b, now, sent)
 	broker.bytesIn, broker.bytesOut = broker.bytesIn+received, broker.bytesOut+sent
 }
 
-// chargeCPU accounts for work by broker b that finishes at end, both in its share of the cores and
-// toward garbage collection.
+// chargeCPU accounts for CPU work of broker b that finishes at time end. The work counts toward the
+// broker's usage in the fair scheduler and toward its next garbage collection.
 func (m *machines) chargeCPU(b int, end sim.Time, work time.Duration) {
-	m.chargeCPUShare(b, nodeID(b), work)
-	m.chargeGC(b, end, work)
+	m.chargeFairScheduler(b, nodeID(b), work)
+	m.chargeCPUTowardGC(b, end, work)
 }
 
-// addWakeUpDelay returns the completion time of work that was submitted at at and ran from start to
-// end. A thread that was idle has to wake up first, whereas a busy thread takes the work from its
-// queue without delay.
+// addWakeUpDelay returns the completion time of CPU work, given the times at which the work was
+// submitted, started and ended. If the work started immediately, its thread was idle and had to
+// wake up, so the wake-up delay is added. A busy thread takes the work from its queue without that
+// delay.
 func addWakeUpDelay(at, start, end sim.Time, wake time.Duration) sim.Time {
 	if start == at {
 		return end.Add(wake)
@@ -140,14 +142,14 @@ func addWakeUpDelay(at, start, end sim.Time, wake time.Duration) sim.Time {
 	return end
 }
 
-// Append writes bytes to the page cache of broker b and returns when the write completes.
-func (m *machines) Append(b int, at sim.Time, bytes int64) sim.Time {
+// AppendToPageCache writes bytes to the page cache of broker b and returns when the write completes.
+func (m *machines) AppendToPageCache(b int, at sim.Time, bytes int64) sim.Time {
 	return m.host.Append(at, b, unit.Bytes(bytes))
 }
 
-// IsCached reports whether the data that broker b appended at a byte position is still in its page
+// IsInPageCache reports whether the data that broker b appended at a byte position is still in its page
 // cache.
-func (m *machines) IsCached(b int, position int64) bool {
+func (m *machines) IsInPageCache(b int, position int64) bool {
 	evictedBytes := m.diskReads[b].bytesReadSince(position)
 	return m.host.IsCached(b, unit.Bytes(position)) && (evictedBytes == 0 || int64(m.host.BytesAppended(b))-position+evictedBytes <= m.PageCacheSize(b))
 }
@@ -164,35 +166,37 @@ func (m *machines) ReadFromDisk(b int, at sim.Time, bytes int64) sim.Time {
 
 // Fsync syncs the given bytes of one log to disk and returns when the sync completes.
 func (m *machines) Fsync(b int, at sim.Time, bytes int64) sim.Time {
-	return m.host.Fsync(at, b, unit.Bytes(bytes), m.fsyncStreams[b].Norm())
+	return m.host.Fsync(at, b, unit.Bytes(bytes), m.fsyncRNGs[b].Norm())
 }
 
-// SyncAll syncs all logs of broker b to disk and returns when the sync completes.
-func (m *machines) SyncAll(b int, at sim.Time) sim.Time {
-	return m.host.SyncAll(at, b, m.fsyncStreams[b].Norm())
+// FsyncAllLogs syncs all logs of broker b to disk and returns when the sync completes.
+func (m *machines) FsyncAllLogs(b int, at sim.Time) sim.Time {
+	return m.host.SyncAll(at, b, m.fsyncRNGs[b].Norm())
 }
 
-// A client spends half of its CPU time per request on sending and half on handling the response.
-// Each half is split again into work that delays the request and background work: the runtime,
-// other goroutines or threads, and bookkeeping. The second split is an estimate. With half of the
-// work in the background, 27 of 366 figures from six healthy runs of real Kafka are more than 25 %
-// off, compared with 33 for three quarters and 46 for none.
+// These divisors split a client's CPU time per request. Half is spent on sending the request and
+// half on handling the response. Each half is split again into work that delays the request and
+// background work (the runtime, other goroutines or threads, and bookkeeping).
+//
+// The background fraction is an estimate, checked against 366 measurements from six fault-free runs
+// of real Kafka. With a fraction of one half, 27 predictions are more than 25 % off. With three
+// quarters 33 are, and with no background work 46 are.
 const (
-	clientDirectionDivisor = 2
-	clientInlineDivisor    = 2
+	clientCPUPerDirectionDivisor = 2
+	clientForegroundCPUDivisor   = 2
 )
 
 // RunClientWork runs the work of sending a request or handling a response for a client colocated
 // with broker b, and returns its completion time. roundTripCPU is the CPU time of both directions
 // together.
 func (m *machines) RunClientWork(b int, client nodeID, at sim.Time, roundTripCPU time.Duration) sim.Time {
-	work := roundTripCPU / clientDirectionDivisor
+	work := roundTripCPU / clientCPUPerDirectionDivisor
 	if work == 0 {
 		return at
 	}
-	m.chargeCPUShare(b, client, work)
-	_, end := m.host.ServeClient(at, b, work/clientInlineDivisor)
-	m.host.ServeClient(at, b, work-work/clientInlineDivisor)
+	m.chargeFairScheduler(b, client, work)
+	_, end := m.host.RunColocatedClientWork(at, b, work/clientForegroundCPUDivisor)
+	m.host.RunColocatedClientWork(at, b, work-work/clientForegroundCPUDivisor)
 	return end
 }
 
@@ -200,7 +204,7 @@ func (m *machines) RunClientWork(b int, client nodeID, at sim.Time, roundTripCPU
 // received.
 func (m *machines) drawMetadataApplyTime(b int) time.Duration {
 	latency := m.host.Hardware(b).MetadataApply
-	return m.applyStreams[b].LognormalDuration(latency.Median, latency.P99)
+	return m.metadataApplyRNGs[b].LognormalDuration(latency.Median, latency.P99)
 }
 
 // resourceNames returns the resource labels of the broker.utilization metric.
@@ -208,19 +212,19 @@ func resourceNames() []string { return []string{"cpu", "network", "disk"} }
 
 // resourceIndexes maps each host resource to its index in resourceNames.
 func resourceIndexes() []int {
-	return []int{host.CPU: 0, host.NetworkIn: 1, host.NetworkOut: 1, host.DiskTime: 2}
+	return []int{host.CPU: 0, host.NetworkIn: 1, host.NetworkOut: 1, host.DiskBusyTime: 2}
 }
 
-// loseMachine powers off the machine of broker b and returns the byte position up to which its
+// powerOffMachine powers off the machine of broker b and returns the byte position up to which its
 // appended data survives.
-func (m *machines) loseMachine(b int, now sim.Time) int64 { return int64(m.host.LosePower(now, b)) }
+func (m *machines) powerOffMachine(b int, now sim.Time) int64 { return int64(m.host.LosePower(now, b)) }
 
 // validateCPUCapacity returns an error if a machine's cores are fully used even without load.
 func validateCPUCapacity(spec *scenario.Spec, brokers []scenario.Broker) error {
 	for b := range brokers {
 		h := brokers[b].Hardware
 		_, sharers, _ := scenario.BrokersWithSameHardware(brokers, b)
-		if taken := h.BackgroundCPU(sharers); taken >= float64(h.Cores) {
+		if taken := h.BackgroundCPUCores(sharers); taken >= float64(h.Cores) {
 			return fmt.Errorf("scenario %s: %.3g processors are always in use under broker %d (cpu_idle of every broker there, and cpu_other), and its machine has %d (cores); "+
 				"give it more, or fewer brokers", spec.Name, taken, brokers[b].ID, h.Cores)
 		}
@@ -231,15 +235,15 @@ func validateCPUCapacity(spec *scenario.Spec, brokers []scenario.Broker) error {
 // newMachines creates the brokers' hosts for one replication.
 func newMachines(brokers []scenario.Broker, config *scenario.BrokerConfig, nodes int, seed uint64) machines {
 	m := machines{host: host.NewMachines(brokers), diskReads: make([]diskReadHistory, len(brokers))}
-	m.host.SetThreads(config.NetworkThreads, config.IOThreads)
+	m.host.SetThreadCounts(config.NetworkThreads, config.IOThreads)
 	for b := range brokers {
 		phase := rng.New(seed, entityName("broker", b+1), "flusher")
 		m.host.SetFlusherPhase(b, phase.UniformDuration(0, 5*time.Second))
-		m.applyStreams = append(m.applyStreams, rng.New(seed, entityName("broker", b+1), "metadata apply"))
-		m.fsyncStreams = append(m.fsyncStreams, rng.New(seed, entityName("broker", b+1), "fsync"))
-		m.lifecycleStreams = append(m.lifecycleStreams, rng.New(seed, entityName("broker", b+1), "life"))
+		m.metadataApplyRNGs = append(m.metadataApplyRNGs, rng.New(seed, entityName("broker", b+1), "metadata apply"))
+		m.fsyncRNGs = append(m.fsyncRNGs, rng.New(seed, entityName("broker", b+1), "fsync"))
+		m.lifecycleRNGs = append(m.lifecycleRNGs, rng.New(seed, entityName("broker", b+1), "life"))
 		m.runQueues = append(m.runQueues, runQueue{})
-		if brokers[b].Hardware.CPUShared && m.host.CPUGroupID(b) == b {
+		if brokers[b].Hardware.CPUShared && m.host.SharedCPUID(b) == b {
 			m.runQueues[b] = newRunQueue(nodes, rng.New(seed, entityName("broker", b+1), "turns"))
 		}
 		m.heaps = append(m.heaps, newJVMHeap(brokers[b].Hardware, rng.New(seed, entityName("broker", b+1), "garbage")))

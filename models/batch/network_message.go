@@ -28,82 +28,82 @@ const (
 	msgMetadataReply
 	msgConnect
 	msgConnected
-	msgGroup // JoinGroup, SyncGroup, Heartbeat, LeaveGroup or FindCoordinator
+	msgGroupRequest // JoinGroup, SyncGroup, Heartbeat, LeaveGroup or FindCoordinator
 	msgGroupReply
-	msgCommit
-	msgCommitReply
-	msgOffsets // OffsetFetch and ListOffsets
-	msgOffsetsReply
+	msgOffsetCommit
+	msgOffsetCommitReply
+	msgOffsetFetch // OffsetFetch and ListOffsets
+	msgOffsetFetchReply
 	msgValidateOffset // OffsetForLeaderEpoch
 	msgValidateOffsetReply
-	msgGroupRecord // a coordinator's group metadata record that is waiting to be committed
-	msgControl     // BrokerRegistration, BrokerHeartbeat or AlterPartition
-	msgControlReply
+	msgGroupMetadataWrite // a coordinator's group metadata record that is waiting to be committed
+	msgControllerRequest  // BrokerRegistration, BrokerHeartbeat or AlterPartition
+	msgControllerReply
 	msgLeaderChange // internal to a broker: applying one partition's leadership change
 )
 
 // A message is a request or response in flight. Its kind determines which fields are used.
 type message struct {
-	kind            messageKind
-	subtype         uint8 // request type within msgGroup or msgControl
-	errorCode       uint8 // its meaning depends on the message kind
-	acks            uint8
-	blocked         bool // waiting for a network partition to heal
-	grantedCPU      bool // the message has just left the run queue and may use a core
-	addedToTxn      bool // the coordinator has added the request's partitions to the transaction
-	from            nodeID
-	to              nodeID
-	fromIncarnation incarnation // incarnation of the sending process
-	toIncarnation   incarnation // incarnation of the receiver when the connection was made
-	conn            connID      // connection that orders the message, or -1; see attachToConnection
-	stream          int32       // index of the random stream in network.netStreams
-	bytes           int64
-	requestNumber   int64 // matches a response to its request
+	kind                  messageKind
+	subtype               uint8 // request type within msgGroupRequest or msgControllerRequest
+	errorCode             uint8 // its meaning depends on the message kind
+	acks                  uint8
+	blockedByNetworkFault bool // waiting for a network partition to heal
+	grantedCPU            bool // the message has just left the run queue and may use a core
+	addedToTxn            bool // the coordinator has added the request's partitions to the transaction
+	from                  nodeID
+	to                    nodeID
+	fromIncarnation       incarnation // incarnation of the sending process
+	toIncarnation         incarnation // incarnation of the receiver when the connection was made
+	conn                  connID      // connection that orders the message, or -1; see attachToConnection
+	rngIndex              int32       // index into network.latencyRNGs of the random stream for this message's delays
+	bytes                 int64
+	requestNumber         int64 // matches a response to its request
 
-	fetcher        fetcherID         // fetcher that sent a replica fetch
-	call           groupCallID       // payload of a group request or offset commit
-	group          int32             // group that a msgGroupRecord belongs to
-	groupVersion   int32             // version of the group metadata in a msgGroupRecord
-	coordinator    nodeID            // result of FindCoordinator, or -1
-	brokerEpoch    kafka.BrokerEpoch // epoch of the broker that sends a control request
-	metadataOffset int64             // metadata offset reported in a broker heartbeat
-	heartbeatFlags uint8             // flags of a broker heartbeat or its response
+	fetcher              fetcherID         // fetcher that sent a replica fetch
+	groupPayloadID       groupCallID       // payload of a group request or offset commit
+	group                int32             // group that a msgGroupMetadataWrite belongs to
+	groupMetadataVersion int32             // version of the group metadata in a msgGroupMetadataWrite
+	coordinator          nodeID            // result of FindCoordinator, or -1
+	brokerEpoch          kafka.BrokerEpoch // epoch of the broker that sends a control request
+	metadataOffset       int64             // metadata offset reported in a broker heartbeat
+	heartbeatFlags       uint8             // flags of a broker heartbeat or its response
 
-	sentAt         sim.Time
-	leftMachineAt  sim.Time
-	deadline       sim.Time
-	timeout        time.Duration // broker-side timeout of a produce request
-	throttleTime   time.Duration // how long the client must pause after this response
-	appendedAt     sim.Time      // when the leader finished appending, including any required flush
-	ticket         int64         // identifies the request in the purgatory; 0 if it is not delayed
-	pendingParts   int32         // partitions of a produce request that are not committed yet
-	connectTimeout time.Duration // timeout per connection attempt; 0 if the sender is already connected
-	next           msgID         // next message in the same queue or free list
-	parts          []partitionData
-	entries        []logEntry
-	topicMetadata  [][]producer.PartitionMetadata // metadata response, per requested topic; shared and read-only
+	sentAt                sim.Time
+	leftMachineAt         sim.Time
+	deadline              sim.Time
+	timeout               time.Duration // broker-side timeout of a produce request
+	throttleTime          time.Duration // how long the client must pause after this response
+	appendedAt            sim.Time      // when the leader finished appending, including any required flush
+	purgatoryID           int64         // identifies the request in the purgatory; 0 if it is not delayed
+	pendingPartitionCount int32         // partitions of a produce request that are not committed yet
+	connectTimeout        time.Duration // timeout per connection attempt; 0 if the sender is already connected
+	next                  msgID         // next message in the same queue or free list
+	partitions            []partitionData
+	logEntries            []logEntry
+	topicMetadata         [][]producer.PartitionMetadata // metadata response, per requested topic; shared and read-only
 }
 
 // A partitionData is the section of a request or response that concerns one partition.
 type partitionData struct {
-	partition            kafka.PartitionID
-	replica              replicaID        // follower replica, in a replica fetch
-	groupPartition       groupPartitionID // index into the group's list of partitions
-	errorCode            uint8
-	batch                batchID
-	from                 kafka.Offset
-	to                   kafka.Offset
-	hw                   kafka.Offset
-	logStart             kafka.Offset // the leader's log start offset
-	position             int64
-	leaderEpoch          kafka.LeaderEpoch
-	lastEpoch            kafka.LeaderEpoch
-	leader               kafka.BrokerID
-	firstEntry, endEntry int32 // half-open range of message.entries
-	clientBatchID        int32 // ID of the batch in the producer's state machine
-	sequence             int32
-	pid                  int64
-	producerEpoch        int16
+	partition                      kafka.PartitionID
+	replica                        replicaID        // follower replica, in a replica fetch
+	groupPartition                 groupPartitionID // index into the group's list of partitions
+	errorCode                      uint8
+	batch                          batchID
+	fromOffset                     kafka.Offset
+	toOffset                       kafka.Offset
+	highWatermark                  kafka.Offset
+	logStart                       kafka.Offset // the leader's log start offset
+	logPosition                    int64
+	leaderEpoch                    kafka.LeaderEpoch
+	lastFetchedEpoch               kafka.LeaderEpoch
+	leader                         kafka.BrokerID
+	firstEntryIndex, endEntryIndex int32 // the partition's batches are message.logEntries[firstEntryIndex:endEntryIndex]
+	clientBatchID                  int32 // ID of the batch in the producer's state machine
+	sequence                       int32
+	kafkaProducerID                int64
+	producerEpoch                  int16
 }
 
 // newMessage takes a message from the free list and resets it, keeping the capacity of its slices.
@@ -116,10 +116,10 @@ func (n *network) newMessage(kind messageKind, from, to nodeID) msgID {
 		n.freeListHead = n.messages[id].next
 	}
 	m := &n.messages[id]
-	parts, entries, views := m.parts[:0], m.entries[:0], m.topicMetadata[:0]
+	parts, entries, topicMetadata := m.partitions[:0], m.logEntries[:0], m.topicMetadata[:0]
 	*m = message{
-		kind: kind, from: from, to: to, conn: -1, next: noMessage, parts: parts, entries: entries, topicMetadata: views,
-		fromIncarnation: n.incarnationOf(from), toIncarnation: n.incarnationOf(to), stream: int32(from),
+		kind: kind, from: from, to: to, conn: -1, next: noMessage, partitions: parts, logEntries: entries, topicMetadata: topicMetadata,
+		fromIncarnation: n.incarnationOf(from), toIncarnation: n.incarnationOf(to), rngIndex: int32(from),
 	}
 	return id
 }

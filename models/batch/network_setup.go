@@ -7,7 +7,7 @@ func (n *network) resetNetwork() {
 	p := n.topology
 	n.processes = make([]process, p.nodeCount)
 	for i := range n.processes {
-		n.processes[i] = process{up: true, hostUp: true, voting: true, incarnation: 1, lastDeadIncarnation: -1}
+		n.processes[i] = process{up: true, hostUp: true, votesInQuorum: true, incarnation: 1, lastDeadIncarnation: -1}
 	}
 	for i := range p.members {
 		n.processes[p.firstMemberNode+i].up = false
@@ -35,26 +35,26 @@ func (n *network) resetNetwork() {
 		n.nodeRack[p.firstMemberNode+i] = rackID(p.members[i].rack)
 	}
 	n.connections = newConnectionPool(len(p.producers)+len(p.members), p.brokerCount)
-	n.resetStreams()
+	n.resetLatencyRNGs()
 }
 
-// resetStreams creates the network's random streams: one per node, followed by one per fetcher.
-func (n *network) resetStreams() {
+// resetLatencyRNGs creates the network's random streams: one per node, followed by one per fetcher.
+func (n *network) resetLatencyRNGs() {
 	p := n.topology
-	n.netStreams = n.netStreams[:0]
+	n.latencyRNGs = n.latencyRNGs[:0]
 	for i := range p.serverCount {
-		n.netStreams = append(n.netStreams, rng.New(n.seed, entityName("server", i+1), "network"))
+		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("server", i+1), "network"))
 	}
 	for i := range p.producers {
 		pr := &p.producers[i]
-		n.netStreams = append(n.netStreams, rng.New(n.seed, entityName("producer/"+p.spec.Producers[pr.specIndex].Name, pr.instance), "network"))
+		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("producer/"+p.spec.Producers[pr.specIndex].Name, pr.instance), "network"))
 	}
 	for i := range p.members {
 		m := &p.members[i]
-		n.netStreams = append(n.netStreams, rng.New(n.seed, entityName("member/"+p.spec.Groups[m.group].Name, m.indexInGroup), "network"))
+		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("member/"+p.spec.Groups[m.group].Name, m.indexInGroup), "network"))
 	}
-	n.firstFetcherStream = int32(len(n.netStreams))
+	n.firstFetcherRNGIndex = int32(len(n.latencyRNGs))
 	for i := range p.brokerCount * p.brokerCount * p.cluster.Config.ReplicaFetchers {
-		n.netStreams = append(n.netStreams, rng.New(n.seed, entityName("fetcher", i), "network"))
+		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("fetcher", i), "network"))
 	}
 }

@@ -22,7 +22,7 @@ func TestRequestsOnOneConnectionStayInOrder(t *testing.T) {
 	last := map[int32]int64{}
 	done, queued := 0, 0
 	o := s.runWithHooks(0, func(w *world, e *sim.Event) {
-		if e.Kind != evIOThread || w.net.messages[e.Arg].kind != msgProduce {
+		if e.Kind != evPassRequestToIOThread || w.net.messages[e.Arg].kind != msgProduce {
 			return
 		}
 		m := &w.net.messages[e.Arg]
@@ -37,7 +37,7 @@ func TestRequestsOnOneConnectionStayInOrder(t *testing.T) {
 	}, func(*world, *sim.Event) {})
 	// The test is meaningful only if some requests actually queue up.
 	assertBetween(t, "requests that had another one behind them", float64(queued)/float64(done), 0.01, 1)
-	assertBetween(t, "records in flight at the end", o.value("records.in_flight_at_end"), 0, 0)
+	assertBetween(t, "records in flight at the end", o.metricValue("records.in_flight_at_end"), 0, 0)
 }
 
 // TestTCPRetransmissionSchedule checks that data on a partitioned link is retransmitted 0.2, 0.4,

@@ -12,17 +12,17 @@ import (
 func (n *network) receive(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	if p := &n.processes[m.to]; p.paused {
-		p.deferredEvents = append(p.deferredEvents, sim.Event{Kind: evReceive, Entity: m.to, Arg: int64(id)})
+		p.deferredEvents = append(p.deferredEvents, sim.Event{Kind: evTakeRequestFromSocket, Entity: m.to, Arg: int64(id)})
 		return
 	}
 	if m.conn >= 0 {
 		if n.holdIfMuted(now, id) {
 			return
 		}
-		// The part that does not fit into the socket buffer arrives while the request is being
-		// read.
-		if wait := n.flowControlDelay(m, brokerSocketBuffer); wait > 0 {
-			n.engine.Schedule(now.Add(wait), evRead, m.to, int64(id))
+		// A large request does not fit into the socket buffer. Its remaining bytes arrive while the
+		// broker reads it.
+		if wait := n.flowControlDelay(m, brokerSocketBufferBytes); wait > 0 {
+			n.engine.Schedule(now.Add(wait), evNetworkThreadRead, m.to, int64(id))
 			return
 		}
 	}
@@ -33,51 +33,51 @@ func (n *network) receive(now sim.Time, id msgID) {
 // leave a core idle that other work could have used.
 
 // runNetworkThread hands a received message to the thread that reads it. A response is handled
-// entirely by the thread that sent the request, and evProcess follows. A request is read by a
-// network thread, and evIOThread follows.
+// entirely by the thread that sent the request, and evHandleMessage follows. A request is read by a
+// network thread, and evPassRequestToIOThread follows.
 func (n *network) runNetworkThread(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	b := int(m.to)
-	if n.deferIfGCPaused(now, b, id, evRead) {
+	if n.deferIfGCPaused(now, b, id, evNetworkThreadRead) {
 		return
 	}
-	if n.enqueueIfCPUBusy(now, b, id, evRead, m.to) {
+	if n.enqueueIfCPUBusy(now, b, id, evNetworkThreadRead, m.to) {
 		return
 	}
 	wake := n.drawWakeUpDelay(b, m)
-	if m.kind == msgReplicaFetchReply || m.kind == msgControlReply {
+	if m.kind == msgReplicaFetchReply || m.kind == msgControllerReply {
 		done := n.machines.HandleResponse(b, now, m.bytes, wake)
 		if m.kind == msgReplicaFetchReply {
-			done = done.Add(n.drawDelay(n.prepared.fetcherDelays[b], m.stream))
+			done = done.Add(n.drawDelay(n.prepared.fetcherDelays[b], m.rngIndex))
 		}
-		n.engine.Schedule(done, evProcess, m.to, int64(id))
+		n.engine.Schedule(done, evHandleMessage, m.to, int64(id))
 		return
 	}
-	n.engine.Schedule(n.machines.ReadRequest(b, now, m.bytes, wake), evIOThread, m.to, int64(id))
+	n.engine.Schedule(n.machines.ReadRequest(b, now, m.bytes, wake), evPassRequestToIOThread, m.to, int64(id))
 }
 
 // runIOThread hands a request that has been read to an I/O thread.
 func (n *network) runIOThread(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	b := int(m.to)
-	if n.deferIfGCPaused(now, b, id, evIOThread) {
+	if n.deferIfGCPaused(now, b, id, evPassRequestToIOThread) {
 		return
 	}
-	if n.enqueueIfCPUBusy(now, b, id, evIOThread, m.to) {
+	if n.enqueueIfCPUBusy(now, b, id, evPassRequestToIOThread, m.to) {
 		return
 	}
 	if m.kind == msgLeaderChange {
 		m.grantedCPU = false
-		n.engine.Schedule(n.machines.RunLeaderChange(b, now), evProcess, m.to, int64(id))
+		n.engine.Schedule(n.machines.RunLeaderChange(b, now), evHandleMessage, m.to, int64(id))
 		return
 	}
-	n.engine.Schedule(n.machines.HandleRequest(b, now, m.bytes, n.drawWakeUpDelay(b, m)), evProcess, m.to, int64(id))
+	n.engine.Schedule(n.machines.HandleRequest(b, now, m.bytes, n.drawWakeUpDelay(b, m)), evHandleMessage, m.to, int64(id))
 }
 
 // drawWakeUpDelay draws how long an idle thread of broker b takes to start on a message. The delay
 // is 0 if the message has waited in the run queue, because its thread is already awake.
 func (n *network) drawWakeUpDelay(b int, m *message) time.Duration {
-	wake := n.drawDelay(n.prepared.wakeupDelays[b], m.stream)
+	wake := n.drawDelay(n.prepared.wakeupDelays[b], m.rngIndex)
 	if m.grantedCPU {
 		m.grantedCPU = false
 		return 0
@@ -87,7 +87,7 @@ func (n *network) drawWakeUpDelay(b int, m *message) time.Duration {
 
 // drawDelay draws a delay from table, using the given random stream.
 func (n *network) drawDelay(table *latencyTable, stream int32) time.Duration {
-	return time.Duration(table[n.netStreams[stream].Uint64()>>(64-latencyBits)])
+	return time.Duration(table[n.latencyRNGs[stream].Uint64()>>(64-latencyTableIndexBits)])
 }
 
 // reply turns a request into its response and sends it no earlier than ready.
@@ -101,7 +101,7 @@ func (n *network) reply(id msgID, kind messageKind, bytes int64, ready sim.Time)
 	case int(m.from) >= n.topology.brokerCount || m.isControlPlane():
 		n.transmitResponse(id, ready)
 	case ready > n.engine.Now():
-		n.engine.Schedule(ready, evRespond, m.from, int64(id))
+		n.engine.Schedule(ready, evSendResponse, m.from, int64(id))
 	default:
 		n.sendResponse(ready, id)
 	}
@@ -111,22 +111,22 @@ func (n *network) reply(id msgID, kind messageKind, bytes int64, ready sim.Time)
 func (n *network) sendResponse(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	b := int(m.from)
-	if n.deferIfGCPaused(now, b, id, evRespond) {
+	if n.deferIfGCPaused(now, b, id, evSendResponse) {
 		return
 	}
-	if n.enqueueIfCPUBusy(now, b, id, evRespond, m.from) {
+	if n.enqueueIfCPUBusy(now, b, id, evSendResponse, m.from) {
 		return
 	}
 	n.transmitResponse(id, n.machines.SendResponse(b, now, m.bytes, n.drawWakeUpDelay(b, m)))
 }
 
-// transmitResponse sends a response out of its process at sent and unmutes its connection.
+// transmitResponse makes a response leave its process at the given time and unmutes its connection.
 func (n *network) transmitResponse(id msgID, sent sim.Time) {
 	m := &n.messages[id]
 	if m.kind == msgReplicaFetchReply {
 		s := &n.fetchers[m.fetcher]
 		s.lastAnsweredRequest, s.responseSentAt = int32(m.requestNumber), sent
-		s.requestAckDelay += (min(sent.Sub(s.lastFetchAt), tcpDelayedAck) - s.requestAckDelay) / tcpRTTSmoothing
+		s.requestAckDelay += (min(sent.Sub(s.lastFetchAt), tcpDelayedAck) - s.requestAckDelay) / tcpRTTSmoothingDivisor
 	}
 	if m.conn >= 0 {
 		n.afterResponseSent(m.conn, sent)

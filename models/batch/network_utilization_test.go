@@ -38,14 +38,14 @@ faults: [{at: 1 s, kind: consumer_pause, target: member 1 of readers, duration: 
 	}
 	short, long := run("10 s"), run("1 min")
 	for _, name := range []string{"broker.utilization", "broker.utilization.peak", "broker.utilization{resource=cpu}"} {
-		if a, b := short.value(name), long.value(name); a != b || a <= 0 {
+		if a, b := short.metricValue(name), long.metricValue(name); a != b || a <= 0 {
 			t.Errorf("%s = %g, and %g when readers come a minute after the load", name, a, b)
 		}
 	}
-	// Two of the 8 s carry twenty times the load of the other six, so the busiest second has
-	// 20·8/(2·20 + 6) = 3.5 times the mean. Poisson arrivals add about 2 % of noise at 2,000
-	// records.
-	mean, peak := short.value("broker.utilization{resource=network}"), short.value("broker.utilization.peak{resource=network}")
+	// During 2 of the 8 measured seconds, the load is twenty times as high as during the other 6.
+	// The busiest second therefore has 20·8/(2·20 + 6) = 3.5 times the mean load. Poisson arrivals
+	// add about 2 % of noise at 2,000 records.
+	mean, peak := short.metricValue("broker.utilization{resource=network}"), short.metricValue("broker.utilization.peak{resource=network}")
 	if ratio := peak / mean; ratio < 3.2 || ratio > 3.8 {
 		t.Errorf("the network is in use for %g of the time, and for %g of the busiest second", mean, peak)
 	}

@@ -16,13 +16,13 @@ import (
 // notConnected is the broker incarnation that marks a connection as closed.
 const notConnected incarnation = -1
 
-// onRecord generates an application's next record. For a synchronous producer, the event is ignored
+// onGenerateRecord generates an application's next record. For a synchronous producer, the event is ignored
 // if the process has died since it was scheduled.
-func (cl *clients) onRecord(now sim.Time, i producerID, restarts int64) {
+func (cl *clients) onGenerateRecord(now sim.Time, i producerID, generation int64) {
 	p := &cl.cluster.producers[i]
 	switch {
 	case cl.isSynchronous(i):
-		if p.down || p.generation != restarts {
+		if p.down || p.generation != generation {
 			return
 		}
 	case !cl.loadEnded:
@@ -32,7 +32,7 @@ func (cl *clients) onRecord(now sim.Time, i producerID, restarts int64) {
 		cl.produceRecord(now, i, producer.AnyPartition, 0)
 		return
 	}
-	cl.produceRecord(now, i, p.nextPartition(), p.sizes.Next(&p.sizeStream))
+	cl.produceRecord(now, i, p.nextPartition(), p.sizes.Next(&p.recordSizeRNG))
 }
 
 // nextPartition draws the next record's key and returns its partition, or AnyPartition for records
@@ -41,30 +41,30 @@ func (p *producerState) nextPartition() int32 {
 	if p.keys == nil {
 		return producer.AnyPartition
 	}
-	return workload.PartitionOfKey(p.keys.Next(&p.keyStream), p.knownPartitions)
+	return workload.PartitionOfKey(p.keys.Next(&p.keyRNG), p.knownPartitionCount)
 }
 
 // produceRecord creates a record and submits it to producer i.
 func (cl *clients) produceRecord(now sim.Time, i producerID, partition int32, size unit.Bytes) {
 	p := &cl.cluster.producers[i]
 	id := recordID(len(cl.cluster.records))
-	cl.cluster.records = append(cl.cluster.records, record{createdAt: now, next: -1})
-	cl.cluster.countGenerated(i)
-	cl.recordGenerated(now, i)
+	cl.cluster.records = append(cl.cluster.records, record{createdAt: now, nextInBatch: -1})
+	cl.cluster.countGeneratedRecord(i)
+	cl.logRecordGenerated(now, i)
 	if p.down {
-		cl.cluster.countDropped(i, id, producer.OutcomeCrashed)
+		cl.cluster.countDroppedRecord(i, id, producer.OutcomeCrashed)
 		return
 	}
 	cl.servers.storeRecordSize(id, size)
 	r := producer.Record{ID: int32(id), Partition: partition, Size: size}
-	if !p.config.Transactional || cl.admitToTxn(now, i, r) {
-		cl.passToClient(now, i, r)
+	if !p.config.Transactional || cl.tryAddRecordToTxn(now, i, r) {
+		cl.passRecordToClientLibrary(now, i, r)
 	}
 }
 
-// passToClient passes a record to the producer's client library for batching.
-func (cl *clients) passToClient(now sim.Time, i producerID, r producer.Record) {
-	placed, batch, previous, effects := cl.cluster.producers[i].stateMachine.Record(now, r, cl.effects[:0])
+// passRecordToClientLibrary passes a record to the producer's client library for batching.
+func (cl *clients) passRecordToClientLibrary(now sim.Time, i producerID, r producer.Record) {
+	placed, batch, previous, effects := cl.cluster.producers[i].stateMachine.SendRecord(now, r, cl.effects[:0])
 	if placed == producer.RecordAppended {
 		cl.linkRecordToBatch(now, i, batch, recordID(r.ID), recordID(previous))
 	}
@@ -86,7 +86,7 @@ func (cl *clients) scheduleNextRecord(i producerID) {
 // isSynchronous reports whether a producer instance waits for each record to succeed or fail before
 // it sends the next one.
 func (cl *clients) isSynchronous(i producerID) bool {
-	return cl.topology.spec.Producers[cl.topology.producers[i].specIndex].Arrivals == scenario.AfterAck
+	return cl.topology.spec.Producers[cl.topology.producers[i].specIndex].Arrivals == scenario.SendAfterAck
 }
 
 // resumeSynchronousProducer schedules a synchronous producer's next record. It does nothing for
@@ -101,10 +101,10 @@ func (cl *clients) resumeSynchronousProducer(i producerID) {
 func (cl *clients) linkRecordToBatch(now sim.Time, i producerID, local producer.BatchID, id recordID, previous recordID) {
 	g := cl.globalBatchID(i, local)
 	if previous != producer.NoRecord {
-		cl.cluster.records[previous].next = id
+		cl.cluster.records[previous].nextInBatch = id
 	}
 	cl.onRecordBuffered(now, id)
-	cl.cluster.trackUnacked(now, cl.cluster.batches[g].partition, 1)
+	cl.cluster.addUnackedRecords(now, cl.cluster.batches[g].partition, 1)
 }
 
 // applyProducerEffects carries out the effects returned by a producer's state machine.
@@ -117,17 +117,17 @@ func (cl *clients) applyProducerEffects(now sim.Time, i producerID, effects []pr
 			cl.sendProduce(now, i, e)
 		case producer.RequestMetadata:
 			cl.requestMetadata(now, cl.producerNode(i), e.Broker)
-		case producer.WakeAt:
-			cl.scheduleProducerWake(now, i, e.At)
+		case producer.ScheduleWakeUp:
+			cl.scheduleProducerWake(now, i, e.WakeAt)
 		case producer.SplitBatchCreated:
 			cl.onBatchSplit(now, i, e.Batch)
 		case producer.BatchDone:
 			cl.onBatchDone(now, i, e)
 		case producer.RecordAdmitted:
-			cl.linkRecordToBatch(now, i, e.Batch, recordID(e.Record), recordID(e.PreviousRecord))
+			cl.linkRecordToBatch(now, i, e.Batch, recordID(e.RecordID), recordID(e.PreviousRecordID))
 		case producer.RecordDropped:
-			cl.cluster.countDropped(i, recordID(e.Record), e.Outcome)
-			cl.notifyPublisher(now, recordID(e.Record), false)
+			cl.cluster.countDroppedRecord(i, recordID(e.RecordID), e.Outcome)
+			cl.notifyPublisher(now, recordID(e.RecordID), false)
 			cl.notifyForwardingConsumer(now, i, noBatch, e.Outcome)
 			if e.Outcome != producer.OutcomeCrashed {
 				cl.endTxnIfFlushed(now, i)
@@ -137,15 +137,15 @@ func (cl *clients) applyProducerEffects(now sim.Time, i producerID, effects []pr
 			cl.connect(now, cl.producerNode(i), nodeID(e.Broker)-1, e.Timeout)
 		case producer.DisconnectFrom:
 			cl.dropConnection(i, nodeID(e.Broker)-1)
-			cl.recordDisconnect(now, i, nodeID(e.Broker)-1, true)
+			cl.logProducerDisconnect(now, i, nodeID(e.Broker)-1, true)
 		}
 	}
 }
 
-// nearWakeThreshold divides a producer's wake-ups into near ones (linger, backoff) and far ones
-// (timeouts). Each class has one pending event at a time, so that near wake-ups do not fill the
-// queue with obsolete far ones.
-const nearWakeThreshold = 100 * time.Millisecond
+// shortTimerThreshold divides a producer's timers into short ones (linger, backoff) and long ones
+// (timeouts). Each of the two kinds has one pending event at a time, so that frequent short timers
+// do not fill the event queue with obsolete long ones.
+const shortTimerThreshold = 100 * time.Millisecond
 
 // goTimerResolution is the resolution of a Go timer in a process that is waiting for the network.
 // The runtime passes whole milliseconds to epoll and rounds shorter waits up to 1 ms
@@ -162,32 +162,32 @@ const goTimerResolution = time.Millisecond
 func (cl *clients) scheduleProducerWake(now sim.Time, i producerID, at sim.Time) {
 	p := &cl.cluster.producers[i]
 	p.wakeAt = max(now, at)
-	far := 0
-	if p.wakeAt.Sub(now) > nearWakeThreshold {
-		far = 1
+	timerSlot := 0
+	if p.wakeAt.Sub(now) > shortTimerThreshold {
+		timerSlot = 1
 	}
-	if p.wakeAt >= p.wakeEvents[far] {
+	if p.wakeAt >= p.pendingWakeTimes[timerSlot] {
 		return
 	}
 	due := p.wakeAt
 	if due > now && cl.topology.spec.Producers[cl.topology.producers[i].specIndex].Client == scenario.FranzGo {
-		due = due.Add(p.timerJitter.UniformDuration(0, goTimerResolution))
-		if due >= p.wakeEvents[far] {
+		due = due.Add(p.timerJitterRNG.UniformDuration(0, goTimerResolution))
+		if due >= p.pendingWakeTimes[timerSlot] {
 			return
 		}
 	}
-	p.wakeEvents[far] = due
-	cl.engine.Schedule(due, evProducerWake, sim.Entity(i), int64(far))
+	p.pendingWakeTimes[timerSlot] = due
+	cl.engine.Schedule(due, evProducerWake, sim.Entity(i), int64(timerSlot))
 }
 
 // onProducerWake wakes a producer's state machine, or reschedules the event if it fired before the
 // wake-up time.
-func (cl *clients) onProducerWake(now sim.Time, i producerID, far int64) {
+func (cl *clients) onProducerWake(now sim.Time, i producerID, timerSlot int64) {
 	p := &cl.cluster.producers[i]
-	if now != p.wakeEvents[far] {
+	if now != p.pendingWakeTimes[timerSlot] {
 		return
 	}
-	p.wakeEvents[far] = sim.Never
+	p.pendingWakeTimes[timerSlot] = sim.Never
 	switch {
 	case p.down:
 	case p.wakeAt <= now:
@@ -198,8 +198,9 @@ func (cl *clients) onProducerWake(now sim.Time, i producerID, far int64) {
 	}
 }
 
-// globalBatchID returns the world's ID for a producer-local batch. It creates the world's batch on
-// first use, and updates it from the producer's state on every call.
+// globalBatchID returns the simulation-wide ID of a batch, given its ID within the producer. It
+// creates the simulation's batch state on first use, and updates that state from the producer on
+// every call.
 func (cl *clients) globalBatchID(i producerID, local producer.BatchID) batchID {
 	p := &cl.cluster.producers[i]
 	for int(local) >= len(p.batchIDs) {
@@ -209,12 +210,12 @@ func (cl *clients) globalBatchID(i producerID, local producer.BatchID) batchID {
 	id := p.batchIDs[local]
 	if id == noBatch {
 		id = batchID(len(cl.cluster.batches))
-		cl.cluster.batches = append(cl.cluster.batches, batchState{producer: i, partition: p.firstPartition + kafka.PartitionID(b.Partition), commitIndex: -1, txnEpoch: p.txnProgress.epoch})
+		cl.cluster.batches = append(cl.cluster.batches, batchState{producer: i, partition: p.firstPartition + kafka.PartitionID(b.Partition), offsetCommitIndex: -1, txnEpoch: p.txnProgress.producerEpoch})
 		p.batchIDs[local] = id
 	}
 	g := &cl.cluster.batches[id]
-	g.firstRecord, g.lastRecord, g.recordCount, g.bytes = recordID(b.First), b.Last, b.Count, int32(b.Bytes)
-	g.sequence, g.producerEpoch, g.pid = b.Sequence, b.Epoch, b.ProducerID
+	g.firstRecord, g.lastRecord, g.recordCount, g.bytes = recordID(b.FirstRecordID), b.LastRecordID, b.RecordCount, int32(b.Bytes)
+	g.sequence, g.producerEpoch, g.kafkaProducerID = b.BaseSequence, b.ProducerEpoch, b.ProducerID
 	return id
 }
 
@@ -224,22 +225,22 @@ func (cl *clients) sendProduce(now sim.Time, i producerID, e *producer.Effect) {
 	node := cl.producerNode(i)
 	broker := nodeID(e.Broker) - 1
 	id := cl.net.newMessage(msgProduce, node, broker)
-	for local := e.Batch; local != producer.NoBatch; local = p.stateMachine.Batch(local).Next {
+	for local := e.Batch; local != producer.NoBatch; local = p.stateMachine.Batch(local).NextInRequest {
 		g := cl.globalBatchID(i, local)
 		b := &cl.cluster.batches[g]
-		q := partitionData{partition: b.partition, batch: g, clientBatchID: int32(local), sequence: -1, pid: -1}
+		q := partitionData{partition: b.partition, batch: g, clientBatchID: int32(local), sequence: -1, kafkaProducerID: -1}
 		if p.config.Idempotence {
-			q.sequence, q.pid, q.producerEpoch = b.sequence, b.pid, b.producerEpoch
+			q.sequence, q.kafkaProducerID, q.producerEpoch = b.sequence, b.kafkaProducerID, b.producerEpoch
 		}
-		cl.net.messages[id].parts = append(cl.net.messages[id].parts, q)
-		cl.recordBatchSent(now, i, broker, g)
+		cl.net.messages[id].partitions = append(cl.net.messages[id].partitions, q)
+		cl.logBatchSent(now, i, broker, g)
 	}
 	cl.net.attachToConnection(id, cl.net.connectionTo(node, broker))
 	m := &cl.net.messages[id]
 	m.acks = uint8(p.config.Acks)
 	m.requestNumber = int64(e.Request)
-	m.bytes = int64(e.Bytes)
-	m.toIncarnation = p.connectedIncarnation[broker]
+	m.bytes = int64(e.RequestBytes)
+	m.toIncarnation = p.connectedIncarnationByBroker[broker]
 	m.timeout = e.Timeout
 	cl.net.send(id, now)
 }
@@ -250,22 +251,22 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 	i := cl.producerOf(m.to)
 	p := &cl.cluster.producers[i]
 	broker := m.from
-	if p.down || p.connectedIncarnation[broker] != m.fromIncarnation {
+	if p.down || p.connectedIncarnationByBroker[broker] != m.fromIncarnation {
 		cl.net.freeMessage(id)
 		return
 	}
 	cl.results = cl.results[:0]
-	for k := range m.parts {
-		q := &m.parts[k]
-		r := producer.BatchResult{Error: producer.ProduceError(q.errorCode), Offset: q.from, Leader: kafka.NoBroker}
+	for k := range m.partitions {
+		q := &m.partitions[k]
+		r := producer.BatchResult{Error: producer.ProduceError(q.errorCode), Offset: q.fromOffset, CurrentLeader: kafka.NoBroker}
 		if r.Error == producer.ProduceNotLeader {
-			r.Leader, r.Epoch = q.leader, q.leaderEpoch
+			r.CurrentLeader, r.CurrentLeaderEpoch = q.leader, q.leaderEpoch
 		}
 		if b := &cl.cluster.batches[q.batch]; r.Error == producer.ProduceMessageTooLarge && b.recordCount > 1 && cl.topology.keepsRecordSizes {
-			r.Records = cl.servers.recordsOf(b)
+			r.RecordsToSplit = cl.servers.recordsOf(b)
 		}
 		cl.results = append(cl.results, r)
-		cl.recordProduceResponse(now, i, broker, q.batch, r.Error)
+		cl.logProduceResponse(now, i, broker, q.batch, r.Error)
 	}
 	if m.throttleTime > 0 {
 		p.stateMachine.OnThrottle(now, kafka.BrokerID(broker+1), m.throttleTime)
@@ -281,18 +282,18 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 	p := &cl.cluster.producers[i]
 	p.batchIDs[e.Batch] = noBatch
 	b := &cl.cluster.batches[g]
-	cl.recordBatchOutcome(now, g, e.Outcome)
+	cl.logBatchOutcome(now, g, e.Outcome)
 	switch e.Outcome {
 	case producer.OutcomeAcked:
 		b.outcome = batchAcked
-		cl.cluster.countAcked(now, i, g)
+		cl.cluster.countAckedBatch(now, i, g)
 	case producer.OutcomeCrashed:
 		b.outcome = batchProducerCrashed
 	case producer.OutcomeExpired, producer.OutcomeRetriesExhausted, producer.OutcomeFatal, producer.OutcomeBufferFull,
 		producer.OutcomeNoMetadata, producer.OutcomeTooLarge, producer.OutcomeSplit:
 		b.outcome = batchFailed
-		// One response can fail several batches, and the application may have recovered after the
-		// first.
+		// One response can fail several batches, and the application may already have started a new
+		// transaction after the first failure.
 		if e.Outcome != producer.OutcomeSplit && (cl.isFenced(i) || e.Error == producer.ProduceInvalidProducerEpoch && cl.servers.hasStaleTxnEpoch(b)) {
 			cl.onFenced(now, i, b)
 		}
@@ -312,7 +313,7 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 
 // notifyForwardingConsumer reports the outcome of a batch to the consumer that forwards through
 // producer i, if there is one.
-func (cl *clients) notifyForwardingConsumer(now sim.Time, i producerID, id batchID, outcome producer.Outcome) {
+func (cl *clients) notifyForwardingConsumer(now sim.Time, i producerID, id batchID, outcome producer.DeliveryOutcome) {
 	member := cl.topology.producers[i].member
 	switch {
 	case member < 0 || outcome == producer.OutcomeCrashed || outcome == producer.OutcomeSplit:
@@ -329,7 +330,7 @@ func (cl *clients) connect(now sim.Time, node, broker nodeID, timeout time.Durat
 	id := cl.net.newMessage(msgConnect, node, broker)
 	m := &cl.net.messages[id]
 	m.bytes = 80
-	m.stream = int32(node)
+	m.rngIndex = int32(node)
 	attempt := cl.nextConnectAttempt(node, broker)
 	m.requestNumber = attempt
 	m.connectTimeout = timeout
@@ -341,13 +342,13 @@ func (cl *clients) connect(now sim.Time, node, broker nodeID, timeout time.Durat
 // attempts stale.
 func (cl *clients) nextConnectAttempt(node, broker nodeID) int64 {
 	p := &cl.cluster.producers[cl.producerOf(node)]
-	p.connectAttempt[broker]++
-	return int64(p.connectAttempt[broker])
+	p.connectAttemptByBroker[broker]++
+	return int64(p.connectAttemptByBroker[broker])
 }
 
 // dropConnection closes the producer's side of its connection to a broker.
 func (cl *clients) dropConnection(i producerID, broker nodeID) {
-	cl.cluster.producers[i].connectedIncarnation[broker] = notConnected
+	cl.cluster.producers[i].connectedIncarnationByBroker[broker] = notConnected
 	cl.net.closeConnection(cl.producerNode(i), broker)
 }
 
@@ -360,10 +361,10 @@ func (cl *clients) onConnectTimeout(now sim.Time, node nodeID, arg int64) {
 func (cl *clients) onConnectFailed(now sim.Time, node, broker nodeID, attempt int64, reason producer.ConnectFailure) {
 	i := cl.producerOf(node)
 	p := &cl.cluster.producers[i]
-	if p.down || int64(p.connectAttempt[broker]) != attempt || p.connectedIncarnation[broker] != notConnected {
+	if p.down || int64(p.connectAttemptByBroker[broker]) != attempt || p.connectedIncarnationByBroker[broker] != notConnected {
 		return
 	}
-	p.connectAttempt[broker]++
+	p.connectAttemptByBroker[broker]++
 	cl.applyProducerEffects(now, i, p.stateMachine.OnConnectFailed(now, kafka.BrokerID(broker+1), reason, cl.effects[:0]))
 }
 
@@ -374,18 +375,18 @@ func (cl *clients) onConnected(now sim.Time, id msgID) {
 	cl.net.freeMessage(id)
 	i := cl.producerOf(node)
 	p := &cl.cluster.producers[i]
-	if p.down || int64(p.connectAttempt[broker]) != attempt {
+	if p.down || int64(p.connectAttemptByBroker[broker]) != attempt {
 		return
 	}
-	p.connectAttempt[broker]++
-	p.connectedIncarnation[broker] = inc
+	p.connectAttemptByBroker[broker]++
+	p.connectedIncarnationByBroker[broker] = inc
 	cl.applyProducerEffects(now, i, p.stateMachine.OnConnected(now, kafka.BrokerID(broker+1), cl.effects[:0]))
 }
 
-// onClientReset handles a broker closing its connection to a producer or consumer.
-func (cl *clients) onClientReset(now sim.Time, node, broker nodeID, inc incarnation) {
+// onClientConnReset handles a broker closing its connection to a producer or consumer.
+func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc incarnation) {
 	if cl.net.hasResponseWaitingForCPU(broker, node) {
-		cl.engine.Schedule(cl.net.machines.host.CPUAvailableAt(now, int(broker)), evClientReset, node, int64(broker)<<32|int64(inc))
+		cl.engine.Schedule(cl.net.machines.host.CPUAvailableAt(now, int(broker)), evClientConnectionReset, node, int64(broker)<<32|int64(inc))
 		return
 	}
 	if int(node) >= cl.topology.firstMemberNode {
@@ -394,53 +395,53 @@ func (cl *clients) onClientReset(now sim.Time, node, broker nodeID, inc incarnat
 	}
 	i := cl.producerOf(node)
 	p := &cl.cluster.producers[i]
-	if p.down || p.connectedIncarnation[broker] != inc {
+	if p.down || p.connectedIncarnationByBroker[broker] != inc {
 		return
 	}
 	last := cl.net.lastResponseArrival(cl.net.connectionTo(node, broker))
 	if last > now {
 		// An earlier response is still being received, so defer the reset.
-		cl.engine.Schedule(last, evClientReset, node, int64(broker)<<32|int64(inc))
+		cl.engine.Schedule(last, evClientConnectionReset, node, int64(broker)<<32|int64(inc))
 		return
 	}
-	if cl.missesDisconnect(i, broker) {
+	if cl.wouldMissDisconnect(i, broker) {
 		if due := last.Add(kgoConnIdleTimeout); due > now {
-			cl.engine.Schedule(due, evClientReset, node, int64(broker)<<32|int64(inc))
+			cl.engine.Schedule(due, evClientConnectionReset, node, int64(broker)<<32|int64(inc))
 			return
 		}
 	}
 	cl.dropConnection(i, broker)
-	cl.recordDisconnect(now, i, broker, false)
+	cl.logProducerDisconnect(now, i, broker, false)
 	cl.applyProducerEffects(now, i, p.stateMachine.OnDisconnected(now, kafka.BrokerID(broker+1), cl.effects[:0]))
 }
 
-// missesDisconnect reports whether a producer would fail to notice the broker closing their
+// wouldMissDisconnect reports whether a producer would fail to notice the broker closing their
 // connection. franz-go reads from a connection only while it waits for a response, or with acks=0.
 // Its next request then fails and backs off, unless the connection has been idle for 30 s or new
 // metadata omits the broker (pkg/kgo/broker.go, sink.go handleReqClientErr).
-func (cl *clients) missesDisconnect(i producerID, broker nodeID) bool {
+func (cl *clients) wouldMissDisconnect(i producerID, broker nodeID) bool {
 	p := &cl.cluster.producers[i]
 	return cl.topology.spec.Producers[cl.topology.producers[i].specIndex].Client == scenario.FranzGo && p.config.Acks != scenario.AcksNone &&
 		!p.stateMachine.HasRequestsInFlight(kafka.BrokerID(broker+1))
 }
 
 // closeUnlistedProducerConns closes a producer's idle connections to brokers that died unnoticed
-// and are missing from the metadata of broker from (client.go updateBrokers).
-func (cl *clients) closeUnlistedProducerConns(now sim.Time, i producerID, from nodeID) {
+// and are missing from the metadata sent by the broker responder (client.go updateBrokers).
+func (cl *clients) closeUnlistedProducerConns(now sim.Time, i producerID, responder nodeID) {
 	for b := range nodeID(cl.topology.brokerCount) {
 		p := &cl.cluster.producers[i]
-		if inc := p.connectedIncarnation[b]; inc != notConnected && !cl.listsBroker(from, b) && cl.net.processes[b].lastDeadIncarnation >= inc && cl.missesDisconnect(i, b) {
+		if inc := p.connectedIncarnationByBroker[b]; inc != notConnected && !cl.isBrokerInMetadata(responder, b) && cl.net.processes[b].lastDeadIncarnation >= inc && cl.wouldMissDisconnect(i, b) {
 			cl.dropConnection(i, b)
-			cl.recordDisconnect(now, i, b, false)
+			cl.logProducerDisconnect(now, i, b, false)
 			cl.applyProducerEffects(now, i, p.stateMachine.OnDisconnected(now, kafka.BrokerID(b+1), cl.effects[:0]))
 		}
 	}
 }
 
-// closeClient closes a client's connection from the broker's side.
-func (cl *clients) closeClient(now sim.Time, node nodeID, b int) {
+// closeClientConnection closes a client's connection from the broker's side.
+func (cl *clients) closeClientConnection(now sim.Time, node nodeID, b int) {
 	inc := cl.net.processes[b].incarnation
-	cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(nodeID(b), node, int32(node))), evClientReset, node, int64(b)<<32|int64(inc))
+	cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(nodeID(b), node, int32(node))), evClientConnectionReset, node, int64(b)<<32|int64(inc))
 	cl.net.dropQueuedRequests(now, &cl.net.connections.all[cl.net.connectionTo(node, nodeID(b))])
 }
 
@@ -451,14 +452,14 @@ func (cl *clients) crashProducer(now sim.Time, i producerID) {
 		return
 	}
 	node := cl.producerNode(i)
-	cl.recordProcessEvent(now, node, eventlog.Killed)
+	cl.logProcessEvent(now, node, eventlog.Killed)
 	cl.applyProducerEffects(now, i, p.stateMachine.Crash(now, cl.effects[:0]))
 	cl.discardTxnOnCrash(i)
 	p.down = true
 	cl.net.killProcess(now, node, false)
-	for b := range p.connectedIncarnation {
+	for b := range p.connectedIncarnationByBroker {
 		cl.dropConnection(i, nodeID(b))
-		p.connectAttempt[b]++
+		p.connectAttemptByBroker[b]++
 	}
 	cl.metadataRequestNumbers[node]++
 }
@@ -471,7 +472,7 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 	}
 	cl.initTransactions(now, i)
 	cl.net.startProcess(cl.producerNode(i))
-	cl.recordProcessEvent(now, cl.producerNode(i), eventlog.Started)
+	cl.logProcessEvent(now, cl.producerNode(i), eventlog.Started)
 	p.down = false
 	p.generation++
 	p.kgo.reset(cl.topology.brokerCount)
@@ -480,12 +481,13 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 	cl.resumeSynchronousProducer(i)
 }
 
-// drawMetadataAge returns a random extra age for a client's metadata at the start of the scenario.
-// Real clients start independently and long before. This matters when partitions are added, because
-// the records that a group misses depend on how much later it refreshes than the producers. In
-// other scenarios the extra age is 0, as it is in measured runs.
-func (cl *clients) drawMetadataAge(name string, grows bool, maxAge time.Duration) time.Duration {
-	if !grows || maxAge == scenario.Forever || maxAge <= 0 {
+// drawInitialMetadataAge returns a random extra age for a client's metadata at the start of the
+// scenario, because real clients start independently and long before. The age matters only when
+// partitions are added: the later a consumer group refreshes its metadata compared with the
+// producers, the more records it misses. In other scenarios the extra age is 0, as it is in runs
+// measured on real Kafka.
+func (cl *clients) drawInitialMetadataAge(name string, gainsPartitions bool, maxAge time.Duration) time.Duration {
+	if !gainsPartitions || maxAge == scenario.Forever || maxAge <= 0 {
 		return 0
 	}
 	stream := rng.New(cl.seed, name, "metadata age")
@@ -495,17 +497,17 @@ func (cl *clients) drawMetadataAge(name string, grows bool, maxAge time.Duration
 // onBatchSplit registers one part of a split batch as a separate batch.
 func (cl *clients) onBatchSplit(now sim.Time, i producerID, local producer.BatchID) {
 	b := &cl.cluster.batches[cl.globalBatchID(i, local)]
-	cl.cluster.records[b.lastRecord].next = -1
-	cl.cluster.trackUnacked(now, b.partition, int64(b.recordCount))
+	cl.cluster.records[b.lastRecord].nextInBatch = -1
+	cl.cluster.addUnackedRecords(now, b.partition, int64(b.recordCount))
 }
 
-// resetProducers creates the producer instances for a new replication.
+// resetProducers creates the producer instances for a new simulation run.
 func (cl *clients) resetProducers() {
 	p := cl.topology
 	cl.metadataRequestNumbers = make([]int64, p.nodeCount)
-	cl.nextBroker = make([]nodeID, p.nodeCount)
-	for i := range cl.nextBroker {
-		cl.nextBroker[i] = nodeID(i % p.brokerCount)
+	cl.nextBrokerByClient = make([]nodeID, p.nodeCount)
+	for i := range cl.nextBrokerByClient {
+		cl.nextBrokerByClient[i] = nodeID(i % p.brokerCount)
 	}
 	cl.cluster.producers = make([]producerState, len(p.producers))
 	for i := range p.producers {
@@ -516,23 +518,23 @@ func (cl *clients) resetProducers() {
 		s := &cl.cluster.producers[i]
 		*s = producerState{
 			config: &spec.Config, topic: spec.Topic, firstPartition: topic.firstPartition,
-			keys: cl.prepared.keys[spec.Keys], knownPartitions: topic.initialPartitions,
-			sizes:       workload.NewSizeSampler(spec.RecordSize),
-			sizeStream:  rng.New(cl.seed, name, "sizes"),
-			keyStream:   rng.New(cl.seed, name, "keys"),
-			timerJitter: rng.New(cl.seed, name, "timers"),
+			keys: cl.prepared.keySamplers[spec.Keys], knownPartitionCount: topic.initialPartitionCount,
+			sizes:          workload.NewSizeSampler(spec.RecordSize),
+			recordSizeRNG:  rng.New(cl.seed, name, "sizes"),
+			keyRNG:         rng.New(cl.seed, name, "keys"),
+			timerJitterRNG: rng.New(cl.seed, name, "timers"),
 			arrivals: workload.NewArrivals(cl.prepared.producerRates[pp.specIndex], spec.Arrivals, pp.instance, spec.Instances,
 				rng.New(cl.seed, name, "arrivals")),
 			stateMachine: producer.New(producer.Options{
 				Client: spec.Client, Partitioner: spec.Partitioner, Config: spec.Config,
-				Partitions: topic.partitionCount, KnownPartitions: topic.initialPartitions, Brokers: p.brokerCount, ID: int64(i), Stream: rng.New(cl.seed, name, "client"),
-				MetadataAge: cl.drawMetadataAge(name, topic.gainsPartitions(), spec.Config.MetadataMaxAge),
+				PartitionCount: topic.partitionCount, InitialPartitionCount: topic.initialPartitionCount, BrokerCount: p.brokerCount, ProducerID: int64(i), RandomStream: rng.New(cl.seed, name, "client"),
+				InitialMetadataAge: cl.drawInitialMetadataAge(name, topic.gainsPartitions(), spec.Config.MetadataMaxAge),
 			}),
-			wakeAt: sim.Never, wakeEvents: [2]sim.Time{sim.Never, sim.Never},
-			connectedIncarnation: make([]incarnation, p.brokerCount), connectAttempt: make([]int32, p.brokerCount),
+			wakeAt: sim.Never, pendingWakeTimes: [2]sim.Time{sim.Never, sim.Never},
+			connectedIncarnationByBroker: make([]incarnation, p.brokerCount), connectAttemptByBroker: make([]int32, p.brokerCount),
 		}
-		for b := range s.connectedIncarnation {
-			s.connectedIncarnation[b] = notConnected
+		for b := range s.connectedIncarnationByBroker {
+			s.connectedIncarnationByBroker[b] = notConnected
 		}
 		s.kgo = kgoClient{
 			brokerRotation: brokerRotation{random: rng.New(cl.seed, name, "any broker")}, conns: make([]kgoConn, p.brokerCount),

@@ -8,7 +8,7 @@ import (
 
 // applyServiceFault starts or ends a fault on the service instances that it targets. An instance
 // that goes down also crashes its producer.
-func (cl *clients) applyServiceFault(now sim.Time, f *scenario.Fault, begins bool) {
+func (cl *clients) applyServiceFault(now sim.Time, f *scenario.Fault, isStart bool) {
 	t := services.InstanceFaultOf(f)
 	spec := &cl.topology.spec.Services[f.Target.Service]
 	for n := range spec.Instances {
@@ -16,7 +16,7 @@ func (cl *clients) applyServiceFault(now sim.Time, f *scenario.Fault, begins boo
 			continue
 		}
 		publishes, producerIndex := t.Down && spec.Publishes != nil, cl.publishers[f.Target.Service].firstProducer+producerID(n)
-		if begins {
+		if isStart {
 			cl.services.InjectFault(now, f.Target.Service, n, t)
 			if publishes {
 				cl.crashProducer(now, producerIndex)

@@ -9,8 +9,8 @@ import (
 type txnProgress struct {
 	stage          txnStage
 	generation     int64             // identifies the transaction, so that events of earlier ones are ignored
-	epoch          int32             // producer epoch that the application sends with
-	open           bool              // records have been sent since the last commit
+	producerEpoch  int32             // producer epoch that the application sends with
+	isOpen         bool              // records have been sent since the last commit
 	hasSentOffsets bool              // the group coordinator has accepted the transaction's offsets
 	heldRecords    []producer.Record // records to send after the commit completes
 }
@@ -25,29 +25,29 @@ const (
 	txnEnded             // the coordinator has decided, and its response is in flight
 )
 
-// admitToTxn reports whether the application may send a record now, and begins a transaction if
+// tryAddRecordToTxn reports whether the application may send a record now, and begins a transaction if
 // none is open. During a commit it holds the record back and returns false, because
 // KafkaProducer.commitTransaction blocks and a producer has only one transaction at a time.
-func (cl *clients) admitToTxn(now sim.Time, i producerID, r producer.Record) bool {
+func (cl *clients) tryAddRecordToTxn(now sim.Time, i producerID, r producer.Record) bool {
 	s := &cl.cluster.producers[i].txnProgress
 	if s.stage != txnWriting {
 		s.heldRecords = append(s.heldRecords, r)
 		return false
 	}
-	if !s.open {
-		s.open = true
+	if !s.isOpen {
+		s.isOpen = true
 		s.generation++
 		cl.engine.Schedule(now.Add(cl.topology.spec.Producers[cl.topology.producers[i].specIndex].CommitEvery), evTxnCommitDue, cl.producerNode(i), s.generation)
 	}
 	return true
 }
 
-// onTransactionDue starts committing a producer's transaction, or retries its request to the
+// onTransactionCommitDue starts committing a producer's transaction, or retries its request to the
 // coordinator. A commit flushes all lingering batches and waits for their responses.
-func (cl *clients) onTransactionDue(now sim.Time, i producerID, number int64) {
+func (cl *clients) onTransactionCommitDue(now sim.Time, i producerID, generation int64) {
 	p := &cl.cluster.producers[i]
 	switch {
-	case p.down || p.txnProgress.generation != number:
+	case p.down || p.txnProgress.generation != generation:
 	case p.txnProgress.stage == txnEnding:
 		cl.endTransaction(now, i)
 	case p.txnProgress.stage == txnWriting && cl.servers.exactlyOnceMember(i) >= 0:
@@ -61,7 +61,7 @@ func (cl *clients) onTransactionDue(now sim.Time, i producerID, number int64) {
 func (cl *clients) commitTransaction(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
 	p.txnProgress.stage = txnFlushing
-	p.txnProgress.generation++ // invalidates the timer, because the commit may be early
+	p.txnProgress.generation++ // cancels the commit interval timer, because this commit may start before it fires
 	cl.applyProducerEffects(now, i, p.stateMachine.Flush(now, cl.effects[:0]))
 	cl.endTxnIfFlushed(now, i)
 }
@@ -69,7 +69,7 @@ func (cl *clients) commitTransaction(now sim.Time, i producerID) {
 // endTxnIfFlushed continues a commit once the producer has no outstanding records.
 func (cl *clients) endTxnIfFlushed(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
-	if p.txnProgress.stage == txnFlushing && p.stateMachine.OldestBatchTime() == sim.Never && p.stateMachine.WaitingCount() == 0 {
+	if p.txnProgress.stage == txnFlushing && p.stateMachine.OldestBatchTime() == sim.Never && p.stateMachine.WaitingRecordCount() == 0 {
 		p.txnProgress.stage = txnEnding
 		cl.endTransaction(now, i)
 	}
@@ -96,13 +96,13 @@ func (cl *clients) endTransaction(now sim.Time, i producerID) {
 		return
 	}
 	at := now
-	if t := &cl.cluster.transactions.byProducer[i]; t.startedAt != sim.Never && !t.completing {
+	if t := &cl.cluster.transactions.byProducer[i]; t.startedAt != sim.Never && !t.markersPending {
 		answered, done := cl.servers.commitTransaction(now, i)
 		if !done {
 			cl.engine.Schedule(now.Add(max(p.config.RetryBackoff, concurrentTxnBackoff)), evTxnCommitDue, cl.producerNode(i), p.txnProgress.generation)
 			return
 		}
-		at, p.txnProgress.epoch = answered, t.epoch
+		at, p.txnProgress.producerEpoch = answered, t.epoch
 	}
 	p.txnProgress.stage = txnEnded
 	cl.engine.Schedule(at, evTxnCommitted, cl.producerNode(i), p.txnProgress.generation)
@@ -111,7 +111,7 @@ func (cl *clients) endTransaction(now sim.Time, i producerID) {
 // isFenced reports whether the coordinator has aborted a producer's transaction and the application
 // has not started a new one.
 func (cl *clients) isFenced(i producerID) bool {
-	return cl.cluster.producers[i].config.Transactional && cl.cluster.producers[i].txnProgress.epoch != cl.cluster.transactions.byProducer[i].epoch
+	return cl.cluster.producers[i].config.Transactional && cl.cluster.producers[i].txnProgress.producerEpoch != cl.cluster.transactions.byProducer[i].epoch
 }
 
 // onFenced handles a batch that fails after the coordinator has aborted its transaction. The
@@ -131,7 +131,7 @@ func (cl *clients) recoverFromAbort(now sim.Time, i producerID) {
 		return
 	}
 	s := &cl.cluster.producers[i].txnProgress
-	s.stage, s.epoch = txnEnded, cl.cluster.transactions.byProducer[i].epoch
+	s.stage, s.producerEpoch = txnEnded, cl.cluster.transactions.byProducer[i].epoch
 	cl.engine.Schedule(now, evTxnCommitted, cl.producerNode(i), s.generation)
 }
 
@@ -144,22 +144,22 @@ func (cl *clients) initTransactions(now sim.Time, i producerID) {
 	}
 	cl.servers.abortTransaction(now, i)
 	cl.cluster.transactions.byProducer[i].epoch++
-	cl.cluster.producers[i].txnProgress.epoch = cl.cluster.transactions.byProducer[i].epoch
+	cl.cluster.producers[i].txnProgress.producerEpoch = cl.cluster.transactions.byProducer[i].epoch
 }
 
 // onTransactionEnded resumes an application after its transaction has ended, and sends the records
 // that it held back.
-func (cl *clients) onTransactionEnded(now sim.Time, i producerID, number int64) {
+func (cl *clients) onTransactionEnded(now sim.Time, i producerID, generation int64) {
 	p := &cl.cluster.producers[i]
-	if p.down || p.txnProgress.generation != number {
+	if p.down || p.txnProgress.generation != generation {
 		return
 	}
-	p.txnProgress.stage, p.txnProgress.open, p.txnProgress.hasSentOffsets = txnWriting, false, false
+	p.txnProgress.stage, p.txnProgress.isOpen, p.txnProgress.hasSentOffsets = txnWriting, false, false
 	held := p.txnProgress.heldRecords
 	p.txnProgress.heldRecords = nil
 	for _, r := range held {
-		if cl.admitToTxn(now, i, r) {
-			cl.passToClient(now, i, r)
+		if cl.tryAddRecordToTxn(now, i, r) {
+			cl.passRecordToClientLibrary(now, i, r)
 		}
 	}
 	if p.txnProgress.heldRecords == nil {
@@ -175,9 +175,9 @@ func (cl *clients) onTransactionEnded(now sim.Time, i producerID, number int64) 
 func (cl *clients) discardTxnOnCrash(i producerID) {
 	s := &cl.cluster.producers[i].txnProgress
 	for _, r := range s.heldRecords {
-		cl.cluster.countDropped(i, recordID(r.ID), producer.OutcomeCrashed)
+		cl.cluster.countDroppedRecord(i, recordID(r.ID), producer.OutcomeCrashed)
 	}
-	*s = txnProgress{generation: s.generation + 1, epoch: s.epoch, heldRecords: s.heldRecords[:0]}
+	*s = txnProgress{generation: s.generation + 1, producerEpoch: s.producerEpoch, heldRecords: s.heldRecords[:0]}
 }
 
 // abortConsumerTxn aborts the transaction of an exactly-once consumer that cannot commit. The
@@ -185,6 +185,6 @@ func (cl *clients) discardTxnOnCrash(i producerID) {
 func (cl *clients) abortConsumerTxn(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
 	cl.servers.abortTransaction(now, i)
-	p.txnProgress = txnProgress{generation: p.txnProgress.generation + 1, epoch: cl.cluster.transactions.byProducer[i].epoch, heldRecords: p.txnProgress.heldRecords[:0]}
+	p.txnProgress = txnProgress{generation: p.txnProgress.generation + 1, producerEpoch: cl.cluster.transactions.byProducer[i].epoch, heldRecords: p.txnProgress.heldRecords[:0]}
 	cl.onConsumerTxnAborted(now, cl.servers.exactlyOnceMember(i))
 }

@@ -27,8 +27,8 @@ faults:
 `
 
 // TestInvariantsHoldUnderFrequentRandomFaults relies on the runner to check its invariants and
-// account for every record (result.CheckConservation). It also checks that replications differ from
-// each other and are reproducible.
+// account for every record (result.CheckRecordConservation). It also checks that runs with
+// different seeds differ from each other and are reproducible.
 func TestInvariantsHoldUnderFrequentRandomFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("hours of simulated time")

@@ -15,21 +15,22 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// maxTrafficEvents is the maximum number of traffic events that a recorder stores, which takes
-// about 300 MB. Later ones are dropped, and the event log is marked as limited.
+// maxTrafficEvents is the maximum number of high-volume events, such as sends, appends and fetches,
+// that an event log stores. That many take about 300 MB. Later ones are dropped, and the event log
+// is marked as incomplete.
 const maxTrafficEvents = 8_000_000
 
-// A recorder builds the event log of one replication. The world calls it through the hooks in
-// recorder_hooks.go, which do nothing if there is no recorder. It never draws random numbers,
-// schedules events or changes the world.
-type recorder struct {
+// An eventLogRecorder builds the event log of one simulation run. The simulation calls it through
+// the hooks in recorder_hooks.go, which do nothing if there is no recorder. It never draws random
+// numbers, schedules events or changes the simulation state.
+type eventLogRecorder struct {
 	eventlog.Log
-	world             *world // read only
-	remainingEvents   int
-	recordedPositions []int64            // by replica, the log position up to which appends are recorded
-	lastHeartbeatAt   []sim.Time         // by broker, when the active controller last received a heartbeat
-	groupSnapshots    []groupSnapshot    // by group, the last recorded coordinator state
-	failureIndex      map[failureKey]int // index into Failures
+	world                  *world // read only
+	remainingEventCapacity int
+	recordedLogPositions   []int64                      // by replica, the log position up to which appends are recorded
+	lastHeartbeatAt        []sim.Time                   // by broker, when the active controller last received a heartbeat
+	groupSnapshots         []groupSnapshot              // by group, the last recorded coordinator state
+	processingFailureIndex map[processingFailureKey]int // index into the event log's ProcessingFailures
 }
 
 // A groupSnapshot is the state and generation of a consumer group as last recorded.
@@ -38,17 +39,17 @@ type groupSnapshot struct {
 	generation groups.Generation
 }
 
-// A failureKey identifies a record that a group has failed to process.
-type failureKey struct {
-	group  int
-	record recordID
+// A processingFailureKey identifies a record that a group has failed to process.
+type processingFailureKey struct {
+	groupIndex int
+	record     recordID
 }
 
-// Record runs the given replication (numbered from 0) and also returns its event log. The result is
-// the same as that of Run.
-func (r *Runner) Record(ctx context.Context, number int) (result.Replication, *eventlog.Log, error) {
-	rec := &recorder{remainingEvents: maxTrafficEvents, failureIndex: map[failureKey]int{}}
-	out, err := r.run(ctx, number, rec)
+// Record performs the simulation run with the given index (from 0) and also returns its event log.
+// The result is the same as that of Run.
+func (r *Runner) Record(ctx context.Context, runIndex int) (result.Replication, *eventlog.Log, error) {
+	rec := &eventLogRecorder{remainingEventCapacity: maxTrafficEvents, processingFailureIndex: map[processingFailureKey]int{}}
+	out, err := r.run(ctx, runIndex, rec)
 	if err != nil {
 		return out, nil, err
 	}
@@ -56,38 +57,39 @@ func (r *Runner) Record(ctx context.Context, number int) (result.Replication, *e
 	return out, &rec.Log, nil
 }
 
-// sinceStart converts a simulation time to the time since the scenario's start, which excludes the
-// prologue.
-func sinceStart(at sim.Time) time.Duration { return at.Sub(sim.Time(prologueDuration)) }
+// timeSinceScenarioStart converts a simulation time to the time since the scenario's start. The
+// scenario starts after a setup period of prologueDuration.
+func timeSinceScenarioStart(at sim.Time) time.Duration { return at.Sub(sim.Time(prologueDuration)) }
 
-// reserveEvent reserves space for one more traffic event. If the limit is reached, it marks the log
-// as limited and returns false.
-func (r *recorder) reserveEvent() bool {
-	if r.remainingEvents <= 0 {
+// reserveEvent reserves space in the event log for one more high-volume event, such as a send or a
+// fetch. If maxTrafficEvents is reached, it marks the log as incomplete and returns false.
+func (r *eventLogRecorder) reserveEvent() bool {
+	if r.remainingEventCapacity <= 0 {
 		r.Incomplete = true
 		return false
 	}
-	r.remainingEvents--
+	r.remainingEventCapacity--
 	return true
 }
 
 // begin records the partitions, producers and consumers of the run, and the initial cluster state.
-func (r *recorder) begin(w *world) {
+func (r *eventLogRecorder) begin(w *world) {
 	r.world = w
 	p := w.topology
 	reportedSpec := *p.spec
 	reportedSpec.Topics, reportedSpec.Groups = p.originalSpec.Topics, p.originalSpec.Groups // retry topics are treated as internal topics
-	// A retry topic has the settings of its group's first topic, and explanations name that topic.
+	// A retry topic has the settings of the first topic that its consumer group reads, so reports
+	// refer to that source topic instead.
 	source := make([]*scenario.Topic, len(p.topics))
 	reportedSpec.Producers = slices.Clone(reportedSpec.Producers)
 	for i := range p.spec.Groups {
-		if g := &p.spec.Groups[i]; g.Writer == nil && groupProducerSpec(g) != nil {
+		if g := &p.spec.Groups[i]; g.Writer == nil && producerSpecForGroup(g) != nil {
 			retry := p.forwardingTopic(int32(i))
 			source[retry] = &reportedSpec.Topics[g.Topics[0]]
 			reportedSpec.Producers[slices.IndexFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Topic == retry })].Topic = g.Topics[0]
 		}
 	}
-	r.Spec, r.Replication = &reportedSpec, w.replicationIndex
+	r.Spec, r.RunIndex = &reportedSpec, w.replicationIndex
 	r.BrokerCount, r.ControllerCount = int32(p.brokerCount), int32(p.serverCount-p.brokerCount)
 	for i := range p.partitions {
 		topic := &p.topics[p.partitions[i].topic]
@@ -98,69 +100,69 @@ func (r *recorder) begin(w *world) {
 		for _, id := range w.cluster.assignments[i] {
 			entry.Replicas = append(entry.Replicas, int32(id)-1)
 		}
-		entry.InitialState = w.cluster.eventLogState(kafka.PartitionID(i), &w.cluster.controlPlane.image[i])
+		entry.InitialState = w.cluster.eventLogPartitionState(kafka.PartitionID(i), &w.cluster.controlPlane.committedPartitionStates[i])
 		r.Partitions = append(r.Partitions, entry)
 	}
 	for i := range p.producers {
 		x := &p.producers[i]
-		r.Producers = append(r.Producers, eventlog.Producer{SpecIndex: int32(x.specIndex), Instance: int32(x.instance), IsForwarder: x.specIndex >= p.scenarioProducers})
+		r.Producers = append(r.Producers, eventlog.Producer{SpecIndex: int32(x.specIndex), Instance: int32(x.instance), IsForwarder: x.specIndex >= p.scenarioProducerCount})
 	}
 	for i := range p.members {
-		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].group), Number: int32(p.members[i].indexInGroup)})
+		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].group), IndexInGroup: int32(p.members[i].indexInGroup)})
 	}
-	r.recordedPositions = make([]int64, len(w.cluster.replicas))
+	r.recordedLogPositions = make([]int64, len(w.cluster.replicas))
 	r.lastHeartbeatAt = make([]sim.Time, p.brokerCount)
 	r.groupSnapshots = make([]groupSnapshot, len(p.groups))
-	r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{At: -prologueDuration, Node: int32(w.cluster.controlPlane.active)})
+	r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{At: -prologueDuration, Node: int32(w.cluster.controlPlane.activeController)})
 }
 
-// finish adds the batches, their records and the stalls to the event log at the end of the run. The
-// records' outcomes were already set when the ledger was settled.
-func (r *recorder) finish() {
-	r.End = sinceStart(r.world.engine.Now())
+// finish adds the batches, their records and each partition's longest write stall to the event log
+// at the end of the run. The records' outcomes were already set by determineRecordOutcomes.
+func (r *eventLogRecorder) finish() {
+	r.EndTime = timeSinceScenarioStart(r.world.engine.Now())
 	for i := range r.world.cluster.batches {
 		b := &r.world.cluster.batches[i]
 		r.Batches = append(r.Batches, eventlog.Batch{
-			FirstRecord: int32(b.firstRecord), Count: b.recordCount, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
-			AppendCount: int32(b.appendCount), FinalLogCount: int32(b.finalLogCount), Acked: b.outcome == batchAcked, DeletedByRetention: b.deletedByRetention, Aborted: b.aborted,
-			TimedOut: b.txnTimedOut, TransactionEpoch: b.txnEpoch,
+			FirstRecordID: int32(b.firstRecord), RecordCount: b.recordCount, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
+			AppendCount: int32(b.appendCount), CopiesInFinalLog: int32(b.occurrencesInFinalLog), Acked: b.outcome == batchAcked, DeletedByRetention: b.deletedByRetention, Aborted: b.aborted,
+			TransactionTimedOut: b.txnTimedOut, TransactionEpoch: b.txnEpoch,
 		})
-		if b.outcome == batchGroupRecord {
+		if b.outcome == batchFromGroupCoordinator {
 			continue
 		}
 		index := int32(0)
-		for id := b.firstRecord; id >= 0; id = r.world.cluster.records[id].next {
-			r.Records[id].Batch, r.Records[id].Index = int32(i), index
+		for id := b.firstRecord; id >= 0; id = r.world.cluster.records[id].nextInBatch {
+			r.Records[id].Batch, r.Records[id].IndexInBatch = int32(i), index
 			index++
 		}
 	}
 	for i := range r.world.cluster.metrics.partitions {
 		v := &r.world.cluster.metrics.partitions[i]
-		stall := eventlog.Stall{}
+		stall := eventlog.ProduceStall{}
 		if v.longestStall > 0 {
-			stall = eventlog.Stall{From: sinceStart(v.longestStallStart), To: sinceStart(v.longestStallStart.Add(v.longestStall))}
+			stall = eventlog.ProduceStall{From: timeSinceScenarioStart(v.longestStallStart), To: timeSinceScenarioStart(v.longestStallStart.Add(v.longestStall))}
 		}
-		r.Stalls = append(r.Stalls, stall)
+		r.LongestStallByPartition = append(r.LongestStallByPartition, stall)
 	}
 	for i := range r.Records { // records still waiting for buffer space are in no batch
-		if rec := &r.Records[i]; rec.Outcome == eventlog.Unsettled {
+		if rec := &r.Records[i]; rec.Outcome == eventlog.OutcomeUndetermined {
 			rec.Outcome = eventlog.InFlight
 		}
 	}
-	r.markDuplicateReads()
+	r.markDuplicateProcessing()
 }
 
-// markDuplicateReads sorts the reads by time and marks those that repeat an earlier read by the
-// same group. Sorting is needed because reads are recorded when their poll ends, and another
-// consumer may process a record later but finish its poll sooner.
-func (r *recorder) markDuplicateReads() {
+// markDuplicateProcessing sorts the processed records by time and marks those that the same
+// consumer group had already processed. Sorting is needed because entries are added when their poll
+// ends, and another consumer may process a record later but finish its poll sooner.
+func (r *eventLogRecorder) markDuplicateProcessing() {
 	slices.SortStableFunc(r.ProcessedRecords, func(a, b eventlog.ProcessedRecord) int { return cmp.Compare(a.At, b.At) })
 	done := make([]uint32, len(r.Records))
 	for i := range r.ProcessedRecords {
 		x := &r.ProcessedRecords[i]
-		bit := uint32(1) << r.world.topology.groups[r.Members[x.Member].Group].bit
-		// A record of a retry topic counts as a duplicate of its original, which has a read of its
-		// own.
+		bit := uint32(1) << r.world.topology.groups[r.Members[x.Member].Group].processedByBitIndex
+		// A record from a retry topic is never marked as a duplicate. Its original record has a
+		// separate entry, which is marked instead.
 		isRetry := r.world.topology.partitions[x.Partition].topic >= len(r.world.topology.originalSpec.Topics)
 		x.IsDuplicate = done[x.Record]&bit != 0 && !isRetry
 		done[x.Record] |= bit
@@ -168,32 +170,32 @@ func (r *recorder) markDuplicateReads() {
 }
 
 // addAppends records the batches that a leader has appended since the previous call.
-func (r *recorder) addAppends(now sim.Time, id replicaID) {
+func (r *eventLogRecorder) addAppends(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
-	for at := max(r.recordedPositions[id], rep.log.firstPosition); at < rep.log.endPosition(); at++ {
+	for at := max(r.recordedLogPositions[id], rep.log.firstPosition); at < rep.log.endPosition(); at++ {
 		e := rep.log.entryAt(at)
 		if r.reserveEvent() {
-			r.Appends = append(r.Appends, eventlog.Append{
-				At: sinceStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: int32(e.batch),
+			r.Appends = append(r.Appends, eventlog.LeaderAppend{
+				At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: int32(e.batch),
 				Epoch: int32(e.leaderEpoch), BaseOffset: int64(e.baseOffset),
 			})
 		}
 	}
-	r.recordedPositions[id] = rep.log.endPosition()
+	r.recordedLogPositions[id] = rep.log.endPosition()
 }
 
 // addRoleChange records that a replica has become a leader or a follower.
-func (r *recorder) addRoleChange(now sim.Time, id replicaID) {
+func (r *eventLogRecorder) addRoleChange(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
-	r.recordedPositions[id] = rep.log.endPosition()
+	r.recordedLogPositions[id] = rep.log.endPosition()
 	r.RoleChanges = append(r.RoleChanges, eventlog.RoleChange{
-		At: sinceStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), IsLeader: rep.role == roleLeader,
-		Epoch: int32(rep.leaderEpoch), LogEndOffset: int64(rep.log.end),
+		At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), IsLeader: rep.role == roleLeader,
+		Epoch: int32(rep.leaderEpoch), LogEndOffset: int64(rep.log.endOffset),
 	})
 }
 
 // addTruncation records that a replica's log has lost the offsets in [from, end).
-func (r *recorder) addTruncation(id replicaID, from, end kafka.Offset, reason eventlog.TruncationReason) {
+func (r *eventLogRecorder) addTruncation(id replicaID, from, end kafka.Offset, reason eventlog.TruncationReason) {
 	rep := &r.world.cluster.replicas[id]
 	if from >= end {
 		return
@@ -201,21 +203,21 @@ func (r *recorder) addTruncation(id replicaID, from, end kafka.Offset, reason ev
 	if reason == eventlog.DivergedFromLeader && !r.world.net.processes[rep.broker].up {
 		reason = eventlog.UnsyncedDataLost
 	}
-	r.recordedPositions[id] = min(r.recordedPositions[id], rep.log.endPosition())
+	r.recordedLogPositions[id] = min(r.recordedLogPositions[id], rep.log.endPosition())
 	r.Truncations = append(r.Truncations, eventlog.Truncation{
-		At: sinceStart(r.world.engine.Now()), Broker: int32(rep.broker), Partition: int32(rep.partition), Reason: reason, From: int64(from), To: int64(end),
+		At: timeSinceScenarioStart(r.world.engine.Now()), Broker: int32(rep.broker), Partition: int32(rep.partition), Reason: reason, FromOffset: int64(from), ToOffset: int64(end),
 	})
 }
 
 // addPartitionChange records a committed change of a partition's leader or ISR.
-func (r *recorder) addPartitionChange(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
+func (r *eventLogRecorder) addPartitionChange(now sim.Time, change *kafka.MetadataChange, before *kafka.PartitionState) {
 	r.PartitionChanges = append(r.PartitionChanges, eventlog.PartitionChange{
-		At: sinceStart(now), Partition: int32(change.Partition), Before: r.world.cluster.eventLogState(change.Partition, before),
-		After: r.world.cluster.eventLogState(change.Partition, &change.State), Kind: electionKind(change.Election),
+		At: timeSinceScenarioStart(now), Partition: int32(change.Partition), Before: r.world.cluster.eventLogPartitionState(change.Partition, before),
+		After: r.world.cluster.eventLogPartitionState(change.Partition, &change.State), Kind: eventLogElectionKind(change.Election),
 	})
 }
 
-func electionKind(k kafka.ElectionKind) eventlog.ElectionKind {
+func eventLogElectionKind(k kafka.ElectionKind) eventlog.ElectionKind {
 	switch k {
 	case kafka.CleanElection:
 		return eventlog.CleanElection
@@ -231,7 +233,7 @@ func electionKind(k kafka.ElectionKind) eventlog.ElectionKind {
 }
 
 // addBrokerChange records a committed metadata record about a broker.
-func (r *recorder) addBrokerChange(now sim.Time, change *kafka.Change) {
+func (r *eventLogRecorder) addBrokerChange(now sim.Time, change *kafka.MetadataChange) {
 	var kind eventlog.BrokerChangeKind
 	switch change.Kind {
 	case kafka.BrokerRegistered:
@@ -245,108 +247,108 @@ func (r *recorder) addBrokerChange(now sim.Time, change *kafka.Change) {
 	case kafka.PartitionChanged, kafka.MinISRChanged:
 		return
 	}
-	r.BrokerChanges = append(r.BrokerChanges, eventlog.BrokerChange{At: sinceStart(now), Broker: int32(change.Broker) - 1, Kind: kind})
+	r.BrokerChanges = append(r.BrokerChanges, eventlog.BrokerChange{At: timeSinceScenarioStart(now), Broker: int32(change.Broker) - 1, Kind: kind})
 }
 
 // addGroupState records a group's state and generation if either has changed.
-func (r *recorder) addGroupState(now sim.Time, group int) {
+func (r *eventLogRecorder) addGroupState(now sim.Time, group int) {
 	machine := r.world.cluster.consumers.groups[group].stateMachine
 	current := groupSnapshot{machine.State(), machine.Generation()}
 	if current == r.groupSnapshots[group] {
 		return
 	}
 	r.groupSnapshots[group] = current
-	r.Groups = append(r.Groups, eventlog.GroupState{
-		At: sinceStart(now), Group: int32(group), State: current.state.String(), Generation: int32(current.generation),
+	r.GroupStateChanges = append(r.GroupStateChanges, eventlog.GroupStateChange{
+		At: timeSinceScenarioStart(now), Group: int32(group), State: current.state.String(), Generation: int32(current.generation),
 	})
 }
 
 // addPolledRecords records the result of a consumer's poll, with one entry for each contiguous
 // offset range of a partition.
-func (r *recorder) addPolledRecords(now sim.Time, i memberID) {
+func (r *eventLogRecorder) addPolledRecords(now sim.Time, i memberID) {
 	m := &r.world.cluster.consumers.members[i]
 	var run eventlog.Poll
 	for k := range m.polledRecords {
 		p := &m.polledRecords[k]
 		partition := int32(r.world.cluster.batches[p.batch].partition)
-		if run.To == int64(p.offset) && run.Partition == partition && run.From < run.To {
-			run.To++
+		if run.ToOffset == int64(p.offset) && run.Partition == partition && run.FromOffset < run.ToOffset {
+			run.ToOffset++
 			continue
 		}
 		r.addPoll(run)
-		run = eventlog.Poll{At: sinceStart(now), Member: int32(i), Partition: partition, From: int64(p.offset), To: int64(p.offset) + 1}
+		run = eventlog.Poll{At: timeSinceScenarioStart(now), Member: int32(i), Partition: partition, FromOffset: int64(p.offset), ToOffset: int64(p.offset) + 1}
 	}
 	r.addPoll(run)
 }
 
-func (r *recorder) addPoll(run eventlog.Poll) {
-	if run.From < run.To && r.reserveEvent() {
+func (r *eventLogRecorder) addPoll(run eventlog.Poll) {
+	if run.FromOffset < run.ToOffset && r.reserveEvent() {
 		r.Polls = append(r.Polls, run)
 	}
 }
 
-// addRead records that a consumer has processed a record.
-func (r *recorder) addRead(at sim.Time, i memberID, p *polledRecord) {
+// addProcessedRecord records that a consumer has processed a record.
+func (r *eventLogRecorder) addProcessedRecord(at sim.Time, i memberID, p *polledRecord) {
 	if !r.reserveEvent() {
 		return
 	}
 	r.ProcessedRecords = append(r.ProcessedRecords, eventlog.ProcessedRecord{
-		At: sinceStart(at), Member: int32(i), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
+		At: timeSinceScenarioStart(at), Member: int32(i), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
 	})
 }
 
-// addFailure records one more failed attempt to process a record.
-func (r *recorder) addFailure(now sim.Time, i memberID, p *polledRecord) {
-	key := failureKey{r.world.cluster.consumers.members[i].group, p.record}
-	at, known := r.failureIndex[key]
+// addProcessingFailure records one more failed attempt to process a record.
+func (r *eventLogRecorder) addProcessingFailure(now sim.Time, i memberID, p *polledRecord) {
+	key := processingFailureKey{r.world.cluster.consumers.members[i].groupIndex, p.record}
+	at, known := r.processingFailureIndex[key]
 	if !known {
 		at = len(r.ProcessingFailures)
-		r.failureIndex[key] = at
+		r.processingFailureIndex[key] = at
 		r.ProcessingFailures = append(r.ProcessingFailures, eventlog.ProcessingFailure{
-			First: sinceStart(now), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
+			FirstAttemptAt: timeSinceScenarioStart(now), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
 		})
 	}
 	f := &r.ProcessingFailures[at]
-	f.Last, f.Member = sinceStart(now), int32(i)
+	f.LastAttemptAt, f.Member = timeSinceScenarioStart(now), int32(i)
 	f.Attempts++
 }
 
-// addCommit records the result of a consumer's OffsetCommit at its coordinator.
-func (r *recorder) addCommit(at sim.Time, m *message, code groups.GroupError) {
+// addOffsetCommit records the result of a consumer's OffsetCommit at its coordinator.
+func (r *eventLogRecorder) addOffsetCommit(at sim.Time, m *message, code groups.GroupError) {
 	i := r.world.memberOf(m.from)
-	group := r.world.cluster.consumers.members[i].group
+	group := r.world.cluster.consumers.members[i].groupIndex
 	errorText := ""
 	if code != groups.NoGroupError {
 		errorText = code.String()
 	}
-	for k := range m.parts {
+	for k := range m.partitions {
 		if r.reserveEvent() {
-			r.Commits = append(r.Commits, eventlog.Commit{
-				At: sinceStart(at), Group: int32(group), Member: int32(i), Error: errorText,
-				Partition: int32(r.world.topology.groups[group].partitions[m.parts[k].groupPartition].partition), Offset: int64(m.parts[k].from),
+			r.Commits = append(r.Commits, eventlog.OffsetCommit{
+				At: timeSinceScenarioStart(at), Group: int32(group), Member: int32(i), Error: errorText,
+				Partition: int32(r.world.topology.groups[group].partitions[m.partitions[k].groupPartition].partition), Offset: int64(m.partitions[k].fromOffset),
 			})
 		}
 	}
 }
 
-// addPosition records the offset at which a consumer starts to read a partition, and the reason.
-func (r *recorder) addPosition(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.PositionSource) {
-	if reason == eventlog.FromReset {
+// addPositionChange records the offset at which a consumer starts to read a partition, and the reason.
+func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.PositionSource) {
+	if reason == eventlog.FromAutoOffsetReset {
 		reason = eventlog.FromLatest
 		switch c := &r.world.cluster.consumers.members[i].config.Config; {
 		case c.ResetDuration > 0:
-			reason = eventlog.FromDuration
+			reason = eventlog.FromResetByDuration
 		case c.ResetEarliest:
 			reason = eventlog.FromEarliest
 		}
 	}
 	r.PositionChanges = append(r.PositionChanges, eventlog.PositionChange{
-		At: sinceStart(r.world.engine.Now()), Member: int32(i), Partition: int32(o.partition), Offset: int64(offset), Source: reason,
+		At: timeSinceScenarioStart(r.world.engine.Now()), Member: int32(i), Partition: int32(o.partition), Offset: int64(offset), Source: reason,
 	})
 }
 
-// addDroppedRecord records a record that a producer dropped before it joined a batch.
-func (r *recorder) addDroppedRecord(i producerID, id recordID, reason producer.Outcome) {
+// addDroppedRecord logs a record that a producer dropped before adding it to a batch.
+func (r *eventLogRecorder) addDroppedRecord(i producerID, id recordID, reason producer.DeliveryOutcome) {
 	rec := &r.Records[id]
 	switch reason { //nolint:exhaustive // as noteDropped counts them
 	case producer.OutcomeCrashed:
@@ -356,13 +358,13 @@ func (r *recorder) addDroppedRecord(i producerID, id recordID, reason producer.O
 	default:
 		rec.Outcome = eventlog.LostBuffer
 	}
-	held, bytes := r.world.cluster.producers[i].stateMachine.Buffered()
-	r.Drops = append(r.Drops, eventlog.Drop{
-		At: sinceStart(r.world.engine.Now()), Producer: int32(i), Record: int32(id), Reason: outcomeOf(reason), BufferedRecords: int32(held), BufferedBytes: int64(bytes),
+	held, bytes := r.world.cluster.producers[i].stateMachine.BufferUsage()
+	r.DroppedRecords = append(r.DroppedRecords, eventlog.DroppedRecord{
+		At: timeSinceScenarioStart(r.world.engine.Now()), Producer: int32(i), Record: int32(id), Reason: eventLogOutcome(reason), BufferedRecords: int32(held), BufferedBytes: int64(bytes),
 	})
 }
 
-func outcomeOf(o producer.Outcome) eventlog.ProduceOutcome {
+func eventLogOutcome(o producer.DeliveryOutcome) eventlog.ProduceOutcome {
 	switch o {
 	case producer.OutcomeAcked:
 		return eventlog.Acked
@@ -381,13 +383,13 @@ func outcomeOf(o producer.Outcome) eventlog.ProduceOutcome {
 	case producer.OutcomeCrashed:
 		return eventlog.Crashed
 	case producer.OutcomeSplit:
-		return eventlog.Split
+		return eventlog.BatchSplit
 	}
 	return 0
 }
 
-// errorName returns Kafka's name for a produce error code, or "" for success.
-func errorName(e producer.ProduceError) string {
+// produceErrorName returns Kafka's name for a produce error code, or "" for success.
+func produceErrorName(e producer.ProduceError) string {
 	switch e {
 	case producer.ProduceOK:
 		return ""

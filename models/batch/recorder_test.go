@@ -11,16 +11,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// runWithAndWithoutRecorder runs a replication twice, and returns the plain result, the recorded
-// result and the event log.
-func runWithAndWithoutRecorder(t *testing.T, spec *scenario.Spec, number int) (plain, recorded result.Replication, s *eventlog.Log) {
+// runWithAndWithoutRecorder performs the same simulation run twice. It returns the result without
+// event logging, the result with event logging, and the event log.
+func runWithAndWithoutRecorder(t *testing.T, spec *scenario.Spec, number int) (plain, recorded result.Replication, eventLog *eventlog.Log) {
 	t.Helper()
 	model, err := New(spec)
 	if err != nil {
 		t.Fatal(err)
 	}
 	runner := model.NewRunner()
-	recorded, s, err = runner.Record(t.Context(), number)
+	recorded, eventLog, err = runner.Record(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,12 +28,12 @@ func runWithAndWithoutRecorder(t *testing.T, spec *scenario.Spec, number int) (p
 	if err != nil {
 		t.Fatal(err)
 	}
-	return plain, recorded, s
+	return plain, recorded, eventLog
 }
 
-// TestRecordingDoesNotChangeResults checks that a recorded replication has the same events and
-// results as an unrecorded one, for every kind of client and fault, and that its event log agrees
-// with the ledger.
+// TestRecordingDoesNotChangeResults checks that a run with event logging has the same events and
+// results as one without, for every kind of client and fault. It also checks that the event log
+// agrees with the run's record counts.
 func TestRecordingDoesNotChangeResults(t *testing.T) {
 	var specs []*scenario.Spec
 	names := []string{"unclean-election-elr-off", "leader-crash-acks-1", "leader-pause-15s", "consumer-crash-eager"}
@@ -45,56 +45,57 @@ func TestRecordingDoesNotChangeResults(t *testing.T) {
 		specs = append(specs, mustParse(t, string(e.Source)))
 	}
 	for seed := uint64(1); seed <= effort.ByTestMode[uint64](0, 3, 100); seed++ {
-		text, _ := swarmScenario(seed)
+		text, _ := generateRandomScenario(seed)
 		specs = append(specs, mustParse(t, text))
 	}
 	for _, spec := range specs {
 		t.Run(spec.Name, func(t *testing.T) {
 			t.Parallel()
-			plain, recorded, s := runWithAndWithoutRecorder(t, spec, 0)
+			plain, recorded, eventLog := runWithAndWithoutRecorder(t, spec, 0)
 			if plain.Fingerprint != recorded.Fingerprint {
 				t.Errorf("fingerprints %x and %x", plain.Fingerprint, recorded.Fingerprint)
 			}
-			if a, b := resultLines(plain), resultLines(recorded); !slices.Equal(a, b) {
+			if a, b := formatResultAsLines(plain), formatResultAsLines(recorded); !slices.Equal(a, b) {
 				t.Error("the results differ")
 			}
-			checkEventLog(t, recorded, s)
+			checkEventLog(t, recorded, eventLog)
 		})
 	}
 }
 
-// checkEventLog compares an event log with the metrics of its replication.
-func checkEventLog(t *testing.T, rep result.Replication, s *eventlog.Log) {
+// checkEventLog compares an event log with the metrics of the same simulation run.
+func checkEventLog(t *testing.T, rep result.Replication, eventLog *eventlog.Log) {
 	t.Helper()
 	o := runResult{t, rep}
 	ends := map[eventlog.RecordOutcome]int{}
-	for i := range s.Records {
-		// The ledger counts a record once, and not again for each copy that a consumer writes.
-		if r := &s.Records[i]; !s.Producers[r.Producer].IsForwarder {
+	for i := range eventLog.Records {
+		// The run's metrics count a record once, and not again for each copy that a consumer
+		// forwards.
+		if r := &eventLog.Records[i]; !eventLog.Producers[r.Producer].IsForwarder {
 			ends[r.Outcome]++
 		}
 	}
 	for _, e := range append(eventlog.LossOutcomes(), eventlog.Delivered, eventlog.InFlight) {
-		if want := int(o.value(e.Metric())); ends[e] != want {
-			t.Errorf("the story has %d records that ended as %s, the ledger %d", ends[e], e.Metric(), want)
+		if want := int(o.metricValue(e.MetricName())); ends[e] != want {
+			t.Errorf("the story has %d records that ended as %s, the ledger %d", ends[e], e.MetricName(), want)
 		}
 	}
 	duplicates := 0
-	for i := range s.ProcessedRecords {
-		if s.ProcessedRecords[i].IsDuplicate {
+	for i := range eventLog.ProcessedRecords {
+		if eventLog.ProcessedRecords[i].IsDuplicate {
 			duplicates++
 		}
 	}
-	if want := int(o.value("records.duplicated.consumed")); duplicates != want {
+	if want := int(o.metricValue("records.duplicated.consumed")); duplicates != want {
 		t.Errorf("the story has %d records processed again, the ledger %d", duplicates, want)
 	}
-	fences, want := len(s.Fencings), int(o.value("fencings"))
+	fences, want := len(eventLog.Fencings), int(o.metricValue("fencings"))
 	if fences != want {
 		t.Errorf("the story has %d fencings, the result %d", fences, want)
 	}
 	clean, unclean := 0, 0
-	for i := range s.PartitionChanges {
-		if e := &s.PartitionChanges[i]; !s.Partitions[e.Partition].Internal {
+	for i := range eventLog.PartitionChanges {
+		if e := &eventLog.PartitionChanges[i]; !eventLog.Partitions[e.Partition].Internal {
 			switch e.Kind {
 			case eventlog.CleanElection, eventlog.PreferredElection:
 				clean++
@@ -104,23 +105,23 @@ func checkEventLog(t *testing.T, rep result.Replication, s *eventlog.Log) {
 			}
 		}
 	}
-	if clean != int(o.value("elections.clean")) || unclean != int(o.value("elections.unclean")) {
+	if clean != int(o.metricValue("elections.clean")) || unclean != int(o.metricValue("elections.unclean")) {
 		t.Errorf("the story has %d clean and %d unclean elections, the result %g and %g", clean, unclean,
-			o.value("elections.clean"), o.value("elections.unclean"))
+			o.metricValue("elections.clean"), o.metricValue("elections.unclean"))
 	}
-	checkAppends(t, s)
+	checkLeaderAppendsAreLogged(t, eventLog)
 }
 
-// checkAppends checks that the event log has one entry for each time that a leader appended a
+// checkLeaderAppendsAreLogged checks that the event log has one entry for each time that a leader appended a
 // batch.
-func checkAppends(t *testing.T, s *eventlog.Log) {
+func checkLeaderAppendsAreLogged(t *testing.T, eventLog *eventlog.Log) {
 	t.Helper()
-	appends := make([]int32, len(s.Batches))
-	for i := range s.Appends {
-		appends[s.Appends[i].Batch]++
+	appends := make([]int32, len(eventLog.Batches))
+	for i := range eventLog.Appends {
+		appends[eventLog.Appends[i].Batch]++
 	}
-	for i := range s.Batches {
-		if b := &s.Batches[i]; b.FirstRecord >= 0 && appends[i] != b.AppendCount {
+	for i := range eventLog.Batches {
+		if b := &eventLog.Batches[i]; b.FirstRecordID >= 0 && appends[i] != b.AppendCount {
 			t.Errorf("batch %d was appended %d times, and %d are written down", i, b.AppendCount, appends[i])
 		}
 	}

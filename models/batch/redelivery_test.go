@@ -17,10 +17,10 @@ func TestCrashSkipsRecordsOnlyIfCommittedBeforeProcessing(t *testing.T) {
 			faults: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
 		}.newRunner(t)
 		skipped, duplicated := 0.0, 0.0
-		for i := range scaledRuns(10) {
+		for i := range runCountForTestMode(10) {
 			o := s.run(i)
-			skipped += o.value("records.lost.skipped")
-			duplicated += o.value("records.duplicated.consumed")
+			skipped += o.metricValue("records.lost.skipped")
+			duplicated += o.metricValue("records.duplicated.consumed")
 		}
 		if (skipped > 0) != wantsSkips {
 			t.Errorf("commit %s: %g records skipped", commit, skipped)

@@ -25,8 +25,8 @@ func New(spec *scenario.Spec) (*Model, error) {
 }
 
 // Grid returns the time grid of the time series that the replications produce.
-func (p *Model) Grid() result.Grid {
-	return result.Grid{Step: p.prepared.grid.step, Count: p.prepared.grid.maxPoints}
+func (m *Model) Grid() result.Grid {
+	return result.Grid{Step: m.prepared.timeSeriesGrid.step, Count: m.prepared.timeSeriesGrid.maxPoints}
 }
 
 // A Runner runs replications sequentially and reuses memory between them. It is not safe for
@@ -41,10 +41,11 @@ type Runner struct {
 }
 
 // NewRunner returns a Runner for the model's scenario.
-func (p *Model) NewRunner() *Runner { return &Runner{model: p} }
+func (m *Model) NewRunner() *Runner { return &Runner{model: m} }
 
-// SwitchTo makes r simulate the scenario of p from now on, reusing the memory that r has allocated.
-func (r *Runner) SwitchTo(p *Model) { r.model = p }
+// SwitchTo makes r simulate the scenario of the given model from now on, reusing the memory that r
+// has allocated.
+func (r *Runner) SwitchTo(model *Model) { r.model = model }
 
 // eventsPerContextCheck is the number of events between two checks for cancellation. It is small
 // because one event can take milliseconds in a large cluster.
@@ -57,7 +58,7 @@ func (r *Runner) Run(ctx context.Context, index int) (out result.Replication, er
 }
 
 // run implements Run. If rec is not nil, it receives the event log.
-func (r *Runner) run(ctx context.Context, index int, rec *recorder) (out result.Replication, err error) {
+func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out result.Replication, err error) {
 	w := &r.world
 	defer func() {
 		if p := recover(); p != nil {
@@ -90,22 +91,22 @@ func (r *Runner) run(ctx context.Context, index int, rec *recorder) (out result.
 	}
 	out = result.Replication{
 		Index: index, Fingerprint: w.engine.Fingerprint(), Observations: w.observations(),
-		Series: w.cluster.metrics.series.lines, Warnings: w.warnings,
-		Decisions: scalingDecisions(r.model.prepared.plan.spec, w.cluster.consumers.scaling), Operator: w.injector.operatorLog(),
+		Series: w.cluster.metrics.timeSeries.series, Warnings: w.warnings,
+		Decisions: scalingDecisions(r.model.prepared.topology.spec, w.cluster.consumers.scalerByGroup), Operator: w.injector.operatorLog(),
 	}
 	out.Warnings = append(out.Warnings, result.KEDAStuckWarnings(out.Decisions, w.engine.Now().Sub(0)-prologueDuration)...)
-	if err := result.CheckConservation(out); err != nil {
+	if err := result.CheckRecordConservation(out); err != nil {
 		w.failInvariant("%v", err)
 		return result.Replication{}, w.failure
 	}
-	if w.failure != nil { // a violation found while closing the ledger
+	if w.failure != nil { // the final accounting of record outcomes found an invariant violation
 		return result.Replication{}, w.failure
 	}
 	return out, nil
 }
 
 // EventCount returns the number of events in the most recent replication.
-func (r *Runner) EventCount() uint64 { return r.world.engine.Fired() }
+func (r *Runner) EventCount() uint64 { return r.world.engine.FiredCount() }
 
 // step dispatches the next event. It returns false if no events remain.
 func (w *world) step() bool {
@@ -119,13 +120,13 @@ func (w *world) step() bool {
 	return true
 }
 
-// closeRebalancePauses counts, at the end of a run, the rebalance pauses of partitions that still
-// have unread records but no consumer.
-func (w *world) closeRebalancePauses(now sim.Time) {
+// recordUnfinishedRebalancePauses adds to the metrics the rebalance pauses that are still in
+// progress at the end of a run. It counts only partitions that have unread records and no consumer.
+func (w *world) recordUnfinishedRebalancePauses(now sim.Time) {
 	for i := range w.cluster.consumers.groups {
 		g := &w.cluster.consumers.groups[i]
-		for flat, since := range g.stoppedAt {
-			if since != sim.Never && w.cluster.processedOffset(g, int32(flat)) < w.eventualHighWatermark(w.topology.groups[i].partitions[flat].partition) {
+		for partitionIndex, since := range g.consumptionStoppedAt {
+			if since != sim.Never && w.cluster.processedOffset(g, int32(partitionIndex)) < w.eventualHighWatermark(w.topology.groups[i].partitions[partitionIndex].partition) {
 				w.cluster.trackRebalancePause(i, since, now)
 			}
 		}
@@ -140,17 +141,17 @@ func (w *world) finish() {
 	for p := range w.cluster.metrics.partitions {
 		v := &w.cluster.metrics.partitions[p]
 		if v.unackedRecords > 0 {
-			w.partitionMeter.setWaitingSince(kafka.PartitionID(p), v.ackGapStart)
+			w.partitionMeter.setUnackedSince(kafka.PartitionID(p), v.ackGapStart)
 			w.cluster.closeAckGap(now, v)
 		}
 		w.cluster.updateAvailability(now, kafka.PartitionID(p))
 	}
 	for i := range w.cluster.consumers.members {
-		if m := &w.cluster.consumers.members[i]; m.processing && !m.down {
-			w.clients.settlePolledRecords(now, memberID(i))
+		if m := &w.cluster.consumers.members[i]; m.isProcessing && !m.down {
+			w.clients.markPolledRecordsProcessed(now, memberID(i))
 		}
 	}
-	w.closeRebalancePauses(now)
+	w.recordUnfinishedRebalancePauses(now)
 	w.checkInvariants()
 	if w.failure == nil {
 		w.checkFinalState()

@@ -9,8 +9,9 @@ import (
 )
 
 // TestReusedRunnerMatchesFreshRunner checks that a Runner carries no state from one scenario to the
-// next. Incident samples run on whichever Runner is free, so a result must equal that of a new
-// Runner, and must not change when the Runner is reused for larger or smaller scenarios.
+// next. Incident simulations run on whichever Runner is free, so a reused Runner must give the same
+// result as a new one. Earlier results must also stay unchanged when the Runner is reused for a
+// larger or smaller scenario.
 func TestReusedRunnerMatchesFreshRunner(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -25,10 +26,10 @@ func TestReusedRunnerMatchesFreshRunner(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, want = append(got, out), append(want, s.run(len(want)).rep)
+		got, want = append(got, out), append(want, s.run(len(want)).result)
 	}
 	for i := range got {
-		if got[i].Fingerprint != want[i].Fingerprint || !slices.Equal(resultLines(got[i]), resultLines(want[i])) {
+		if got[i].Fingerprint != want[i].Fingerprint || !slices.Equal(formatResultAsLines(got[i]), formatResultAsLines(want[i])) {
 			t.Errorf("scenario %d has another result with a used runner than with a new one", i+1)
 		}
 	}

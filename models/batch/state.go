@@ -42,48 +42,49 @@ const noBatch batchID = -1
 
 // A record is one application record.
 type record struct {
-	createdAt   sim.Time // intended send time
-	next        recordID // next record in the same batch, or -1
-	processedBy uint32   // bit mask of the groups that processed the record (groupInfo.bit)
+	createdAt            sim.Time // intended send time
+	nextInBatch          recordID // next record in the same batch, or -1
+	processedByGroupMask uint32   // bit mask of the consumer groups that processed the record; see groupInfo.processedByBitIndex
 }
 
 // A batchOutcome is the result of a batch as seen by its producer.
 type batchOutcome uint8
 
 const (
-	batchPending         batchOutcome = iota // still buffered in the producer or in flight
-	batchAcked                               // acknowledged; with acks=0, handed to the network
-	batchFailed                              // reported to the application as failed
-	batchProducerCrashed                     // the producer crashed before the batch completed
-	batchGroupRecord                         // an offset commit or group metadata, written by a coordinator
+	batchPending              batchOutcome = iota // still buffered in the producer or in flight
+	batchAcked                                    // acknowledged; with acks=0, handed to the network
+	batchFailed                                   // reported to the application as failed
+	batchProducerCrashed                          // the producer crashed before the batch completed
+	batchFromGroupCoordinator                     // an offset commit or group metadata, written by a coordinator
 )
 
-// prologueDuration is the time simulated without load before the scenario's time 0, during which
-// brokers send heartbeats, controllers run their checks, clients connect and groups form. It covers
-// a group's start at any phase, its initial rebalance delay and a cooperative follow-up rebalance.
+// prologueDuration is the time simulated without load before the scenario's time 0. During the
+// prologue, brokers send heartbeats, controllers run their checks, clients connect and consumer
+// groups form. It is long enough for a group to start at any timer phase, wait for its initial
+// rebalance delay and finish a cooperative follow-up rebalance.
 const prologueDuration = 10 * time.Second
 
 // A batchState holds the records, the append history and the outcome of one record batch.
 type batchState struct {
-	firstRecord        recordID
-	lastRecord         int32
-	recordCount        int32
-	bytes              int32
-	producer           producerID // producer instance; -1 for a batch written by a group coordinator
-	partition          kafka.PartitionID
-	commitIndex        int32 // index into the list of offset commits, or -1
-	outcome            batchOutcome
-	appendCount        uint8    // number of times a leader appended the batch, capped at 255
-	finalLogCount      uint8    // number of times the batch appears in the final log
-	deletedByRetention bool     // a replica deleted the batch from the front of its log
-	aborted            bool     // the batch's transaction was aborted
-	txnTimedOut        bool     // the transaction was aborted while the producer was still running
-	txnEpoch           int32    // producer epoch of the transaction in which the batch was sent
-	firstAppendAt      sim.Time // time of the first append by a leader
-	lastAppendAt       sim.Time // time of the latest append by a leader
-	sequence           int32
-	producerEpoch      int16
-	pid                int64
+	firstRecord           recordID
+	lastRecord            int32
+	recordCount           int32
+	bytes                 int32
+	producer              producerID // producer instance; -1 for a batch written by a group coordinator
+	partition             kafka.PartitionID
+	offsetCommitIndex     int32 // index into the list of offset commits, or -1
+	outcome               batchOutcome
+	appendCount           uint8    // number of times a leader appended the batch, capped at 255
+	occurrencesInFinalLog uint8    // number of times the batch appears in the final log
+	deletedByRetention    bool     // a replica deleted the batch from the front of its log
+	aborted               bool     // the batch's transaction was aborted
+	txnTimedOut           bool     // the transaction was aborted while the producer was still running
+	txnEpoch              int32    // producer epoch of the transaction in which the batch was sent
+	firstAppendAt         sim.Time // time of the first append by a leader
+	lastAppendAt          sim.Time // time of the latest append by a leader
+	sequence              int32
+	producerEpoch         int16
+	kafkaProducerID       int64
 }
 
 // A replicaRole is a replica's role according to its own broker's metadata.
@@ -98,7 +99,7 @@ const (
 // A replica is the state of one partition replica on its broker.
 type replica struct {
 	log            replicaLog
-	hw             kafka.Offset
+	highWatermark  kafka.Offset
 	checkpointedHW kafka.Offset // high watermark in the last checkpoint
 	partition      kafka.PartitionID
 	broker         nodeID
@@ -110,33 +111,33 @@ type replica struct {
 	// State used while the replica is a follower.
 	sourceBroker      nodeID    // broker that the replica fetches from, or -1
 	fetcher           fetcherID // fetcher thread that serves the replica, or -1
-	fetcherSlot       int32     // index into fetcher.replicas
-	hasUpdate         bool      // the replica is listed in fetcher.updatedReplicas
+	indexInFetcher    int32     // index into fetcher.replicas
+	hasUpdateToFetch  bool      // the replica is listed in fetcher.updatedReplicas
 	inNextFetch       bool      // the replica is listed in fetcher.replicasToRequest
 	inBackoff         bool      // backing off after a partition-level fetch error
 	inFetcherBackoff  bool      // backing off after a failed request, until fetcher.retryAt
-	recentlyBackedOff bool      // nothing fetched since the last backoff; a truncation backs off again
+	recentlyBackedOff bool      // nothing was fetched since the last backoff, so a log truncation triggers another backoff
 	inFetchSession    bool      // the leader has accepted the replica into the current fetch session
-	caughtUp          bool      // had all committed records at the last fetch (PartitionFetchState.isReplicaInSync)
+	caughtUp          bool      // the follower had all committed records at its last fetch (PartitionFetchState.isReplicaInSync)
 	skippedByThrottle bool      // left out of the last fetch request because of the follower throttle
 	backoffGeneration int32     // identifies the current backoff, so that stale timers are ignored
 
 	// State used while the replica is the leader.
-	leaderState      replication.Leader
-	producers        replication.ProducerStates // sequence numbers of idempotent producers
-	readHint         int64                      // log position found by the last offset lookup
-	produceWaits     []produceWait              // delayed acks=all requests, ordered by offset
-	produceWaitHead  int                        // index of the first pending entry in produceWaits
-	waitingConsumers []memberID                 // consumers with a delayed fetch for this replica
-	alterQueued      bool                       // the replica is listed in its broker's AlterPartition queue
+	leaderState           replication.Leader
+	producers             replication.ProducerStates // sequence numbers of idempotent producers
+	lastLookupPosition    int64                      // log position found by the last offset lookup
+	produceWaits          []produceWait              // delayed acks=all requests, ordered by offset
+	firstPendingWaitIndex int                        // index of the first pending entry in produceWaits
+	waitingConsumers      []memberID                 // consumers with a delayed fetch for this replica
+	alterPartitionQueued  bool                       // the replica is listed in its broker's AlterPartition queue
 }
 
 // A produceWait is one partition of an acks=all request that is waiting for its batch to be
 // committed.
 type produceWait struct {
-	requiredHW kafka.Offset // high watermark that completes the wait
-	message    msgID
-	partIndex  int32
+	requiredHW              kafka.Offset // the request is answered when the high watermark reaches this offset
+	message                 msgID
+	partitionIndexInRequest int32
 }
 
 // A fetcher is a follower broker's replica fetcher thread for one leader broker, together with the
@@ -163,8 +164,8 @@ type fetcher struct {
 	throttleRetryAt     sim.Time      // when the thread next checks whether the throttle allows a fetch
 	lastAnsweredRequest int32         // number of the last request that the leader answered
 	responseSentAt      sim.Time      // when the last response left the leader's process
-	responseAckDelay    time.Duration // smoothed time from a response to the next fetch, which carries its TCP ACK
-	requestAckDelay     time.Duration // smoothed time from a fetch to its response, which carries its TCP ACK
+	responseAckDelay    time.Duration // smoothed delay until the next fetch request acknowledges a response at the TCP level
+	requestAckDelay     time.Duration // smoothed delay until the response acknowledges a fetch request at the TCP level
 }
 
 // A cleanShutdownFile models .kafka_cleanshutdown. A broker writes its epoch to this file after
@@ -177,49 +178,50 @@ type cleanShutdownFile struct {
 
 // A broker is the state of one broker process.
 type broker struct {
-	state               brokerState
-	epoch               kafka.BrokerEpoch // NoBrokerEpoch until the broker is registered
-	shutdownFile        cleanShutdownFile // the file currently on disk
-	shutdownFileAtStart cleanShutdownFile // the file as the current process found it at startup
-	diskWiped           bool              // the broker restarts with empty log directories
-	appliedOffset       int64             // last metadata offset that the broker has applied
-	metadataApplyAt     sim.Time          // when the last scheduled metadata update is applied
-	shutdownHeartbeats  int32             // 1 once a controlled shutdown has sent its quick second heartbeat
-	startup             startupSchedule   // startup milestones of the current process
-	startupProgress     time.Duration     // startup work completed so far
-	milestonesReached   int               // number of startup milestones passed
-	startupCheckedAt    sim.Time          // when startupProgress was last updated
-	idleTimeAtCheck     time.Duration     // cumulative CPU idle time at startupCheckedAt
-	logsLoaded          bool              // logs are loaded and the replica fetchers may run
-	readyToUnfence      bool              // startup is complete, so heartbeats ask for unfencing
-	wantsShutdown       bool              // heartbeats request a controlled shutdown
-	leaderChanges       leaderChangeQueue // leadership changes that the broker has yet to apply
-	fenced              bool              // fenced according to the last heartbeat response
-	heartbeatNumber     int32             // number of the latest request on the heartbeat channel
-	heartbeatInFlight   bool
-	nextHeartbeatAt     sim.Time // Never if no heartbeat is scheduled
-	heartbeatQueued     bool     // send another heartbeat as soon as the current one is answered
-	metadataCaughtUp    bool     // the controller has reported the broker as caught up since startup
-	heartbeatStartedAt  sim.Time // first attempt of the request being retried, or Never
-	// For each controller channel, controllers holds the node believed to be the active controller
-	// (or -1), and channelFailed reports whether the last request failed.
-	controllers          [controllerChannelCount]nodeID
-	channelFailed        [controllerChannelCount]bool
-	reconnectingSince    [controllerChannelCount]sim.Time // first reconnect attempt on each channel, or Never
-	heartbeatReconnectAt sim.Time                         // when the heartbeat channel reconnects after a network partition
-	restartAfterStop     bool                             // restart as soon as the current shutdown completes
-	registrationFailed   bool                             // the last process exited because it could not register
-	exitedAt             sim.Time                         // when the last process exits, which is after it closes its sockets
-	appendedBytes        int64                            // total bytes appended to all logs on the broker
+	state                     brokerState
+	epoch                     kafka.BrokerEpoch // NoBrokerEpoch until the broker is registered
+	shutdownFile              cleanShutdownFile // the clean-shutdown marker file that is currently on disk
+	shutdownFileAtStart       cleanShutdownFile // the clean-shutdown marker file as the current process found it at startup
+	diskWiped                 bool              // the broker restarts with empty log directories
+	appliedMetadataOffset     int64             // last metadata offset that the broker has applied
+	metadataApplyAt           sim.Time          // when the last scheduled metadata update is applied
+	shutdownHeartbeatCount    int32             // 0, or 1 once a controlled shutdown has sent its second heartbeat early
+	startupSchedule           startupSchedule   // startup milestones of the current process
+	startupWorkDone           time.Duration     // startup work completed so far
+	startupMilestonesReached  int               // number of startup milestones passed
+	startupCheckedAt          sim.Time          // when startupWorkDone was last updated
+	cpuIdleTimeAtStartupCheck time.Duration     // cumulative CPU idle time at startupCheckedAt
+	logsLoaded                bool              // logs are loaded and the replica fetchers may run
+	readyToUnfence            bool              // startup is complete, so heartbeats ask for unfencing
+	wantsShutdown             bool              // heartbeats request a controlled shutdown
+	leaderChanges             leaderChangeQueue // leadership changes that the broker has yet to apply
+	fenced                    bool              // fenced according to the last heartbeat response
+	heartbeatNumber           int32             // number of the latest request on the heartbeat channel
+	heartbeatInFlight         bool
+	nextHeartbeatAt           sim.Time // Never if no heartbeat is scheduled
+	heartbeatQueued           bool     // send another heartbeat as soon as the current one is answered
+	metadataCaughtUp          bool     // the controller has reported the broker as caught up since startup
+	heartbeatStartedAt        sim.Time // when the heartbeat that is being retried was first sent, or Never
+	// These arrays have one entry per channel from the broker to the controller.
+	// knownControllerByChannel holds the node that the broker considers the active controller, or
+	// -1. controllerChannelFailed reports whether the channel's last request failed.
+	knownControllerByChannel [controllerChannelCount]nodeID
+	controllerChannelFailed  [controllerChannelCount]bool
+	reconnectingSince        [controllerChannelCount]sim.Time // when each controller channel first tried to reconnect, or Never
+	heartbeatReconnectAt     sim.Time                         // when the heartbeat channel reconnects after a network partition
+	restartAfterStop         bool                             // restart as soon as the current shutdown completes
+	registrationFailed       bool                             // the last process exited because it could not register
+	exitedAt                 sim.Time                         // when the last process exits, which is after it closes its sockets
+	appendedBytes            int64                            // total bytes appended to all logs on the broker
 
 	alterQueue alterPartitionQueue // pending ISR proposals
 
-	timeouts      []purgatoryEntry // requests waiting for replication, ordered by deadline
-	timeoutHead   int
-	nextTimeoutAt sim.Time // when the request timeout timer fires; Never if it is not set
+	produceTimeoutQueue     []purgatoryEntry // requests waiting for replication, ordered by deadline
+	produceTimeoutHeadIndex int
+	nextTimeoutAt           sim.Time // when the request timeout timer fires; Never if it is not set
 
-	bytesIn, bytesOut                                              int64
-	bytesInAtLastSecond, bytesOutAtLastSecond, writtenAtLastSecond int64
+	bytesIn, bytesOut                                                   int64
+	bytesInAtLastSecond, bytesOutAtLastSecond, bytesWrittenAtLastSecond int64
 
 	metadataStalledAt sim.Time // when metadata updates stopped reaching the broker
 	metadataStalled   bool
@@ -246,26 +248,26 @@ const (
 
 // A producerState is the state of one producer instance and its connections.
 type producerState struct {
-	stateMachine         *producer.Producer
-	arrivals             workload.Arrivals
-	sizes                workload.SizeSampler
-	sizeStream           rng.Stream
-	keys                 *workload.KeySampler // nil if records have no key
-	keyStream            rng.Stream
-	timerJitter          rng.Stream // random stream for the lateness of the client's timers
-	knownPartitions      int        // number of partitions that the producer distributes keys over
-	config               *scenario.ProducerConfig
-	batchIDs             []batchID // maps the state machine's batch IDs to global batch IDs
-	wakeAt               sim.Time
-	wakeEvents           [2]sim.Time   // earliest pending short-term and long-term wake-up, or Never
-	connectedIncarnation []incarnation // per broker: the incarnation connected to, or -1
-	connectAttempt       []int32       // per broker: generation of the connection attempt in progress
-	topic                int
-	firstPartition       kafka.PartitionID
-	down                 bool
-	generation           int64
-	kgo                  kgoClient
-	txnProgress          txnProgress // used only by transactional producers
+	stateMachine                 *producer.Producer
+	arrivals                     workload.Arrivals
+	sizes                        workload.SizeSampler
+	recordSizeRNG                rng.Stream
+	keys                         *workload.KeySampler // nil if records have no key
+	keyRNG                       rng.Stream
+	timerJitterRNG               rng.Stream // random stream for the lateness of the client's timers
+	knownPartitionCount          int        // number of partitions that the producer distributes keys over
+	config                       *scenario.ProducerConfig
+	batchIDs                     []batchID // maps the state machine's batch IDs to global batch IDs
+	wakeAt                       sim.Time
+	pendingWakeTimes             [2]sim.Time   // times of the earliest scheduled short-term and long-term wake-up events, or Never
+	connectedIncarnationByBroker []incarnation // incarnation of each broker that the producer is connected to, or -1
+	connectAttemptByBroker       []int32       // per broker: number of the connection attempt in progress
+	topic                        int
+	firstPartition               kafka.PartitionID
+	down                         bool
+	generation                   int64
+	kgo                          kgoClient
+	txnProgress                  txnProgress // used only by transactional producers
 }
 
 // A brokerRegistration is a broker's entry in the cluster metadata, as seen by the controller or by

@@ -22,7 +22,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// TestMain adds the swarm's flags:
+// TestMain adds the flags of TestSwarm, which runs randomly generated scenarios:
 //
 //	go test ./models/batch -run TestSwarm -swarm.hours=1000 -timeout 0
 //	go test ./models/batch -run TestSwarm -swarm.seed=N -v
@@ -34,14 +34,14 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func swarmFlag[T any](name string) T {
+func flagValue[T any](name string) T {
 	return flag.Lookup(name).Value.(flag.Getter).Get().(T)
 }
 
-// swarmHours returns how many hours the swarm tests simulate. Three hours are enough to catch the
-// bugs in internal/mutation that they are meant to find.
-func swarmHours() float64 {
-	if hours := swarmFlag[float64]("swarm.hours"); hours > 0 {
+// simulatedHoursToTest returns how many hours of random scenarios the tests simulate. Three hours
+// are enough to catch the deliberate bugs in internal/mutation that these tests are meant to find.
+func simulatedHoursToTest() float64 {
+	if hours := flagValue[float64]("swarm.hours"); hours > 0 {
 		return hours
 	}
 	return effort.ByTestMode(0.25, 3, 200)
@@ -51,39 +51,39 @@ func swarmHours() float64 {
 // must satisfy all invariants, account for every record and stay within the scenario's worst-case
 // bounds (guarantee.Bounds). One run in sixteen is repeated to check determinism.
 func TestSwarm(t *testing.T) {
-	if seed := swarmFlag[uint64]("swarm.seed"); seed != 0 {
-		text, _ := swarmScenario(seed)
+	if seed := flagValue[uint64]("swarm.seed"); seed != 0 {
+		text, _ := generateRandomScenario(seed)
 		t.Logf("the scenario:\n%s", text)
-		if err := checkSwarmScenario(text, true); err != nil {
+		if err := runAndCheckScenario(text, true); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		return
 	}
-	first, want := swarmFlag[uint64]("swarm.first"), time.Duration(swarmHours()*float64(time.Hour))
+	first, want := flagValue[uint64]("swarm.first"), time.Duration(simulatedHoursToTest()*float64(time.Hour))
 	last, simulated := first, time.Duration(0)
 	for ; simulated < want; last++ {
-		_, duration := swarmScenario(last)
+		_, duration := generateRandomScenario(last)
 		simulated += duration
 	}
-	failures := runSeeds(first, last, func(seed uint64) string { text, _ := swarmScenario(seed); return text })
+	failures := runSeeds(first, last, func(seed uint64) string { text, _ := generateRandomScenario(seed); return text })
 	t.Logf("%d scenarios (seeds %d to %d), %.1f simulated hours of load, %d failures", last-first, first, last-1, simulated.Hours(), len(failures))
 	for i, f := range failures {
 		if i >= 3 {
 			t.Errorf("seed %d: %.200v", f.seed, f.err)
 			continue
 		}
-		text, _ := swarmScenario(f.seed)
+		text, _ := generateRandomScenario(f.seed)
 		t.Errorf("seed %d: %v\nreplay: go test ./models/batch -run TestSwarm -swarm.seed=%d -v\nthe scenario:\n%s", f.seed, f.err, f.seed, text)
 	}
 }
 
-// TestSwarmSingleFaultsStayWithinBounds runs the swarm's scenarios with one fault each, and checks
-// that no fault has more impact than its worst-case bound.
-func TestSwarmSingleFaultsStayWithinBounds(t *testing.T) {
+// TestSwarmSingleFaultImpactStaysWithinWorstCaseBounds runs randomly generated scenarios with one
+// injected fault each, and checks that no fault has more impact than its worst-case bound.
+func TestSwarmSingleFaultImpactStaysWithinWorstCaseBounds(t *testing.T) {
 	effort.SkipIfShort(t)
-	first := swarmFlag[uint64]("swarm.first")
-	for _, f := range runSeeds(first, first+max(5, uint64(6*swarmHours())), singleFaultSwarmScenario) {
-		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, singleFaultSwarmScenario(f.seed))
+	first := flagValue[uint64]("swarm.first")
+	for _, f := range runSeeds(first, first+max(5, uint64(6*simulatedHoursToTest())), randomSingleFaultScenario) {
+		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, randomSingleFaultScenario(f.seed))
 	}
 }
 
@@ -94,15 +94,15 @@ func TestSwarmSingleFaultsStayWithinBounds(t *testing.T) {
 func TestRetentionOnNewLeaderWhileZombieHoldsSameOffsets(t *testing.T) {
 	effort.SkipIfShort(t)
 	const seed = 1006
-	if err := checkSwarmScenario(singleFaultSwarmScenario(seed), false); err != nil {
+	if err := runAndCheckScenario(randomSingleFaultScenario(seed), false); err != nil {
 		t.Errorf("seed %d: %v", seed, err)
 	}
 }
 
-// singleFaultSwarmScenario returns a seed's scenario with only one of its faults, so that the
-// bounds that assume a single fault apply.
-func singleFaultSwarmScenario(seed uint64) string {
-	text, _ := swarmScenario(seed)
+// randomSingleFaultScenario returns the random scenario for a seed with only one of its faults, so
+// that the worst-case bounds that assume a single fault apply.
+func randomSingleFaultScenario(seed uint64) string {
+	text, _ := generateRandomScenario(seed)
 	head, faults, found := strings.Cut(text, "faults:\n")
 	if !found {
 		return text
@@ -111,31 +111,31 @@ func singleFaultSwarmScenario(seed uint64) string {
 	return head + "faults:\n" + strings.TrimSuffix(lines[seed%uint64(len(lines))], "\n") + "\n"
 }
 
-// A swarmFailure is a seed whose run failed, with its error.
-type swarmFailure struct {
+// A failedSeed is the seed of a random scenario whose run failed, with its error.
+type failedSeed struct {
 	seed uint64
 	err  error
 }
 
 // runSeeds runs the seeds in [first, last) on GOMAXPROCS workers, and stops early after
 // -swarm.failures failures. It returns the failures sorted by seed.
-func runSeeds(first, last uint64, scenario func(seed uint64) string) []swarmFailure {
+func runSeeds(first, last uint64, scenario func(seed uint64) string) []failedSeed {
 	seeds := make(chan uint64)
 	var mu sync.Mutex
-	var failures []swarmFailure
+	var failures []failedSeed
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
 			for seed := range seeds {
-				if err := checkSwarmScenario(scenario(seed), seed%16 == 0); err != nil {
+				if err := runAndCheckScenario(scenario(seed), seed%16 == 0); err != nil {
 					mu.Lock()
-					failures = append(failures, swarmFailure{seed, err})
+					failures = append(failures, failedSeed{seed, err})
 					mu.Unlock()
 				}
 			}
 		})
 	}
-	maxFailures := swarmFlag[int]("swarm.failures")
+	maxFailures := flagValue[int]("swarm.failures")
 	enough := func() bool {
 		mu.Lock()
 		defer mu.Unlock()
@@ -146,7 +146,7 @@ func runSeeds(first, last uint64, scenario func(seed uint64) string) []swarmFail
 	}
 	close(seeds)
 	workers.Wait()
-	slices.SortFunc(failures, func(a, b swarmFailure) int { return int(int64(a.seed) - int64(b.seed)) })
+	slices.SortFunc(failures, func(a, b failedSeed) int { return int(int64(a.seed) - int64(b.seed)) })
 	return failures
 }
 
@@ -169,12 +169,12 @@ func (p *eventBudgetContext) Err() error {
 }
 
 // maxEventsPerSecond is the event budget per simulated second, an order of magnitude more than the
-// busiest swarm scenario needs.
+// busiest random scenario needs.
 const maxEventsPerSecond = 200_000
 
-// checkSwarmScenario runs a scenario and returns any failure. If twice is true, it runs the
+// runAndCheckScenario runs a scenario and returns any failure. If twice is true, it runs the
 // scenario again and requires identical results.
-func checkSwarmScenario(text string, twice bool) (err error) {
+func runAndCheckScenario(text string, twice bool) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
@@ -203,7 +203,7 @@ func checkSwarmScenario(text string, twice bool) (err error) {
 	if one.Fingerprint != again.Fingerprint {
 		return fmt.Errorf("the same seed gave the fingerprints %x and %x", one.Fingerprint, again.Fingerprint)
 	}
-	a, b := resultLines(one), resultLines(again)
+	a, b := formatResultAsLines(one), formatResultAsLines(again)
 	for i := range a {
 		if a[i] != b[i] {
 			return fmt.Errorf("the same seed gave two results:\n%s\n%s", a[i], b[i])
@@ -223,14 +223,14 @@ func runWithEventBudget(r *Runner, spec *scenario.Spec) (result.Replication, err
 }
 
 // checkGuaranteedBounds returns an error if a run exceeds one of its scenario's worst-case bounds.
-// The bound for the run's actual faults (loss.bound.acked) must lie between its loss and the
-// scenario's bound.
+// The run also computes a loss bound from the faults that actually occurred (loss.bound.acked),
+// which must not exceed the scenario's bound on lost acknowledged records.
 func checkGuaranteedBounds(spec *scenario.Spec, run result.Replication) error {
 	for _, b := range guarantee.Bounds(spec) {
 		for i := range run.Observations {
 			o := &run.Observations[i]
 			exceeded := o.Name == b.Metric && b.IsExceededBy(o.Value) ||
-				o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked" && b.IsExceededBy(o.Value-4*arrivalDeviation(spec, b.Value))
+				o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked" && b.IsExceededBy(o.Value-4*arrivalCountStdDev(spec, b.Value))
 			if o.Observed && exceeded {
 				return fmt.Errorf("%s is %.6g, and the scenario's bound is %.6g: %+v", o.Name, o.Value, b.Value, b.Terms)
 			}
@@ -239,12 +239,12 @@ func checkGuaranteedBounds(spec *scenario.Spec, run result.Replication) error {
 	return nil
 }
 
-// arrivalDeviation returns the standard deviation of the number of records that a set of partitions
-// receives in a time window, given its mean. loss.bound.acked counts the records that arrived,
-// whereas the scenario's bound is their mean. Keyed records arrive independently. Without keys, a
-// producer sends a series of records to the same partition: batch.size in Java, and 64 KiB in
-// franz-go.
-func arrivalDeviation(spec *scenario.Spec, mean float64) float64 {
+// arrivalCountStdDev returns the standard deviation of the number of records that a set of
+// partitions receives in a time window, given the mean. It is needed because loss.bound.acked
+// counts the records that actually arrived, whereas the scenario's bound uses their mean. Keyed
+// records arrive independently. Without keys, a producer sends a series of records to the same
+// partition: batch.size in Java, and 64 KiB in franz-go.
+func arrivalCountStdDev(spec *scenario.Spec, mean float64) float64 {
 	series := 1.0
 	for i := range spec.Producers {
 		if p := &spec.Producers[i]; p.Keys.Count == 0 {
@@ -258,9 +258,9 @@ func arrivalDeviation(spec *scenario.Spec, mean float64) float64 {
 	return math.Sqrt(mean * series)
 }
 
-// resultLines formats a replication's observations, series and warnings as lines of text for
-// comparison.
-func resultLines(r result.Replication) []string {
+// formatResultAsLines formats a simulation run's metrics, time series and warnings as lines of text
+// for comparison.
+func formatResultAsLines(r result.Replication) []string {
 	var lines []string
 	for _, o := range r.Observations {
 		line := fmt.Sprint(o.Name, " ", o.Observed, " ", o.Value, " ", o.Numerator, " ", o.Denominator)

@@ -17,57 +17,57 @@ import (
 // Nodes are numbered from 0: brokers first, then dedicated controllers, then producer instances,
 // then group members. In combined mode the controllers are the brokers themselves.
 type topology struct {
-	originalSpec      *scenario.Spec // the scenario as written
-	spec              *scenario.Spec // the scenario extended by withGroupProducers
-	scenarioProducers int            // number of producers in the scenario; group producers follow them
-	cluster           *scenario.Cluster
-	brokerCount       int
-	serverCount       int   // number of brokers plus dedicated controllers
-	voters            []int // node ID of each controller
-	combinedMode      bool
-	topics            []topicInfo // the scenario's topics, followed by retry and internal topics
-	partitions        []partitionInfo
-	producers         []producerInfo // one entry per producer instance
-	members           []memberInfo   // one entry per group member
-	groups            []groupInfo
-	offsetsTopic      int // index of __consumer_offsets in topics; -1 if it is unused or cannot be created
-	replicaCount      int
-	firstProducerNode int // node ID of the first producer instance
-	firstMemberNode   int // node ID of the first group member
-	nodeCount         int
-	subscriptionCount int // number of (group, topic) pairs
-	brokerRacks       []string
-	keepsRecordSizes  bool                                    // record sizes are stored because batches may be split or records forwarded
-	ticksPerCheck     int64                                   // sampling ticks between two full invariant checks
-	hasDiskLimits     bool                                    // at least one broker has a disk of limited size
-	reassignments     []scenario.Reassignment[kafka.BrokerID] // reassignments planned for the current run
+	originalSpec           *scenario.Spec // the scenario as written
+	spec                   *scenario.Spec // the scenario plus the producers and retry topics that consumer groups need
+	scenarioProducerCount  int            // number of producers in the scenario; the producers of consumer groups are numbered after them
+	cluster                *scenario.Cluster
+	brokerCount            int
+	serverCount            int   // number of brokers plus dedicated controllers
+	controllerNodeIDs      []int // node ID of each controller
+	combinedMode           bool
+	topics                 []topicInfo // the scenario's topics, followed by retry and internal topics
+	partitions             []partitionInfo
+	producers              []producerInfo // one entry per producer instance
+	members                []memberInfo   // one entry per group member
+	groups                 []groupInfo
+	offsetsTopicIndex      int // index of __consumer_offsets in topics; -1 if it is unused or cannot be created
+	replicaCount           int
+	firstProducerNode      int // node ID of the first producer instance
+	firstMemberNode        int // node ID of the first group member
+	nodeCount              int
+	subscriptionCount      int // number of (group, topic) pairs
+	brokerRacks            []string
+	keepsRecordSizes       bool                                    // record sizes are stored because batches may be split or records forwarded
+	ticksPerInvariantCheck int64                                   // sampling ticks between two full invariant checks
+	hasDiskLimits          bool                                    // at least one broker has a disk of limited size
+	reassignments          []scenario.Reassignment[kafka.BrokerID] // reassignments planned for the current run
 }
 
 // A topicInfo describes a topic and the range of partition IDs that it occupies.
 type topicInfo struct {
-	name              string
-	internal          bool
-	firstPartition    kafka.PartitionID
-	partitionCount    int // includes partitions that a fault adds later
-	initialPartitions int // number of partitions at the start of the run
-	replicationFactor int
-	config            scenario.TopicConfig
-	groupMask         uint32 // one bit per subscribed group (groupInfo.bit)
-	subscribers       []topicSubscriber
-	producerCount     int // number of producer instances that write to the topic
-	// minISRChanges reports whether a fault in the scenario changes min.insync.replicas.
-	minISRChanges bool
-	assignment    [][]int
-	// usedPartitions lists the partition numbers of an internal topic that some client uses. Only
+	name                  string
+	internal              bool
+	firstPartition        kafka.PartitionID
+	partitionCount        int // includes partitions that a fault adds later
+	initialPartitionCount int // number of partitions at the start of the run
+	replicationFactor     int
+	config                scenario.TopicConfig
+	subscriberGroupMask   uint32 // bit mask of the consumer groups that subscribe to the topic
+	subscribers           []topicSubscriber
+	producerCount         int // number of producer instances that write to the topic
+	// isMinISRChangedByFault reports whether a fault in the scenario changes min.insync.replicas.
+	isMinISRChangedByFault bool
+	assignment             [][]int
+	// usedInternalPartitions lists the partition numbers of an internal topic that some client uses. Only
 	// those partitions are simulated.
-	usedPartitions       []int
-	configuredPartitions int // full partition count of an internal topic
+	usedInternalPartitions   []int
+	configuredPartitionCount int // full partition count of an internal topic
 }
 
 // A topicSubscriber is a group that consumes a topic.
 type topicSubscriber struct {
-	group               int
-	firstGroupPartition int32 // index of the topic's first partition in groupInfo.partitions
+	group                      int
+	firstPartitionIndexInGroup int32 // index of the topic's first partition in groupInfo.partitions
 }
 
 // A partitionInfo describes one partition of a topic.
@@ -97,73 +97,74 @@ type memberInfo struct {
 
 // A groupInfo describes one consumer group.
 type groupInfo struct {
-	firstMember       int                   // memberID of the group's first member
-	maxMembers        int                   // largest size that the group can reach
-	gainsPartitions   bool                  // a subscribed topic gains partitions during the run
-	migratesAt        time.Duration         // result of Spec.ProtocolMigrationTime
-	bit               uint                  // bit in record.processedBy, unique among the groups of each topic
-	partitions        []subscribedPartition // all partitions that the group consumes, indexed by groupPartitionID
-	sourcePartitions  int                   // number of partitions of scenario topics; retry topic partitions follow them
-	offsetsPartition  int                   // index into usedPartitions of __consumer_offsets
-	firstSubscription int                   // subscription index of the group's first topic; its other topics follow
-	orderingPairs     int                   // number of (partition, producer instance) pairs whose order is tracked
+	firstMember                int                   // memberID of the group's first member
+	maxMembers                 int                   // largest size that the group can reach
+	gainsPartitions            bool                  // a subscribed topic gains partitions during the run
+	protocolMigrationAt        time.Duration         // when the group switches rebalance protocol (Spec.ProtocolMigrationTime)
+	processedByBitIndex        uint                  // the group's bit in record.processedByGroupMask; groups that share a topic have different bits
+	partitions                 []subscribedPartition // all partitions that the group consumes, indexed by groupPartitionID
+	nonRetryPartitionCount     int                   // number of partitions of scenario topics; retry topic partitions follow them
+	offsetsPartitionIndex      int                   // index into usedInternalPartitions of __consumer_offsets
+	firstSubscriptionIndex     int                   // index of the group's first (group, topic) pair; the pairs of its other topics follow
+	partitionProducerPairCount int                   // number of (partition, producer instance) pairs whose order is tracked
 }
 
 // A subscribedPartition is an entry in the list of partitions that a group consumes.
 type subscribedPartition struct {
-	partition         kafka.PartitionID
-	subscription      int // index of the (group, topic) pair
-	firstOrderingPair int // pair index for the topic's first producer instance; the others follow
+	partition              kafka.PartitionID
+	subscriptionIndex      int // index of the (group, topic) pair
+	firstProducerPairIndex int // index of this partition's first (partition, producer instance) pair, for ordering checks
 }
 
-// maxGroupsPerTopic is the number of bits in record.processedBy.
+// maxGroupsPerTopic is the largest number of consumer groups that can subscribe to one topic. Each
+// group needs one bit of record.processedByGroupMask.
 const maxGroupsPerTopic = 32
 
 // newTopology numbers the nodes, topics, partitions and clients of spec.
 func newTopology(spec *scenario.Spec) (*topology, error) {
 	c := &spec.Clusters[0]
-	p := &topology{originalSpec: spec, spec: withGroupProducers(spec), scenarioProducers: len(spec.Producers), cluster: c, brokerCount: len(c.Brokers), offsetsTopic: -1}
+	p := &topology{originalSpec: spec, spec: withConsumerGroupProducers(spec), scenarioProducerCount: len(spec.Producers), cluster: c, brokerCount: len(c.Brokers), offsetsTopicIndex: -1}
 	p.combinedMode = c.Controllers == 0
 	p.serverCount = p.brokerCount + c.Controllers
 	if p.combinedMode {
-		p.voters = c.VotingBrokers()
+		p.controllerNodeIDs = c.VoterBrokerIndexes()
 	}
 	for i := range c.Controllers {
-		p.voters = append(p.voters, p.brokerCount+i)
+		p.controllerNodeIDs = append(p.controllerNodeIDs, p.brokerCount+i)
 	}
 	for i := range c.Brokers {
 		p.brokerRacks = append(p.brokerRacks, c.Brokers[i].Rack)
 	}
 	for i := range p.spec.Topics {
 		t := &p.spec.Topics[i]
-		p.addTopic(topicInfo{name: t.Name, partitionCount: finalPartitionCount(p.spec, i), initialPartitions: t.Partitions, replicationFactor: t.ReplicationFactor, config: t.Config, assignment: t.Assignment})
+		p.addTopic(topicInfo{name: t.Name, partitionCount: finalPartitionCount(p.spec, i), initialPartitionCount: t.Partitions, replicationFactor: t.ReplicationFactor, config: t.Config, assignment: t.Assignment})
 	}
 	for i := range spec.Faults {
 		for _, c := range spec.Faults[i].Change {
 			if c.Name == "min.insync.replicas" {
-				p.topics[spec.Faults[i].Topic].minISRChanges = true
+				p.topics[spec.Faults[i].Topic].isMinISRChangedByFault = true
 			}
 		}
 	}
 	p.hasDiskLimits = spec.HasDiskCapacityLimit()
-	p.keepsRecordSizes = p.maySplitBatches() || len(p.spec.Producers) > p.scenarioProducers
+	p.keepsRecordSizes = p.maySplitBatches() || len(p.spec.Producers) > p.scenarioProducerCount
 	if err := p.addClients(); err != nil {
 		return nil, err
 	}
 	ticks := int64((spec.Duration + spec.Drain) / sampleInterval)
-	p.ticksPerCheck = min(1+ticks*int64(len(p.partitions))/maxPartitionChecks, int64(time.Second/sampleInterval))
+	p.ticksPerInvariantCheck = min(1+ticks*int64(len(p.partitions))/maxPartitionInvariantChecks, int64(time.Second/sampleInterval))
 	return p, nil
 }
 
-// maxPartitionChecks limits the number of per-partition invariant checks in a run. Without a limit,
+// maxPartitionInvariantChecks limits the number of per-partition invariant checks in a run. Without a limit,
 // the checks would dominate long, mostly idle runs with many partitions. They still run at least
 // once per simulated second.
-const maxPartitionChecks = 2_000_000
+const maxPartitionInvariantChecks = 2_000_000
 
-// forSeed returns a copy of the topology whose spec includes the random faults drawn for seed.
-func (p *topology) forSeed(seed uint64) *topology {
+// withRandomFaults returns a copy of the topology whose spec includes the random faults drawn for seed.
+func (p *topology) withRandomFaults(seed uint64) *topology {
 	run := *p
-	run.spec = failures.Draw(p.spec, seed)
+	run.spec = failures.DrawRandomFaults(p.spec, seed)
 	return &run
 }
 
@@ -191,20 +192,20 @@ func (p *topology) addClients() error {
 	var usedPartitions []int
 	for i := range p.spec.Groups {
 		g := &p.spec.Groups[i]
-		gp := groupInfo{firstMember: len(p.members), maxMembers: g.MaxMembers(), migratesAt: p.spec.ProtocolMigrationTime(i)}
+		gp := groupInfo{firstMember: len(p.members), maxMembers: g.MaxMembers(), protocolMigrationAt: p.spec.ProtocolMigrationTime(i)}
 		for n := range gp.maxMembers {
 			p.members = append(p.members, memberInfo{group: i, indexInGroup: n, rack: p.brokerRacks[n%p.brokerCount], producer: -1})
 		}
 		if err := p.subscribe(g, &gp); err != nil {
 			return err
 		}
-		gp.offsetsPartition = addUsedPartition(&usedPartitions, coordinatorPartitionFor(g.Name, config.OffsetsPartitions))
+		gp.offsetsPartitionIndex = addUsedPartition(&usedPartitions, coordinatorPartitionFor(g.Name, config.OffsetsPartitions))
 		p.groups = append(p.groups, gp)
 	}
 	if len(usedPartitions) > 0 && p.cluster.CanCreateOffsetsTopic() {
-		p.offsetsTopic = len(p.topics)
+		p.offsetsTopicIndex = len(p.topics)
 		p.addTopic(topicInfo{
-			name: "__consumer_offsets", internal: true, partitionCount: len(usedPartitions), initialPartitions: len(usedPartitions), replicationFactor: config.OffsetsReplicationFactor, usedPartitions: usedPartitions, configuredPartitions: config.OffsetsPartitions,
+			name: "__consumer_offsets", internal: true, partitionCount: len(usedPartitions), initialPartitionCount: len(usedPartitions), replicationFactor: config.OffsetsReplicationFactor, usedInternalPartitions: usedPartitions, configuredPartitionCount: config.OffsetsPartitions,
 			config: scenario.TopicConfig{
 				MinInsyncReplicas: config.OffsetsMinInsyncReplicas, UncleanElection: config.OffsetsUncleanElection,
 				RetentionTime: scenario.Forever, RetentionBytes: scenario.Unbounded, SegmentBytes: 100 << 20,
@@ -220,30 +221,31 @@ func (p *topology) addClients() error {
 	return nil
 }
 
-// subscribe builds a group's list of partitions and assigns the group a bit in record.processedBy.
+// subscribe builds a group's list of partitions and assigns the group a bit in
+// record.processedByGroupMask.
 func (p *topology) subscribe(g *scenario.Group, gp *groupInfo) error {
 	var usedBits uint32
 	for _, t := range g.Topics {
-		usedBits |= p.topics[t].groupMask
+		usedBits |= p.topics[t].subscriberGroupMask
 	}
-	for gp.bit < maxGroupsPerTopic && usedBits&(1<<gp.bit) != 0 {
-		gp.bit++
+	for gp.processedByBitIndex < maxGroupsPerTopic && usedBits&(1<<gp.processedByBitIndex) != 0 {
+		gp.processedByBitIndex++
 	}
-	if gp.bit == maxGroupsPerTopic {
+	if gp.processedByBitIndex == maxGroupsPerTopic {
 		return fmt.Errorf("not yet supported: more than %d groups that share a topic (group %s)", maxGroupsPerTopic, g.Name)
 	}
-	gp.firstSubscription = p.subscriptionCount
+	gp.firstSubscriptionIndex = p.subscriptionCount
 	for _, t := range g.Topics {
 		topic := &p.topics[t]
-		topic.groupMask |= 1 << gp.bit
+		topic.subscriberGroupMask |= 1 << gp.processedByBitIndex
 		gp.gainsPartitions = gp.gainsPartitions || topic.gainsPartitions()
 		topic.subscribers = append(topic.subscribers, topicSubscriber{len(p.groups), int32(len(gp.partitions))})
 		for i := range topic.partitionCount {
-			gp.partitions = append(gp.partitions, subscribedPartition{topic.firstPartition + kafka.PartitionID(i), p.subscriptionCount, gp.orderingPairs})
-			gp.orderingPairs += topic.producerCount
+			gp.partitions = append(gp.partitions, subscribedPartition{topic.firstPartition + kafka.PartitionID(i), p.subscriptionCount, gp.partitionProducerPairCount})
+			gp.partitionProducerPairCount += topic.producerCount
 		}
 		if t < len(p.originalSpec.Topics) {
-			gp.sourcePartitions = len(gp.partitions)
+			gp.nonRetryPartitionCount = len(gp.partitions)
 		}
 		p.subscriptionCount++
 	}
@@ -257,10 +259,10 @@ func coordinatorPartitionFor(name string, partitions int) int {
 	return int(javaHash(name)&0x7fffffff) % partitions
 }
 
-// drawAssignments returns the replica assignment of every partition for one replication. Topics
+// drawReplicaAssignments returns the replica assignment of every partition for one replication. Topics
 // without an explicit assignment use Kafka's placement algorithm. A topic's random draws depend
 // only on the seed and its name.
-func (p *topology) drawAssignments(seed uint64) [][]kafka.BrokerID {
+func (p *topology) drawReplicaAssignments(seed uint64) [][]kafka.BrokerID {
 	out := make([][]kafka.BrokerID, 0, len(p.partitions))
 	for i := range p.topics {
 		t := &p.topics[i]
@@ -268,9 +270,9 @@ func (p *topology) drawAssignments(seed uint64) [][]kafka.BrokerID {
 		place := func(partitions int) [][]kafka.BrokerID {
 			return controller.PlaceReplicas(p.brokerRacks[:len(p.cluster.InitialBrokers())], partitions, t.replicationFactor, stream.IntN)
 		}
-		if t.usedPartitions != nil {
-			placed := place(t.configuredPartitions)
-			for _, n := range t.usedPartitions {
+		if t.usedInternalPartitions != nil {
+			placed := place(t.configuredPartitionCount)
+			for _, n := range t.usedInternalPartitions {
 				out = append(out, placed[n])
 			}
 			continue
@@ -278,9 +280,9 @@ func (p *topology) drawAssignments(seed uint64) [][]kafka.BrokerID {
 		if t.assignment != nil {
 			out = append(out, t.explicitAssignment()...)
 		} else {
-			out = append(out, place(t.initialPartitions)...)
+			out = append(out, place(t.initialPartitionCount)...)
 		}
-		if added := t.partitionCount - t.initialPartitions; added > 0 {
+		if added := t.partitionCount - t.initialPartitionCount; added > 0 {
 			out = append(out, place(added)...)
 		}
 	}

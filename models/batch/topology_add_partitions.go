@@ -20,4 +20,4 @@ func finalPartitionCount(spec *scenario.Spec, topic int) int {
 }
 
 // gainsPartitions reports whether partitions are added to the topic during the run.
-func (t *topicInfo) gainsPartitions() bool { return t.partitionCount > t.initialPartitions }
+func (t *topicInfo) gainsPartitions() bool { return t.partitionCount > t.initialPartitionCount }

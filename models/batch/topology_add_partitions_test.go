@@ -9,9 +9,9 @@ import (
 
 // TestOffsetResetLatestSkipsRecordsInAddedPartitions checks that with auto.offset.reset=latest,
 // records written to new partitions before the group discovers them are never consumed. The
-// expected loss is the new partitions' share of the load, multiplied by how much later the group
-// discovers them than the producer. Each client discovers them independently, when its metadata is
-// five minutes old.
+// producer and the group discover new partitions independently, each when its metadata is five
+// minutes old. The expected loss is the record rate of the new partitions multiplied by the time
+// from the producer's discovery to the group's.
 func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
 	effort.SkipIfShort(t)
 	const rate, share = 50.0, 6.0 / 16
@@ -27,11 +27,11 @@ func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
 		for i := range 4 {
 			var producerSawAt, groupSawAt sim.Time
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
-				if producerSawAt == 0 && w.cluster.producers[0].knownPartitions == 16 {
+				if producerSawAt == 0 && w.cluster.producers[0].knownPartitionCount == 16 {
 					producerSawAt = e.At
 				}
 				for k := range w.cluster.consumers.members {
-					if m := &w.cluster.consumers.members[k]; groupSawAt == 0 && m.knownPartitions == 16 && m.stateMachine.IsLeader() {
+					if m := &w.cluster.consumers.members[k]; groupSawAt == 0 && m.knownPartitionCount == 16 && m.stateMachine.IsLeader() {
 						groupSawAt = e.At
 					}
 				}
@@ -40,12 +40,12 @@ func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
 				assertBetween(t, c.client+": second in which "+client+" hears", scenarioTime(at).Seconds(), 60, 361)
 			}
 			want := rate * share * max(0, groupSawAt.Sub(producerSawAt).Seconds())
-			got := o.value("records.lost.skipped")
+			got := o.metricValue("records.lost.skipped")
 			// The tolerance covers the rebalance (up to one heartbeat plus kgo's minimum metadata
 			// age) and the uneven distribution of keys.
 			assertBetween(t, c.client+": records never read", got, 0.9*want-1, 1.1*want+rate*share*9)
 			skipped, expected = skipped+got, expected+want
-			if n := o.value("records.in_flight_at_end"); n != 0 {
+			if n := o.metricValue("records.in_flight_at_end"); n != 0 {
 				t.Errorf("%s: %g records wait for a reader", c.client, n)
 			}
 		}
@@ -84,12 +84,12 @@ func TestAddingPartitionsDuringFaultsLosesNoRecords(t *testing.T) {
   - {at: 21 s, kind: consumer_stop, target: member 2 of g, duration: 3 s}
 `,
 		}.newRunner(t)
-		for i := range scaledRuns(3) {
+		for i := range runCountForTestMode(3) {
 			o := s.run(i)
-			if lost, left := o.value("records.lost.skipped"), o.value("records.in_flight_at_end"); lost+left != 0 {
+			if lost, left := o.metricValue("records.lost.skipped"), o.metricValue("records.in_flight_at_end"); lost+left != 0 {
 				t.Errorf("%s, %s: %g records are skipped, %g wait for a reader", c.client, c.protocol, lost, left)
 			}
-			if generated, delivered := o.value("records.generated"), o.value("records.delivered"); generated != delivered {
+			if generated, delivered := o.metricValue("records.generated"), o.metricValue("records.delivered"); generated != delivered {
 				t.Errorf("%s, %s: %g records delivered of %g", c.client, c.protocol, delivered, generated)
 			}
 		}
@@ -110,7 +110,7 @@ func TestPartitionsNotYetAddedDoNotAffectMetrics(t *testing.T) {
 	}
 	with, without := run("  - {at: 29.9 s, kind: add_partitions, topic: events, partitions: 9}\n"), run("")
 	for _, name := range []string{"elections.clean", "isr.shrinks", "records.acked", "records.delivered", "records.lost.skipped", "rebalances"} {
-		if a, b := with.value(name), without.value(name); a != b {
+		if a, b := with.metricValue(name), without.metricValue(name); a != b {
 			t.Errorf("%s: %g with partitions to come, %g without", name, a, b)
 		}
 	}

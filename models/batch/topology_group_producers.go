@@ -6,21 +6,21 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// groupProducerSpec returns the producer that each member of g uses to forward or retry records, or
+// producerSpecForGroup returns the producer that each member of g uses to forward or retry records, or
 // nil if the group produces nothing.
-func groupProducerSpec(g *scenario.Group) *scenario.Producer {
+func producerSpecForGroup(g *scenario.Group) *scenario.Producer {
 	if f := g.Processing.Failing; g.Writer == nil && f != nil {
 		return f.Writer
 	}
 	return g.Writer
 }
 
-// pairMembersWithProducers links each member of a producing group to its own producer instance.
-// Members and instances are listed in the same order.
+// pairMembersWithProducers gives each member of a consumer group that forwards or retries records
+// its own producer instance. Members and producer instances are listed in the same order.
 func (p *topology) pairMembersWithProducers() {
-	next := slices.IndexFunc(p.producers, func(x producerInfo) bool { return x.specIndex >= p.scenarioProducers })
+	next := slices.IndexFunc(p.producers, func(x producerInfo) bool { return x.specIndex >= p.scenarioProducerCount })
 	for i := range p.members {
-		if m := &p.members[i]; groupProducerSpec(&p.spec.Groups[m.group]) != nil {
+		if m := &p.members[i]; producerSpecForGroup(&p.spec.Groups[m.group]) != nil {
 			m.producer, p.producers[next].member = producerID(next), memberID(i)
 			next++
 		}
@@ -29,40 +29,41 @@ func (p *topology) pairMembersWithProducers() {
 
 // forwardingTopic returns the index of the topic that a group forwards its records to.
 func (p *topology) forwardingTopic(group int32) int {
-	writer := p.members[p.groups[group].firstMember].producer
-	return p.spec.Producers[p.producers[writer].specIndex].Topic
+	producerIndex := p.members[p.groups[group].firstMember].producer
+	return p.spec.Producers[p.producers[producerIndex].specIndex].Topic
 }
 
-// attributeRecords adds records to a producer's entry in counts. Forwarded records are attributed
-// instead to every producer whose topic the forwarding group consumes.
-func (p *topology) attributeRecords(counts []int64, producer int, records int64) {
-	if producer < p.scenarioProducers {
+// addRecordsToSourceProducers adds a number of records to a producer's entry in counts. If the
+// producer forwards records for a consumer group, the number is added instead to every producer
+// that writes to a topic that the group consumes.
+func (p *topology) addRecordsToSourceProducers(counts []int64, producer int, records int64) {
+	if producer < p.scenarioProducerCount {
 		counts[producer] += records
 		return
 	}
 	for i := range p.spec.Groups {
-		if g := &p.spec.Groups[i]; groupProducerSpec(g) != nil && g.Name == p.spec.Producers[producer].Name {
+		if g := &p.spec.Groups[i]; producerSpecForGroup(g) != nil && g.Name == p.spec.Producers[producer].Name {
 			for k := range p.spec.Producers {
 				if k != producer && slices.Contains(g.Topics, p.spec.Producers[k].Topic) {
-					p.attributeRecords(counts, k, records)
+					p.addRecordsToSourceProducers(counts, k, records)
 				}
 			}
 		}
 	}
 }
 
-// withGroupProducers returns a copy of spec with one extra producer for each group that forwards or
+// withConsumerGroupProducers returns a copy of spec with one extra producer for each group that forwards or
 // retries records, and with the groups' retry topics. The extra producers generate no load of their
 // own.
-func withGroupProducers(spec *scenario.Spec) *scenario.Spec {
-	all := *spec
-	all.Producers, all.Topics, all.Groups = slices.Clip(all.Producers), slices.Clip(all.Topics), slices.Clone(all.Groups)
-	for i := range all.Groups {
-		g := &all.Groups[i]
-		if groupProducerSpec(g) == nil {
+func withConsumerGroupProducers(spec *scenario.Spec) *scenario.Spec {
+	extended := *spec
+	extended.Producers, extended.Topics, extended.Groups = slices.Clip(extended.Producers), slices.Clip(extended.Topics), slices.Clone(extended.Groups)
+	for i := range extended.Groups {
+		g := &extended.Groups[i]
+		if producerSpecForGroup(g) == nil {
 			continue
 		}
-		w := *groupProducerSpec(g)
+		w := *producerSpecForGroup(g)
 		w.Instances = g.MaxMembers()
 		w.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Weekend: 1}
 		w.RecordSize = scenario.RecordSize{Mean: 1, P99: 1, Fixed: true}
@@ -72,16 +73,16 @@ func withGroupProducers(spec *scenario.Spec) *scenario.Spec {
 			}
 		}
 		if g.Writer == nil {
-			w.Topic = len(all.Topics)
-			all.Topics = append(all.Topics, retryTopic(spec, g))
+			w.Topic = len(extended.Topics)
+			extended.Topics = append(extended.Topics, retryTopic(spec, g))
 			g.Topics = append(slices.Clip(g.Topics), w.Topic)
 		}
 		// A consumer would reread and resend any record that its producer gave up on, which is
 		// equivalent to a producer that never gives up.
 		w.Config.MaxBlock, w.Config.DeliveryTimeout = scenario.Forever, scenario.Forever
-		all.Producers = append(all.Producers, w)
+		extended.Producers = append(extended.Producers, w)
 	}
-	return &all
+	return &extended
 }
 
 // retryTopic returns the topic to which a group writes records that it will retry. Each retry delay

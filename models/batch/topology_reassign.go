@@ -7,14 +7,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A partition has a replica slot on every broker that hosts it at any time during the run, listed
-// after its initial replicas. A slot is marked absent (kafka.PartitionState) until a reassignment
-// adds it, and again after a reassignment removes it.
+// Replica state is allocated in advance on every broker that hosts a partition at any time during
+// the run. Replicas that a reassignment adds are listed after the partition's initial replicas. A
+// replica is marked absent (kafka.PartitionState) until a reassignment adds it, and again after a
+// reassignment removes it.
 
 // placeReplicas draws the initial replica assignment for seed and plans the scenario's
 // reassignments. It returns, for each partition, every broker that hosts it during the run.
 func (p *topology) placeReplicas(seed uint64) [][]kafka.BrokerID {
-	assigned := p.drawAssignments(seed)
+	assigned := p.drawReplicaAssignments(seed)
 	if !p.spec.HasReplicaMoves() {
 		return assigned
 	}
@@ -28,7 +29,7 @@ func (p *topology) placeReplicas(seed uint64) [][]kafka.BrokerID {
 	p.partitions, p.replicaCount = slices.Clone(p.partitions), 0
 	for i := range assigned {
 		for _, m := range p.reassignments {
-			for _, b := range m.To[i] {
+			for _, b := range m.ReplicasAfter[i] {
 				if !slices.Contains(assigned[i], b) {
 					assigned[i] = append(slices.Clip(assigned[i]), b)
 				}

@@ -30,7 +30,7 @@ consumers:
 // in containers had a median of about 5 ms.
 func TestLightLoadLatencyIsMostlyLinger(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
-		r := runFirstReplication(t, fmt.Sprintf(variableLoadScenario, 2000, client))
+		r := runScenarioOnce(t, fmt.Sprintf(variableLoadScenario, 2000, client))
 		for _, name := range []string{"produce.latency", "delivery.latency"} {
 			d := findObservation(t, &r, name).Distribution
 			median, tail := quantileMillis(d, 0.5), quantileMillis(d, 0.999)

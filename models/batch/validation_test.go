@@ -13,8 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// runFirstReplication runs the first replication of the scenario in text.
-func runFirstReplication(t *testing.T, text string) result.Replication {
+// runScenarioOnce performs the first simulation run of the scenario in text.
+func runScenarioOnce(t *testing.T, text string) result.Replication {
 	t.Helper()
 	model, err := New(mustParse(t, text))
 	if err != nil {
@@ -27,7 +27,7 @@ func runFirstReplication(t *testing.T, text string) result.Replication {
 	return out
 }
 
-// findObservation returns the named observation of a replication, and fails the test if there is
+// findObservation returns the named metric of a simulation run, and fails the test if there is
 // none.
 func findObservation(t *testing.T, r *result.Replication, name string) *result.Observation {
 	t.Helper()
@@ -40,7 +40,7 @@ func findObservation(t *testing.T, r *result.Replication, name string) *result.O
 	return nil
 }
 
-// advanceTo runs the world until the given scenario time.
+// advanceTo runs the simulation until the given scenario time.
 func (w *world) advanceTo(until time.Duration) {
 	for w.engine.Now() < sim.Time(prologueDuration).Add(until) && w.step() {
 	}
@@ -62,11 +62,11 @@ func assertNearPublished(t *testing.T, what string, got, want, tolerance float64
 	}
 }
 
-// publishedTolerance is the allowed relative deviation from a published figure, since the machines,
+// publishedBenchmarkTolerance is the allowed relative deviation from a published figure, since the machines,
 // networks and kernels are only roughly known. One unpublished parameter was tuned against
 // Confluent's benchmark: threadShare, the share of the per-byte CPU time that is on a request's
 // critical path. The other benchmarks matched without further tuning.
-const publishedTolerance = 0.25
+const publishedBenchmarkTolerance = 0.25
 
 // confluent2020Scenario reproduces Confluent's "Benchmarking Apache Kafka, Apache Pulsar, and
 // RabbitMQ" (2020), based on its repository (confluentinc/openmessaging-benchmark:
@@ -106,12 +106,12 @@ func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a million records")
 	}
-	r := runFirstReplication(t, fmt.Sprintf(confluent2020Scenario, "51200"))
+	r := runScenarioOnce(t, fmt.Sprintf(confluent2020Scenario, "51200"))
 	publish := findObservation(t, &r, "produce.latency").Distribution
 	for _, row := range []struct{ quantile, want float64 }{{0.5, 2.146}, {0.75, 2.42}, {0.95, 3.479}, {0.99, 4.349}} {
-		assertNearPublished(t, fmt.Sprintf("publish latency p%g, ms", 100*row.quantile), quantileMillis(publish, row.quantile), row.want, publishedTolerance)
+		assertNearPublished(t, fmt.Sprintf("publish latency p%g, ms", 100*row.quantile), quantileMillis(publish, row.quantile), row.want, publishedBenchmarkTolerance)
 	}
-	assertNearPublished(t, "publish latency mean, ms", publish.Mean()/1e6, 2.309, publishedTolerance)
+	assertNearPublished(t, "publish latency mean, ms", publish.Mean()/1e6, 2.309, publishedBenchmarkTolerance)
 	// Garbage collection dominates beyond p99 and is not modelled in this scenario, so p99.9 is
 	// only logged.
 	t.Logf("publish latency p99.9: %.3g ms, published 17.4", quantileMillis(publish, 0.999))
@@ -120,10 +120,10 @@ func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
 	// milliseconds. That adds half a millisecond on average.
 	end := findObservation(t, &r, "delivery.latency").Distribution
 	for _, row := range []struct{ quantile, want float64 }{{0.5, 3.004}, {0.95, 4.349}, {0.99, 5.434}} {
-		assertNearPublished(t, fmt.Sprintf("end to end p%g, ms", 100*row.quantile), quantileMillis(end, row.quantile)+0.5, row.want, publishedTolerance)
+		assertNearPublished(t, fmt.Sprintf("end to end p%g, ms", 100*row.quantile), quantileMillis(end, row.quantile)+0.5, row.want, publishedBenchmarkTolerance)
 	}
 
-	today := runFirstReplication(t, fmt.Sprintf(confluent2020Scenario, "131072"))
+	today := runScenarioOnce(t, fmt.Sprintf(confluent2020Scenario, "131072"))
 	publish = findObservation(t, &today, "produce.latency").Distribution
 	t.Logf("today's partitioner, batch.size 128 KiB: publish p50/p95/p99 %.3g/%.3g/%.3g ms",
 		quantileMillis(publish, 0.5), quantileMillis(publish, 0.95), quantileMillis(publish, 0.99))
@@ -180,7 +180,7 @@ func maxConnectionThroughput(t *testing.T, inFlight string) float64 {
 // The published limit is 19,400 records/s.
 func TestSingleConnectionThroughputLimit(t *testing.T) {
 	five := maxConnectionThroughput(t, "5")
-	assertNearPublished(t, "records/s", five, 19_400, publishedTolerance)
+	assertNearPublished(t, "records/s", five, 19_400, publishedBenchmarkTolerance)
 	// Additional requests in flight only queue. The 3 % tolerance is a few of the roughly 600
 	// requests in 4 s.
 	if ten := maxConnectionThroughput(t, "10"); math.Abs(ten/five-1) > 0.03 {
@@ -191,7 +191,7 @@ func TestSingleConnectionThroughputLimit(t *testing.T) {
 	if one := maxConnectionThroughput(t, "1"); one > 0.95*five {
 		t.Errorf("%.0f records/s with one request in flight, %.0f with five: it costs no round trip", one, five)
 	}
-	r := runFirstReplication(t, fmt.Sprintf(singleConnectionScenario, "10100", "5"))
+	r := runScenarioOnce(t, fmt.Sprintf(singleConnectionScenario, "10100", "5"))
 	publish, end := findObservation(t, &r, "produce.latency").Distribution, findObservation(t, &r, "delivery.latency").Distribution
 	t.Logf("at 10.1 k/s: publish mean %.3g ms, p99 %.3g (published 7.2, 12.6); end to end %.3g, %.3g (13.0, 21.0)",
 		publish.Mean()/1e6, quantileMillis(publish, 0.99), end.Mean()/1e6, quantileMillis(end, 0.99))
@@ -226,9 +226,9 @@ func TestFetchMinBytesLatencyMatchesPublishedResults(t *testing.T) {
 		mean   float64
 		p99    float64
 	}{{10, 96.9, 193}, {100, 256.7, 502}} {
-		r := runFirstReplication(t, manyTopicsScenario(row.topics))
+		r := runScenarioOnce(t, manyTopicsScenario(row.topics))
 		end := findObservation(t, &r, "delivery.latency").Distribution
-		assertNearPublished(t, fmt.Sprintf("%d topics, end to end mean, ms", row.topics), end.Mean()/1e6, row.mean, publishedTolerance)
+		assertNearPublished(t, fmt.Sprintf("%d topics, end to end mean, ms", row.topics), end.Mean()/1e6, row.mean, publishedBenchmarkTolerance)
 		t.Logf("%d topics, end to end p99: %.4g ms, published %.4g", row.topics, quantileMillis(end, 0.99), row.p99)
 	}
 }

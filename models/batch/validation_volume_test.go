@@ -33,18 +33,18 @@ consumers:
 
 // brokerBytes holds the bytes of record batches that brokers received and sent, excluding internal
 // topics.
-type brokerBytes struct{ in, out []int64 } // indexed by broker
+type brokerBytes struct{ received, sent []int64 } // indexed by broker
 
-// measureBatchBytes runs a world to completion and sums the bytes of the record batches in all
+// measureBatchBytes runs a simulation to completion and sums the bytes of the record batches in all
 // delivered messages.
 func measureBatchBytes(w *world) brokerBytes {
-	v := brokerBytes{in: make([]int64, w.topology.brokerCount), out: make([]int64, w.topology.brokerCount)}
+	v := brokerBytes{received: make([]int64, w.topology.brokerCount), sent: make([]int64, w.topology.brokerCount)}
 	for !w.done {
 		e, ok := w.engine.Next()
 		if !ok {
 			break
 		}
-		if e.Kind == evArrive {
+		if e.Kind == evMessageArrival {
 			v.addMessage(w, &w.net.messages[e.Arg])
 		}
 		w.dispatch(e)
@@ -56,22 +56,22 @@ func measureBatchBytes(w *world) brokerBytes {
 func (v *brokerBytes) addMessage(w *world, m *message) {
 	bytes := int64(0)
 	if m.kind == msgProduce {
-		for i := range m.parts {
-			bytes += int64(w.cluster.batches[m.parts[i].batch].bytes)
+		for i := range m.partitions {
+			bytes += int64(w.cluster.batches[m.partitions[i].batch].bytes)
 		}
 	}
 	if m.kind == msgReplicaFetchReply || m.kind == msgConsumerFetchReply {
-		for i := range m.entries {
-			if b := &w.cluster.batches[m.entries[i].batch]; b.commitIndex < 0 {
+		for i := range m.logEntries {
+			if b := &w.cluster.batches[m.logEntries[i].batch]; b.offsetCommitIndex < 0 {
 				bytes += int64(b.bytes)
 			}
 		}
 	}
 	if int(m.to) < w.topology.brokerCount {
-		v.in[m.to] += bytes
+		v.received[m.to] += bytes
 	}
 	if int(m.from) < w.topology.brokerCount {
-		v.out[m.from] += bytes
+		v.sent[m.from] += bytes
 	}
 }
 
@@ -95,16 +95,16 @@ func TestTrafficVolumesMatchCapacityFormulas(t *testing.T) {
 	}
 	produced, written := int64(0), make([]int64, 3)
 	for i := range w.cluster.batches {
-		if b := &w.cluster.batches[i]; b.commitIndex < 0 {
+		if b := &w.cluster.batches[i]; b.offsetCommitIndex < 0 {
 			produced += int64(b.bytes)
 		}
 	}
 	for i := range w.cluster.replicas {
 		if r := &w.cluster.replicas[i]; !w.topology.topics[w.topology.partitions[r.partition].topic].internal {
-			written[r.broker] += r.log.bytes
+			written[r.broker] += r.log.sizeBytes
 		}
 	}
-	load := capacity.Demand{PeakIngress: unit.ByteRate(produced) / unit.ByteRate(model.prepared.plan.spec.Duration.Seconds()), ReplicationFactor: 3, Groups: 2}
+	load := capacity.Demand{PeakIngress: unit.ByteRate(produced) / unit.ByteRate(model.prepared.topology.spec.Duration.Seconds()), ReplicationFactor: 3, ConsumerGroupsPerByte: 2}
 	moved := load.Traffic(3, capacity.Healthy)
 	forms := []struct {
 		name       string
@@ -113,11 +113,11 @@ func TestTrafficVolumesMatchCapacityFormulas(t *testing.T) {
 		multiplier int64
 		metric     string
 	}{
-		{"received", v.in, moved.In, 3, "network.in"},
-		{"sent", v.out, moved.Out, 2 + 2, "network.out"},
+		{"received", v.received, moved.In, 3, "network.in"},
+		{"sent", v.sent, moved.Out, 2 + 2, "network.out"},
 		{"written", written, moved.DiskWrite, 3, "disk.write"},
 	}
-	seconds := model.prepared.plan.spec.Duration.Seconds()
+	seconds := model.prepared.topology.spec.Duration.Seconds()
 	seen := w.observations()
 	for _, f := range forms {
 		sum := int64(0)
@@ -187,7 +187,7 @@ func TestBacklogGrowsOnlyAboveNetworkCapacity(t *testing.T) {
 	}
 	below, above := lagAt(0.75), lagAt(1.2)
 	t.Logf("groups behind after 8 s: %v at 75 %% of the closed form, %v at 120 %%", below, above)
-	// The limit allows for several consecutive fetches of 11 ms each.
+	// The 200 ms limit on lag allows for several consecutive fetches of 11 ms each.
 	if below > 200*time.Millisecond {
 		t.Errorf("%v behind at 75 %% of what is sustained", below)
 	}

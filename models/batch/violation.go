@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// An InvariantError reports that a run violated an invariant of Kafka's replication or of the
-// ledger, which indicates a bug in the model. It contains what is needed to reproduce the run.
+// An InvariantError reports that a run violated an invariant of Kafka's replication protocol or of
+// the accounting of records, which indicates a bug in the model. It contains the details needed to
+// reproduce the run.
 type InvariantError struct {
 	Scenario     string
 	SHA256       string

@@ -15,11 +15,13 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A world is the complete state of one replication. It holds all parts of the model by value
-// and routes each event and message to the part that handles it. It also checks the invariants
-// and collects the results.
+// A world is the complete state of one simulation run (replication). It holds the components of the
+// model by value: the network, cluster data, servers, clients and fault injector. It routes each
+// event and message to the component that handles it, checks the invariants and collects the
+// results.
 //
-// The parts point at each other, so a copy of a world is not usable until reset has been called.
+// The components point at each other, so a copy of a world is not usable until reset has been
+// called.
 type world struct {
 	env
 
@@ -30,9 +32,10 @@ type world struct {
 	injector injector
 }
 
-// connectParts sets the pointers between the parts of w. A part points only at the parts that
-// are declared before it; calls in the other direction use messageHandler and clientNotifier.
-func (w *world) connectParts() {
+// linkComponents sets the pointers between the components of w (network, cluster, servers, clients
+// and injector). A component points only at those that precede it in this list. Calls in the other
+// direction use messageHandler and clientNotifier.
+func (w *world) linkComponents() {
 	n, c, s, cl, inj := &w.net, &w.cluster, &w.servers, &w.clients, &w.injector
 	n.env, n.handler = &w.env, w
 	c.env, c.net = &w.env, n
@@ -41,9 +44,9 @@ func (w *world) connectParts() {
 	inj.env, inj.net, inj.cluster, inj.servers, inj.clients = &w.env, n, c, s, cl
 }
 
-// env is the environment that all parts of a replication share: the topology, the seed, the
+// env is the environment that all components of a simulation run share: the topology, the seed, the
 // event engine with its clock, the optional recorder and meters, and the warnings. Every other
-// part embeds it.
+// component embeds it.
 type env struct {
 	topology         *topology
 	prepared         *preparedScenario
@@ -56,14 +59,14 @@ type env struct {
 	scraper        *scraper        // nil unless Prometheus scrapes are simulated
 	inFlightMeter  *inFlightMeter  // nil unless in-flight records are measured
 
-	visiblePartitions []int // per topic: the number of partitions created so far
-	topicConfig       []scenario.TopicConfig
-	loadEnd           sim.Time
-	loadEnded         bool // producers have stopped generating records
-	done              bool
-	failure           error
-	recentEvents      eventRing
-	warnings          []string
+	createdPartitionCountByTopic []int // per topic: the number of partitions created so far
+	topicConfig                  []scenario.TopicConfig
+	loadEndTime                  sim.Time
+	loadEnded                    bool // producers have stopped generating records
+	done                         bool
+	failure                      error
+	recentEvents                 eventRing
+	warnings                     []string
 }
 
 // network models the processes, the machines that they run on, and the messages in transit
@@ -74,25 +77,25 @@ type network struct {
 
 	handler messageHandler
 
-	messages           []message
-	freeListHead       msgID
-	processes          []process
-	nodeRack           []int32 // rack index of each node
-	netStreams         []rng.Stream
-	firstFetcherStream int32       // index of the first fetcher's stream in netStreams
-	links              []linkFault // indexed by linkIndex; nil until the first network fault
-	linkFaultCount     int
-	blockedMessages    []msgID
-	connections        connectionPool
-	machines           machines
-	brokers            []broker
-	fetchers           []fetcher
-	lastTicket         int64
-	pausedCount        int // number of paused processes
+	messages             []message
+	freeListHead         msgID
+	processes            []process
+	nodeRack             []int32 // rack index of each node
+	latencyRNGs          []rng.Stream
+	firstFetcherRNGIndex int32       // index in latencyRNGs of the first replica fetcher's random number stream
+	linkFaults           []linkFault // indexed by linkIndex; nil until the first network fault
+	linkFaultCount       int
+	blockedMessages      []msgID
+	connections          connectionPool
+	machines             machines
+	brokers              []broker
+	fetchers             []fetcher
+	lastRequestID        int64
+	pausedProcessCount   int // number of paused processes
 }
 
-// A messageHandler receives the messages that the network delivers or drops. world implements
-// it, because a message can be addressed to any part.
+// A messageHandler receives the messages that the network delivers or drops. world implements it,
+// because only world can reach both the servers and the clients.
 type messageHandler interface {
 	// dispatch runs the handler of an event, or defers the event while its process is paused.
 	dispatch(e sim.Event)
@@ -101,7 +104,8 @@ type messageHandler interface {
 	// dropMessage disposes of a message that will never be read because its sender or receiver is
 	// gone.
 	dropMessage(now sim.Time, id msgID)
-	// releaseMessage frees a message of any kind, together with the group call attached to it.
+	// releaseMessage frees a message of any kind. For a group coordinator request or response, it
+	// also frees the attached payload.
 	releaseMessage(id msgID)
 }
 
@@ -117,29 +121,29 @@ type cluster struct {
 	controlPlane     controlPlane
 	brokerViews      []brokerRegistration // each broker's view of every broker's registration
 	voterIsolated    []bool
-	controllerOutage degradedPeriod // the latest period without an active controller
+	controllerOutage unboundedLagPeriod // the latest period without an active controller
 
-	assignments     [][]kafka.BrokerID
-	brokerReplicas  [][]replicaID // the replicas hosted by each broker
-	replicas        []replica
-	fetcherNumbers  []int32                        // per partition: which of the num.replica.fetchers threads fetches it
-	partitionStates []kafka.PartitionState         // per broker and partition: the state in the broker's metadata
-	metadataCache   [][]producer.PartitionMetadata // per broker and topic: cached metadata response; nil if outdated
-	minISR          []int                          // per broker and topic: min.insync.replicas as seen by the broker
+	assignments              [][]kafka.BrokerID
+	brokerReplicas           [][]replicaID // the replicas hosted by each broker
+	replicas                 []replica
+	fetcherThreadByPartition []int32                        // per partition: which of the num.replica.fetchers threads fetches it
+	partitionStates          []kafka.PartitionState         // per broker and partition: the state in the broker's metadata
+	metadataCache            [][]producer.PartitionMetadata // per broker and topic: cached metadata response; nil if outdated
+	minISR                   []int                          // per broker and topic: min.insync.replicas as seen by the broker
 
-	records      []record
-	recordSizes  []unit.Bytes // per record; filled only if topology.keepsRecordSizes is set
-	batches      []batchState
-	originals    forwardLedger
-	producers    []producerState
-	transactions transactionTable
-	consumers    consumers
+	records          []record
+	recordSizes      []unit.Bytes // per record; filled only if topology.keepsRecordSizes is set
+	batches          []batchState
+	forwardingLedger forwardedRecordTracker
+	producers        []producerState
+	transactions     transactionTable
+	consumers        consumers
 
-	published []publishedRecord // per record, up to the last record that a service published
+	servicePublishedRecords []publishedRecord // indexed by record ID; ends at the last record that a service published
 
 	metrics            runMetrics
 	hadUncleanElection []bool // indexed by partition
-	lostData           []bool // per broker: it has lost its disk or its unflushed writes
+	lostDataByBroker   []bool // per broker: it has lost its disk or its unflushed writes
 	quotas             clientQuotas
 }
 
@@ -157,18 +161,18 @@ type servers struct {
 	throttles      []replicationThrottle // per broker; nil until a replication throttle is first set
 
 	// State used while leadership changes or delayed fetches are completed.
-	resignedLeaders []replicaID // replicas that have just lost leadership
-	spareMemberList []memberID
+	formerLeaderReplicas []replicaID // replicas that have just lost leadership
+	memberIDBuffer       []memberID
 
 	// Scratch space for ordering fetch sessions.
-	followerOrder sessionOrder[replicaID]
-	consumerOrder sessionOrder[kafka.PartitionID]
-	sessionRanks  sessionRanks
+	followerFetchOrder sessionOrder[replicaID]
+	consumerFetchOrder sessionOrder[kafka.PartitionID]
+	sessionRanks       fetchSessionRanks
 
 	// Random streams and scratch space of the KRaft controllers.
-	quorumStream   rng.Stream
-	quorumDraws    controller.QuorumDraws
-	pendingChanges []kafka.Change
+	quorumRNG      rng.Stream
+	quorumDraws    controller.QuorumRandomDraws
+	pendingChanges []kafka.MetadataChange
 	memberEpochs   []kafka.BrokerEpoch
 
 	// Timers requested by group coordinators, indexed by the argument of evGroupTimer.
@@ -178,11 +182,11 @@ type servers struct {
 // A clientNotifier lets a broker affect clients directly, in the few cases that are not modeled
 // as a message. clients implements it.
 type clientNotifier interface {
-	// closeClient closes the connection between the client at node and broker b from the broker's side.
-	closeClient(now sim.Time, node nodeID, b int)
-	// resetMembers notifies the consumers that fetch from broker b, or use it as their group
+	// closeClientConnection closes the connection between the client at node and broker b from the broker's side.
+	closeClientConnection(now sim.Time, node nodeID, b int)
+	// scheduleMemberConnResets notifies the consumers that fetch from broker b, or use it as their group
 	// coordinator, that its process has ended.
-	resetMembers(now sim.Time, b nodeID)
+	scheduleMemberConnResets(now sim.Time, b nodeID)
 	// applyProducerEffects applies the effects that the state machine of producer i has returned.
 	applyProducerEffects(now sim.Time, i producerID, effects []producer.Effect)
 }
@@ -200,16 +204,16 @@ type clients struct {
 	effects                []producer.Effect
 	results                []producer.BatchResult
 	metadataRequestNumbers []int64
-	nextBroker             []nodeID // per node: the next broker to try for a request that any broker can serve
+	nextBrokerByClient     []nodeID // per node: the next broker to try for a request that any broker can serve
 	singleTopicBuffer      [1]int
 
 	// Services that produce records or that consumers call.
 	services          *services.Run       // nil if the scenario has no services
-	publishers        []publisher         // indexed by service
-	callerRecordSizes []recordSizeSampler // indexed by service caller
+	publishers        []servicePublisher  // indexed by service
+	callerRecordSizes []recordSizeSampler // record size sampler for each caller of a service
 
 	// Record processing in consumers.
-	threads           workerThreads
+	threads           threadFreeTimes
 	waitingPartitions []groupPartitionID // scratch space for processing a poll
 }
 
@@ -223,8 +227,8 @@ type injector struct {
 	servers *servers
 	clients *clients
 
-	faults      faultState
-	faultStream rng.Stream
+	faults   faultState
+	faultRNG rng.Stream
 }
 
 // producerOf returns the producer instance that runs at node. It is the inverse of producerNode.
@@ -243,11 +247,11 @@ func (e *env) partitionName(p kafka.PartitionID) string {
 	return fmt.Sprintf("%s-%d", e.topology.topics[pp.topic].name, pp.number)
 }
 
-// isNotYetAdded reports whether a partition is still waiting to be created by an add_partitions
+// isPartitionNotYetCreated reports whether a partition is still waiting to be created by an add_partitions
 // fault.
-func (e *env) isNotYetAdded(p kafka.PartitionID) bool {
+func (e *env) isPartitionNotYetCreated(p kafka.PartitionID) bool {
 	pp := &e.topology.partitions[p]
-	return pp.number >= e.visiblePartitions[pp.topic]
+	return pp.number >= e.createdPartitionCountByTopic[pp.topic]
 }
 
 // warn adds a warning to the result unless the result already contains it.

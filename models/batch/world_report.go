@@ -13,7 +13,7 @@ import (
 
 const acksNone = scenario.AcksNone
 
-// observations returns the metrics of a finished replication, always in the same order.
+// observations returns the metrics of a finished simulation run, always in the same order.
 func (w *world) observations() []result.Observation {
 	s := w.collectCounts()
 	w.checkLossBounds(s)
@@ -23,28 +23,29 @@ func (w *world) observations() []result.Observation {
 	return s.Observations()
 }
 
-// collectCounts gathers everything that the replication has counted.
+// collectCounts gathers all counters of the simulation run.
 func (w *world) collectCounts() *tally.Counts {
 	spec := *w.topology.spec
-	spec.Producers, spec.Topics, spec.Groups = spec.Producers[:w.topology.scenarioProducers], w.topology.originalSpec.Topics, w.topology.originalSpec.Groups
+	spec.Producers, spec.Topics, spec.Groups = spec.Producers[:w.topology.scenarioProducerCount], w.topology.originalSpec.Topics, w.topology.originalSpec.Groups
 	s := &tally.Counts{
-		Spec: &spec, HasLossBounds: true, HasThrottledTimes: true, Fencings: w.cluster.metrics.fencingCount, Operations: w.injector.faults.operations,
+		Spec: &spec, HasMaxPossibleLoss: true, HasThrottledTimes: true, Fencings: w.cluster.metrics.fencingCount, Operations: w.injector.faults.operationStats,
 		// Availability is measured only while producers generate load.
-		LoadDuration: min(w.engine.Now(), w.loadEnd).Sub(0) - prologueDuration,
+		LoadDuration: min(w.engine.Now(), w.loadEndTime).Sub(0) - prologueDuration,
 	}
 	w.addProducerCounts(s)
 	w.addTopicCounts(s)
 	w.addGroupCounts(s)
-	w.cluster.consumers.nodePools.Report(w.engine.Now(), s)
+	w.cluster.consumers.nodePools.FillNodeMetrics(w.engine.Now(), s)
 	w.addBrokerCounts(s)
 	w.addServiceCounts(s)
 	return s
 }
 
-// addProducerCounts settles the ledger and adds each producer's record outcomes to s.
+// addProducerCounts determines the final outcome of every record and adds each producer's counts to
+// s.
 func (w *world) addProducerCounts(s *tally.Counts) {
-	bounds := w.cluster.lossBound()
-	for p, c := range w.settleLedger()[:w.topology.scenarioProducers] {
+	bounds := w.cluster.maxAckedLossByProducer()
+	for p, c := range w.determineRecordOutcomes()[:w.topology.scenarioProducerCount] {
 		o := &w.cluster.metrics.producers[p]
 		s.Producers = append(s.Producers, tally.Producer{
 			RecordCounts: tally.RecordCounts{
@@ -52,24 +53,24 @@ func (w *world) addProducerCounts(s *tally.Counts) {
 				LostAcked: c.byOutcome[eventlog.LostAcked], LostBuffer: o.droppedByBuffer, LostExpired: c.byOutcome[eventlog.LostExpired],
 				LostUnconfirmed: c.byOutcome[eventlog.LostUnconfirmed], LostClientCrash: c.byOutcome[eventlog.LostClientCrash],
 				LostRetention: c.byOutcome[eventlog.LostRetention], LostSkipped: c.byOutcome[eventlog.LostSkipped], InFlight: c.byOutcome[eventlog.InFlight],
-				Truncated: c.truncated, Phantom: c.phantom, DuplicatedWrites: c.duplicated,
+				Truncated: c.truncated, WrittenButReportedFailed: c.failedButWritten, DuplicatedWrites: c.duplicated,
 			},
-			LossBound: bounds[p], Latency: &w.cluster.metrics.produceLatency[p], ThrottledTime: w.cluster.quotas.producers[p].ThrottledTime(w.engine.Now()),
+			MaxPossibleAckedLoss: bounds[p], Latency: &w.cluster.metrics.produceLatency[p], ThrottledTime: w.cluster.quotas.producers[p].ThrottledTime(w.engine.Now()),
 		})
 	}
 }
 
-// checkLossBounds verifies that the number of lost acknowledged records does not exceed what the
-// replication's faults can cause, in total, per topic and per producer.
+// checkLossBounds verifies that no more acknowledged records were lost than the run's injected
+// faults can account for. It checks the total, each topic and each producer.
 func (w *world) checkLossBounds(s *tally.Counts) {
 	type cost struct{ bound, lost int64 }
 	sums := make([]cost, 1+len(s.Spec.Topics)) // the total, followed by one entry per topic
 	parts := make([]cost, 0, len(s.Producers)+len(sums))
 	for p := range s.Producers {
 		x := &s.Producers[p]
-		parts = append(parts, cost{x.LossBound, x.LostAcked})
+		parts = append(parts, cost{x.MaxPossibleAckedLoss, x.LostAcked})
 		for _, at := range []int{0, 1 + s.Spec.Producers[p].Topic} {
-			sums[at].bound += x.LossBound
+			sums[at].bound += x.MaxPossibleAckedLoss
 			sums[at].lost += x.LostAcked
 		}
 	}
@@ -82,30 +83,30 @@ func (w *world) checkLossBounds(s *tally.Counts) {
 
 // addTopicCounts adds the counts of the scenario's topics to s. It omits internal topics.
 func (w *world) addTopicCounts(s *tally.Counts) {
-	o, returning := &w.cluster.metrics, w.returningBrokers()
+	o, returning := &w.cluster.metrics, w.brokersThatCanRejoinISR()
 	for t := range s.Spec.Topics {
 		c := &o.topics[t]
-		sum := tally.Topic{CleanElections: c.cleanElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpansions, Failover: &o.failoverTime[t]}
+		sum := tally.Topic{CleanElections: c.cleanElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpansions, FailoverTimes: &o.failoverTime[t]}
 		topic := &w.topology.topics[t]
-		for p := range w.visiblePartitions[t] {
+		for p := range w.createdPartitionCountByTopic[t] {
 			x := &o.partitions[int(topic.firstPartition)+p]
-			sum.Stall = max(sum.Stall, x.longestStall)
+			sum.LongestProduceStall = max(sum.LongestProduceStall, x.longestStall)
 			if x.Leaderless && x.leaderFailedAt != sim.Never {
-				sum.PendingFailover = max(sum.PendingFailover, w.engine.Now().Sub(x.leaderFailedAt))
+				sum.LongestPendingFailover = max(sum.LongestPendingFailover, w.engine.Now().Sub(x.leaderFailedAt))
 			}
-			sum.Leaderless += x.leaderlessTime
-			sum.UnderReplicated += x.underReplicatedTime
-			sum.Recovering = sum.Recovering || x.UnderReplicated && w.awaitsReplica(int(topic.firstPartition)+p, returning)
-			sum.UnderMinISR += x.underMinISRTime
-			sum.Unavailable += x.unavailableTime
+			sum.LeaderlessTime += x.leaderlessTime
+			sum.UnderReplicatedTime += x.underReplicatedTime
+			sum.HasRecoveringReplica = sum.HasRecoveringReplica || x.UnderReplicated && w.isWaitingForReplicaToRejoin(int(topic.firstPartition)+p, returning)
+			sum.UnderMinISRTime += x.underMinISRTime
+			sum.UnavailableTime += x.unavailableTime
 		}
 		s.Topics = append(s.Topics, sum)
 	}
 }
 
-// returningBrokers reports for each broker whether its replicas can still rejoin the ISR: it is running or will
-// restart, and no permanent fault keeps it out.
-func (w *world) returningBrokers() []bool {
+// brokersThatCanRejoinISR reports for each broker whether its replicas can still rejoin the ISR.
+// They can if the broker is running or will restart, and no permanent fault isolates it.
+func (w *world) brokersThatCanRejoinISR() []bool {
 	returning, down := make([]bool, w.topology.brokerCount), w.permanentlyDownBrokers()
 	for b := range returning {
 		returning[b] = !down[b] && w.cluster.isResponsive(nodeID(b))
@@ -124,10 +125,11 @@ func (w *world) returningBrokers() []bool {
 	return returning
 }
 
-// awaitsReplica reports whether a partition's ISR lacks the replica of a returning broker.
-func (w *world) awaitsReplica(p int, returning []bool) bool {
+// isWaitingForReplicaToRejoin reports whether a partition's ISR lacks a replica whose broker can
+// still rejoin it.
+func (w *world) isWaitingForReplicaToRejoin(p int, returning []bool) bool {
 	for i, id := range w.cluster.assignments[p] {
-		if returning[id-1] && !w.cluster.controlPlane.image[p].ISR.Has(kafka.ReplicaIndex(i)) {
+		if returning[id-1] && !w.cluster.controlPlane.committedPartitionStates[p].ISR.Has(kafka.ReplicaIndex(i)) {
 			return true
 		}
 	}
@@ -140,15 +142,15 @@ func (w *world) addGroupCounts(s *tally.Counts) {
 	for g := range w.topology.spec.Groups {
 		c := &o.groups[g]
 		sum := tally.Group{
-			Rebalances: c.rebalances, LongestPause: c.longestPause, HasPaused: c.hadPause, LagPeak: o.lagPeak[g],
+			Rebalances: c.rebalances, LongestRebalancePause: c.longestRebalancePause, HasRebalancePause: c.hadRebalancePause, LagPeak: o.lagPeak[g],
 			LagRecords: &o.lagRecords[g], LagTime: &o.lagTime[g], LagCommitted: &o.committedLag[g],
-			Members: &o.groupSize[g], MemberTime: o.memberTime[g], ThrottledTime: w.groupThrottleTime(g),
+			MemberCounts: &o.groupSize[g], MemberTime: o.memberUptimeByGroup[g], ThrottledTime: w.groupThrottleTime(g),
 		}
 		for k := range s.Spec.Groups[g].Topics {
-			i := w.topology.groups[g].firstSubscription + k
-			sum.Consumption = append(sum.Consumption, tally.TopicConsumption{
-				Duplicated: o.consumption[i].duplicated, OutOfOrder: o.consumption[i].outOfOrder, DeliveryLatency: &o.deliveryLatency[i],
-				CanFail: w.topology.spec.Groups[g].Processing.Failing != nil, Retried: o.consumption[i].retried, DeadLettered: o.consumption[i].deadLettered,
+			i := w.topology.groups[g].firstSubscriptionIndex + k
+			sum.ConsumptionByTopic = append(sum.ConsumptionByTopic, tally.TopicConsumption{
+				Duplicated: o.consumptionBySubscription[i].duplicated, OutOfOrder: o.consumptionBySubscription[i].outOfOrder, DeliveryLatency: &o.deliveryLatency[i],
+				CanProcessingFail: w.topology.spec.Groups[g].Processing.Failing != nil, Retried: o.consumptionBySubscription[i].retried, DeadLettered: o.consumptionBySubscription[i].deadLettered,
 			})
 		}
 		s.Groups = append(s.Groups, sum)
@@ -165,7 +167,7 @@ func (w *world) groupThrottleTime(group int) time.Duration {
 	return throttled
 }
 
-// addServiceCounts adds the counts of the services and their request loads to s.
+// addServiceCounts adds the request counts and thread usage of the application services to s.
 func (w *world) addServiceCounts(s *tally.Counts) {
 	if w.clients.services == nil {
 		return
@@ -173,7 +175,7 @@ func (w *world) addServiceCounts(s *tally.Counts) {
 	s.Requests, s.Services = w.clients.services.RequestCounts(), w.clients.services.ThreadUsage(w.engine.Now())
 	for i := range s.Requests {
 		r := &s.Requests[i]
-		r.ViewAge = w.cluster.metrics.viewAge[i]
+		r.TimeUntilWriteVisible = w.cluster.metrics.viewAgeByCaller[i]
 		if r.Total != r.Answered+r.Failed+r.Dropped+r.InFlight {
 			w.failInvariant("of %d requests %d are answered, %d failed, %d dropped and %d under way", r.Total, r.Answered, r.Failed, r.Dropped, r.InFlight)
 		}
@@ -186,5 +188,5 @@ func (w *world) addBrokerCounts(s *tally.Counts) {
 	for b := range w.net.brokers {
 		s.Brokers = append(s.Brokers, tally.Broker{NetworkIn: &o.bytesIn[b], NetworkOut: &o.bytesOut[b], DiskWrite: &o.bytesWritten[b]})
 	}
-	o.utilization.report(s)
+	o.utilization.writeToCounts(s)
 }

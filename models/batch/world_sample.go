@@ -12,53 +12,53 @@ import (
 func (w *world) onTick(now sim.Time) {
 	o := &w.cluster.metrics
 	o.tickCount++
-	loaded := now < w.loadEnd
-	if now >= o.warmupEnd && now <= w.loadEnd {
-		o.utilization.sample(now, &w.net.machines.host, len(w.net.brokers), now.Add(sampleInterval) > w.loadEnd)
+	isUnderLoad := now < w.loadEndTime
+	if now >= o.warmupEnd && now <= w.loadEndTime {
+		o.utilization.sampleUsage(now, &w.net.machines.host, len(w.net.brokers), now.Add(sampleInterval) > w.loadEndTime)
 	}
 	if now >= o.warmupEnd {
 		for g := range w.cluster.consumers.groups {
 			w.sampleLag(now, g)
 		}
-		if o.tickCount%int64(time.Second/sampleInterval) == 0 && loaded {
-			w.sampleBytes()
+		if o.tickCount%int64(time.Second/sampleInterval) == 0 && isUnderLoad {
+			w.sampleBrokerThroughput()
 		}
 	}
 	if o.tickCount%int64(time.Second/sampleInterval) == 0 {
 		for b := range w.net.brokers {
 			br := &w.net.brokers[b]
-			br.bytesInAtLastSecond, br.bytesOutAtLastSecond, br.writtenAtLastSecond = br.bytesIn, br.bytesOut, br.appendedBytes
+			br.bytesInAtLastSecond, br.bytesOutAtLastSecond, br.bytesWrittenAtLastSecond = br.bytesIn, br.bytesOut, br.appendedBytes
 		}
 	}
 	w.injector.stopBrokersWithFullDisks(now)
 	w.sampleSeries(now)
 	w.scraper.tick(w, now)
-	w.recordServiceSaturation(now)
+	w.logServiceSaturation(now)
 	for g := range w.cluster.consumers.groups {
-		up := w.cluster.runningMembers(g)
+		up := w.cluster.runningMemberCount(g)
 		if now >= sim.Time(prologueDuration) {
-			o.memberTime[g] += time.Duration(up) * sampleInterval
+			o.memberUptimeByGroup[g] += time.Duration(up) * sampleInterval
 		}
 		if now >= o.warmupEnd {
 			o.groupSize[g].Add(int64(up), uint64(sampleInterval))
 		}
 	}
-	if o.tickCount%w.topology.ticksPerCheck == 0 {
+	if o.tickCount%w.topology.ticksPerInvariantCheck == 0 {
 		w.checkInvariants()
 	}
-	if w.loadEnded && w.isDrained() || w.partitionMeter.tick(w, now) {
+	if w.loadEnded && w.isDrained() || w.partitionMeter.sampleAndCheckRecovery(w, now) {
 		w.done = true
 		return
 	}
-	w.engine.Schedule(now.Add(sampleInterval), evTick, 0, 0)
+	w.engine.Schedule(now.Add(sampleInterval), evSampleMetrics, 0, 0)
 }
 
 // sampleLag records one sample of a group's lag.
 func (w *world) sampleLag(now sim.Time, group int) {
 	o := &w.cluster.metrics
 	committedLag := int64(0)
-	for flat := range w.topology.groups[group].sourcePartitions {
-		committedLag += w.cluster.committedLag(group, flat)
+	for groupPartition := range w.topology.groups[group].nonRetryPartitionCount {
+		committedLag += w.cluster.committedLag(group, groupPartition)
 	}
 	lag, oldest := w.cluster.currentLag(now, group)
 	o.lagRecords[group].Add(lag, uint64(sampleInterval))
@@ -67,14 +67,14 @@ func (w *world) sampleLag(now sim.Time, group int) {
 	o.lagPeak[group].Observe(now.Sub(0), lag, now < o.warmupEnd.Add(sampleInterval))
 }
 
-// sampleBytes records the bytes that each broker received, sent and wrote in the last second.
-func (w *world) sampleBytes() {
+// sampleBrokerThroughput records the bytes that each broker received, sent and wrote in the last second.
+func (w *world) sampleBrokerThroughput() {
 	o := &w.cluster.metrics
 	for b := range w.net.brokers {
 		br := &w.net.brokers[b]
 		o.bytesIn[b].Add(br.bytesIn-br.bytesInAtLastSecond, 1)
 		o.bytesOut[b].Add(br.bytesOut-br.bytesOutAtLastSecond, 1)
-		o.bytesWritten[b].Add(max(0, br.appendedBytes-br.writtenAtLastSecond), 1)
+		o.bytesWritten[b].Add(max(0, br.appendedBytes-br.bytesWrittenAtLastSecond), 1)
 	}
 }
 
@@ -90,7 +90,7 @@ func (w *world) isDrained() bool {
 		if p.down {
 			continue
 		}
-		if n, _ := p.stateMachine.Buffered(); n > 0 || p.stateMachine.WaitingCount()+len(p.txnProgress.heldRecords) > 0 || p.txnProgress.open || w.cluster.transactions.isOpen(producerID(i)) {
+		if n, _ := p.stateMachine.BufferUsage(); n > 0 || p.stateMachine.WaitingRecordCount()+len(p.txnProgress.heldRecords) > 0 || p.txnProgress.isOpen || w.cluster.transactions.isOpen(producerID(i)) {
 			return false
 		}
 	}
@@ -99,7 +99,7 @@ func (w *world) isDrained() bool {
 		if topic.internal {
 			continue
 		}
-		for p := topic.firstPartition; p < topic.firstPartition+kafka.PartitionID(w.visiblePartitions[t]); p++ {
+		for p := topic.firstPartition; p < topic.firstPartition+kafka.PartitionID(w.createdPartitionCountByTopic[t]); p++ {
 			if !w.isFullyConsumed(p) {
 				return false
 			}
@@ -117,7 +117,7 @@ func (w *world) isFullyConsumed(p kafka.PartitionID) bool {
 	}
 	at := &w.topology.partitions[p]
 	for _, r := range w.topology.topics[at.topic].subscribers {
-		if w.cluster.consumers.groups[r.group].processedOffsets[r.firstGroupPartition+int32(at.number)] < rep.log.end {
+		if w.cluster.consumers.groups[r.group].processedOffsets[r.firstPartitionIndexInGroup+int32(at.number)] < rep.log.endOffset {
 			return false
 		}
 	}

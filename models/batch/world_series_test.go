@@ -9,11 +9,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// TestTimeSeriesAgreeWithLedger checks the time series of a run in which a broker is down from 15 s
-// to 30 s. At every point, each partition has one leader or none. The record rates integrate to the
-// ledger's totals, apart from the last step. The dead broker leads no partitions and receives no
-// traffic.
-func TestTimeSeriesAgreeWithLedger(t *testing.T) {
+// TestTimeSeriesAgreeWithRecordTotals checks the time series of a run in which a broker is down
+// from 15 s to 30 s. At every data point, each partition has one leader or none. The record rates
+// integrate to the run's totals, apart from the last time step. The dead broker leads no partitions
+// and receives no traffic.
+func TestTimeSeriesAgreeWithRecordTotals(t *testing.T) {
 	t.Parallel()
 	e, found := scenarios.ByName("leader-crash-acks-1")
 	if !found {
@@ -48,8 +48,8 @@ func TestTimeSeriesAgreeWithLedger(t *testing.T) {
 				total += v * step.Seconds()
 			}
 		}
-		// The run ends in the middle of a step, whose records are in no point. Allow one step at
-		// 1,000 records/s, plus 50 % for random variation (9 standard deviations).
+		// The run ends in the middle of a time step, whose records are in no data point. Allow one
+		// step at 1,000 records/s, plus 50 % for random variation (9 standard deviations).
 		last := 1.5 * 1000 * step.Seconds()
 		if want := metricValue(t, r, name); total > want+0.5 || total < want-last {
 			t.Errorf("the time line of %s sums up to %v, the ledger has %v", name, total, want)

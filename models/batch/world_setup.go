@@ -12,22 +12,22 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A preparedScenario holds the read-only data that all replications of a scenario share.
+// A preparedScenario holds the read-only data that all simulation runs of a scenario share.
 type preparedScenario struct {
-	plan          *topology
-	eventRules    *[eventKindCount]eventRule
-	rtts          []rttTables       // indexed by ordered pair of node classes
-	wakeupDelays  []*latencyTable   // thread wake-up latency, by broker
-	clientDelays  []*latencyTable   // client-side delay, by the broker that the client talks to
-	fetcherDelays []*latencyTable   // replica fetcher delay, by broker
-	producerRates []*workload.Curve // rate curve of each producer
-	requestRates  []*workload.Curve
-	keys          map[scenario.KeyDistribution]*workload.KeySampler // key distributions; the value is nil for records without keys
-	grid          seriesGrid
+	topology           *topology
+	eventRules         *[eventKindCount]eventRule
+	networkDelayTables []oneWayDelayTables // indexed by (sender, receiver) pair; each server has its own index, and all clients share one
+	wakeupDelays       []*latencyTable     // thread wake-up latency, by broker
+	clientDelays       []*latencyTable     // client-side delay, by the broker that the client talks to
+	fetcherDelays      []*latencyTable     // replica fetcher delay, by broker
+	producerRates      []*workload.Curve   // rate curve of each producer
+	requestRates       []*workload.Curve
+	keySamplers        map[scenario.KeyDistribution]*workload.KeySampler // key distributions; the value is nil for records without keys
+	timeSeriesGrid     timeSeriesGrid
 }
 
-// prepareScenario validates spec for the batch model and builds the data that its replications
-// share.
+// prepareScenario validates spec for the batch model and builds the data that all of its simulation
+// runs share.
 func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 	p, err := newTopology(spec)
 	if err != nil {
@@ -37,10 +37,10 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 		return nil, err
 	}
 	s := &preparedScenario{
-		plan: p, eventRules: eventRules(),
-		rtts: newRTTTables(p),
-		grid: newSeriesGrid(spec),
-		keys: map[scenario.KeyDistribution]*workload.KeySampler{{}: nil},
+		topology: p, eventRules: eventRules(),
+		networkDelayTables: newOneWayDelayTables(p),
+		timeSeriesGrid:     newSeriesGrid(spec),
+		keySamplers:        map[scenario.KeyDistribution]*workload.KeySampler{{}: nil},
 	}
 	s.wakeupDelays = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.Wakeup })
 	s.clientDelays = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ClientDelay })
@@ -48,8 +48,8 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 	for i := range p.spec.Producers {
 		pr := &p.spec.Producers[i]
 		s.producerRates = append(s.producerRates, workload.NewCurve(pr.Rate, spec.Duration))
-		if _, exists := s.keys[pr.Keys]; !exists {
-			s.keys[pr.Keys] = workload.NewKeySampler(pr.Keys)
+		if _, exists := s.keySamplers[pr.Keys]; !exists {
+			s.keySamplers[pr.Keys] = workload.NewKeySampler(pr.Keys)
 		}
 	}
 	for i := range spec.Requests {
@@ -73,23 +73,24 @@ func latencyTables(p *topology, latencyOf func(*scenario.Hardware) scenario.Late
 	return tables
 }
 
-// rttTables holds the one-way delays between two machines, within a rack and across racks.
-type rttTables struct{ sameRack, crossRack *latencyTable }
+// oneWayDelayTables holds the one-way delays between two machines, within a rack and across racks.
+type oneWayDelayTables struct{ sameRack, crossRack *latencyTable }
 
-// newRTTTables builds the delays between all pairs of node classes, using the slower of the two
-// machines' profiles. Controller and client machines have no profile, so they use the peer
-// broker's, or the first broker's if neither side is a broker.
-func newRTTTables(p *topology) []rttTables {
+// newOneWayDelayTables builds the network delays between all pairs of machines, with all clients
+// treated as one machine. Each pair uses the slower of the two hardware profiles. Controller and
+// client machines have no profile, so they use the peer broker's, or the first broker's if neither
+// side is a broker.
+func newOneWayDelayTables(p *topology) []oneWayDelayTables {
 	machine := func(class int) *scenario.Hardware {
 		if class < p.brokerCount {
 			return p.cluster.Brokers[class].Hardware
 		}
 		return nil
 	}
-	type laws struct{ same, cross scenario.Latency }
-	known := map[laws]rttTables{}
+	type latencyPair struct{ same, cross scenario.Latency }
+	known := map[latencyPair]oneWayDelayTables{}
 	classes := p.serverCount + 1
-	out := make([]rttTables, 0, classes*classes)
+	out := make([]oneWayDelayTables, 0, classes*classes)
 	for a := range classes {
 		for b := range classes {
 			x, y := machine(a), machine(b)
@@ -102,10 +103,10 @@ func newRTTTables(p *topology) []rttTables {
 			case y == nil:
 				y = x
 			}
-			l := laws{host.RTT(x, y, true), host.RTT(x, y, false)}
+			l := latencyPair{host.RTT(x, y, true), host.RTT(x, y, false)}
 			t, exists := known[l]
 			if !exists {
-				t = rttTables{newLatencyTable(l.same, 0.5), newLatencyTable(l.cross, 0.5)}
+				t = oneWayDelayTables{newLatencyTable(l.same, 0.5), newLatencyTable(l.cross, 0.5)}
 				known[l] = t
 			}
 			out = append(out, t)
@@ -114,25 +115,25 @@ func newRTTTables(p *topology) []rttTables {
 	return out
 }
 
-// reset prepares w to run the given replication, reusing its memory.
-func (w *world) reset(s *preparedScenario, number int) {
-	seed := rng.DeriveSeed(s.plan.spec.Seed, uint64(number))
-	p := s.plan.forSeed(seed)
+// reset prepares w for the simulation run with the given index, reusing its memory.
+func (w *world) reset(s *preparedScenario, runIndex int) {
+	seed := rng.DeriveSeed(s.topology.spec.Seed, uint64(runIndex))
+	p := s.topology.withRandomFaults(seed)
 	spec := p.spec
 	old := *w
 	*w = world{}
-	w.connectParts()
-	w.topology, w.prepared, w.replicationIndex, w.seed, w.engine = p, s, number, seed, old.engine
+	w.linkComponents()
+	w.topology, w.prepared, w.replicationIndex, w.seed, w.engine = p, s, runIndex, seed, old.engine
 	w.engine.Reset()
 	w.cluster.records, w.cluster.recordSizes, w.cluster.batches, w.net.messages = old.cluster.records[:0], old.cluster.recordSizes[:0], old.cluster.batches[:0], old.net.messages[:0]
-	w.cluster.published = old.cluster.published[:0]
+	w.cluster.servicePublishedRecords = old.cluster.servicePublishedRecords[:0]
 	w.net.freeListHead = noMessage
-	w.loadEnd = sim.Time(prologueDuration).Add(spec.Duration)
-	w.cluster.voterIsolated = make([]bool, len(p.voters))
-	w.servers.quorumStream = rng.New(w.seed, "controllers", "quorum")
-	w.injector.faultStream = rng.New(w.seed, "faults", "random targets")
+	w.loadEndTime = sim.Time(prologueDuration).Add(spec.Duration)
+	w.cluster.voterIsolated = make([]bool, len(p.controllerNodeIDs))
+	w.servers.quorumRNG = rng.New(w.seed, "controllers", "quorum")
+	w.injector.faultRNG = rng.New(w.seed, "faults", "random targets")
 	for i := range p.topics {
-		w.visiblePartitions = append(w.visiblePartitions, p.topics[i].initialPartitions)
+		w.createdPartitionCountByTopic = append(w.createdPartitionCountByTopic, p.topics[i].initialPartitionCount)
 	}
 	w.cluster.assignments = p.placeReplicas(w.seed)
 	w.net.machines = newMachines(p.cluster.Brokers, &p.cluster.Config, p.nodeCount, w.seed)
@@ -140,20 +141,20 @@ func (w *world) reset(s *preparedScenario, number int) {
 	w.net.resetNetwork()
 	w.servers.resetControlPlane()
 	w.servers.resetBrokers(old.cluster.replicas)
-	w.resetObserved()
+	w.resetMetricsAndFaultState()
 	w.clients.resetProducers()
 	w.servers.resetTransactions()
 	w.clients.resetConsumers()
 	w.clients.resetServices()
 	w.cluster.resetPartitionMetrics()
-	w.cluster.lostData = make([]bool, p.brokerCount)
+	w.cluster.lostDataByBroker = make([]bool, p.brokerCount)
 	w.cluster.hadUncleanElection = make([]bool, len(p.partitions))
 	w.scheduleInitialEvents()
 }
 
-// FetcherNumber returns which of the n replica fetchers between two brokers fetches a partition
+// ReplicaFetcherIndex returns which of the n replica fetchers between two brokers fetches a partition
 // (AbstractFetcherManager.getFetcherId: abs(31·hash(topic) + partition) mod n).
-func FetcherNumber(topic string, partition, n int) int32 {
+func ReplicaFetcherIndex(topic string, partition, n int) int32 {
 	h := 31*javaHash(topic) + int32(partition)
 	return (h & 0x7fffffff) % int32(n)
 }
@@ -167,8 +168,8 @@ func javaHash(s string) int32 {
 	return h
 }
 
-// resetObserved clears the metrics and the fault state for a new replication.
-func (w *world) resetObserved() {
+// resetMetricsAndFaultState clears the metrics and the fault state for a new simulation run.
+func (w *world) resetMetricsAndFaultState() {
 	p := w.topology
 	groups := len(p.groups)
 	w.cluster.metrics = runMetrics{
@@ -176,31 +177,31 @@ func (w *world) resetObserved() {
 		producers:       make([]producerCounts, len(p.spec.Producers)),
 		produceLatency:  make([]stats.Sketch, len(p.spec.Producers)),
 		failoverTime:    make([]stats.Sketch, len(p.topics)),
-		deliveryLatency: make([]stats.Sketch, p.subscriptionCount), consumption: make([]consumptionCounts, p.subscriptionCount),
+		deliveryLatency: make([]stats.Sketch, p.subscriptionCount), consumptionBySubscription: make([]consumptionCounts, p.subscriptionCount),
 		lagRecords: make([]stats.Sketch, groups),
 		lagTime:    make([]stats.Sketch, groups), committedLag: make([]stats.Sketch, groups),
-		groupSize: make([]stats.Sketch, groups), memberTime: make([]time.Duration, groups), lagPeak: make([]lagPeak, groups),
+		groupSize: make([]stats.Sketch, groups), memberUptimeByGroup: make([]time.Duration, groups), lagPeak: make([]lagPeak, groups),
 		bytesIn: make([]stats.Sketch, p.brokerCount), bytesOut: make([]stats.Sketch, p.brokerCount), bytesWritten: make([]stats.Sketch, p.brokerCount),
 		partitions: make([]partitionMetrics, len(p.partitions)), topics: make([]topicCounts, len(p.topics)),
-		groups: make([]groupCounts, groups), viewAge: make([]stats.Sketch, len(p.spec.Requests)),
+		groups: make([]groupCounts, groups), viewAgeByCaller: make([]stats.Sketch, len(p.spec.Requests)),
 	}
-	w.cluster.metrics.series = newSeries(&w.prepared.grid, w)
+	w.cluster.metrics.timeSeries = newTimeSeries(&w.prepared.timeSeriesGrid, w)
 	w.injector.faults = faultState{
 		active:           make([]activeFault, len(p.spec.Faults)),
-		rolling:          make([]rollingRestartState, len(p.spec.Faults)),
+		rollingRestarts:  make([]rollingRestartState, len(p.spec.Faults)),
 		connectRestartAt: make([]time.Duration, len(p.spec.Groups)),
 	}
-	for i := range w.injector.faults.rolling {
-		w.injector.faults.rolling[i].current = -1
+	for i := range w.injector.faults.rollingRestarts {
+		w.injector.faults.rollingRestarts[i].currentNode = -1
 	}
 }
 
-// scheduleInitialEvents starts a replication: it schedules periodic timers with random phases,
+// scheduleInitialEvents starts a simulation run: it schedules periodic timers with random phases,
 // gives replicas their initial roles, and schedules the clients, the load and the faults.
 func (w *world) scheduleInitialEvents() {
 	p := w.topology
 	config := &p.cluster.Config
-	copyPeers := w.cluster.controlPlane.brokers
+	copyPeers := w.cluster.controlPlane.brokerRegistrations
 	for b := range p.brokerCount {
 		copy(w.cluster.brokerViews[b*p.brokerCount:(b+1)*p.brokerCount], copyPeers)
 		id := int32(b)
@@ -208,48 +209,48 @@ func (w *world) scheduleInitialEvents() {
 		inc := int64(w.net.processes[b].incarnation)
 		w.servers.scheduleHeartbeat(sim.Time(0).Add(s.UniformDuration(0, config.HeartbeatInterval)), nodeID(id))
 		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.ReplicaLagTimeMax/2)), evISRCheck, sim.Entity(id), inc)
-		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, checkpointInterval(config))), evCheckpoint, sim.Entity(id), inc)
-		w.servers.scheduleRetention(sim.Time(0).Add(s.UniformDuration(0, config.RetentionCheckInterval)), nodeID(id))
+		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, checkpointInterval(config))), evHighWatermarkCheckpoint, sim.Entity(id), inc)
+		w.servers.scheduleRetentionCheck(sim.Time(0).Add(s.UniformDuration(0, config.RetentionCheckInterval)), nodeID(id))
 		w.servers.startFlushChecks(nodeID(id), s.Float64())
 	}
 	for pass := range 2 { // leaders first, so that a follower's first fetch finds its leader
 		for b := range p.brokerCount {
 			for _, r := range w.cluster.brokerReplicas[b] {
 				rep := &w.cluster.replicas[r]
-				state := w.cluster.controlPlane.image[rep.partition]
+				state := w.cluster.controlPlane.committedPartitionStates[rep.partition]
 				if leads := state.Leader == rep.index; leads == (pass == 0) {
 					w.servers.applyPartitionState(0, nodeID(b), rep.partition, &state)
 				}
 			}
-			for part := range w.cluster.controlPlane.image {
-				w.cluster.partitionStates[b*len(p.partitions)+part] = w.cluster.controlPlane.image[part]
+			for part := range w.cluster.controlPlane.committedPartitionStates {
+				w.cluster.partitionStates[b*len(p.partitions)+part] = w.cluster.controlPlane.committedPartitionStates[part]
 			}
 		}
 	}
 	w.servers.warnIfFlushMsIsIneffective()
-	s := &w.servers.quorumStream
-	stale := controller.StaleCheckPeriod(config.SessionTimeout)
-	w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, stale)), evStaleBrokerCheck, w.cluster.controlPlane.active, 0)
+	s := &w.servers.quorumRNG
+	stale := controller.StaleBrokerCheckPeriod(config.SessionTimeout)
+	w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, stale)), evStaleBrokerCheck, w.cluster.controlPlane.activeController, 0)
 	if config.AutoLeaderRebalance {
-		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.LeaderImbalanceInterval)), evPreferredElection, w.cluster.controlPlane.active, 0)
+		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.LeaderImbalanceInterval)), evPreferredElection, w.cluster.controlPlane.activeController, 0)
 	}
-	w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.UncleanElectionInterval)), evUncleanElection, w.cluster.controlPlane.active, 0)
+	w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.UncleanElectionInterval)), evUncleanElection, w.cluster.controlPlane.activeController, 0)
 	w.startClients()
 	w.injector.scheduleFaults()
 	w.injector.startOperator()
-	w.engine.Schedule(sim.Time(sampleInterval), evTick, 0, 0)
-	w.engine.Schedule(w.loadEnd, evLoadEnd, 0, 0)
-	w.engine.Schedule(w.loadEnd.Add(p.spec.Drain), evRunEnd, 0, 0)
+	w.engine.Schedule(sim.Time(sampleInterval), evSampleMetrics, 0, 0)
+	w.engine.Schedule(w.loadEndTime, evLoadEnd, 0, 0)
+	w.engine.Schedule(w.loadEndTime.Add(p.spec.Drain), evRunEnd, 0, 0)
 }
 
-// maxGroupStartDelay limits the random delay before a group starts, so that it is stable when the
-// prologue ends. It equals the clients' default heartbeat interval.
+// maxGroupStartDelay limits the random delay before a consumer group starts, so that the group is
+// stable by the time the load begins. It equals the clients' default heartbeat interval.
 const maxGroupStartDelay = 3 * time.Second
 
-// startClients starts the members of each group together, and the producers one second before their
-// load. A group's heartbeats have been in phase since its last rebalance (docs/kafka.md J.8), so
-// each group gets a random start time, which lets a fault occur at any point of the heartbeat
-// interval.
+// startClients starts the members of each consumer group together, and the producers one second
+// before their load. In a real group, all heartbeats have been in phase since the last rebalance
+// (docs/kafka.md J.8). Each group gets a random start time, so that an injected fault can occur at
+// any point of its heartbeat interval.
 func (w *world) startClients() {
 	for g := range w.topology.groups {
 		gp := &w.topology.groups[g]
@@ -261,14 +262,14 @@ func (w *world) startClients() {
 		}
 		for i := gp.firstMember; i < gp.firstMember+spec.Members; i++ {
 			node := w.cluster.consumers.members[i].node
-			at := begin + w.net.netStreams[node].UniformDuration(0, spread)
+			at := begin + w.net.latencyRNGs[node].UniformDuration(0, spread)
 			w.engine.Schedule(sim.Time(0).Add(at), evMemberStart, node, 0)
 		}
-		w.cluster.consumers.scaling[g].schedulePoll(w)
+		w.cluster.consumers.scalerByGroup[g].schedulePoll(w)
 	}
 	for i := range w.cluster.producers {
 		node := w.producerNode(producerID(i))
-		at := prologueDuration - time.Second + w.net.netStreams[node].UniformDuration(0, 100*time.Millisecond)
+		at := prologueDuration - time.Second + w.net.latencyRNGs[node].UniformDuration(0, 100*time.Millisecond)
 		w.engine.Schedule(sim.Time(0).Add(at), evProducerStart, sim.Entity(i), 0)
 		w.clients.scheduleNextRecord(producerID(i))
 	}

@@ -8,9 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// ExpandFailure returns the concrete faults that make up one failure of a unit, in chronological
-// order and starting at time 0. All affected brokers have the same downtime. The result may be
-// empty if only a share of a rack fails.
+// ExpandFailure returns the concrete faults that make up one failure of a component, such as a
+// broker or rack. They are in chronological order, starting at time 0. All affected brokers have
+// the same downtime. The result may be empty if each broker of a rack fails only with some
+// probability.
 func ExpandFailure(spec *scenario.Spec, random *scenario.Fault, unit scenario.Target, downtime time.Duration, draws *rng.Stream) []scenario.Fault {
 	config := random.Process
 	targets := []scenario.Target{unit}
@@ -48,8 +49,8 @@ func brokersOf(spec *scenario.Spec, unit scenario.Target) []scenario.Target {
 	return all
 }
 
-// drawBrokers draws up to n brokers of a unit in random order. If the unit is a broker, it comes
-// first and the others are from its rack.
+// drawBrokers draws up to n brokers, in random order, from the rack or cluster that unit names. If
+// unit is a broker, it comes first and the others are from its rack.
 func drawBrokers(spec *scenario.Spec, unit scenario.Target, n int, draws *rng.Stream) []scenario.Target {
 	var chosen []scenario.Target
 	scope := unit

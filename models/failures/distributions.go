@@ -10,14 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// drawUptime draws the time from a unit's recovery to its next failure.
+// drawUptime draws the time from a component's recovery to its next failure.
 func drawUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 	switch p.Law {
 	case scenario.WeibullFaults:
 		return saturatingDuration(weibullScale(p) * math.Pow(s.Exp(), 1/p.Shape))
 	case scenario.LognormalFaults:
 		return s.LognormalDuration(p.Median, p.P99)
-	case scenario.ExponentialFaults, scenario.TracedFaults:
+	case scenario.ExponentialFaults, scenario.TraceFileFaults:
 	}
 	return drawExponentialUptime(p, s)
 }
@@ -25,7 +25,7 @@ func drawUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 // drawExponentialUptime draws a memoryless time between failures.
 func drawExponentialUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 	if p.PerYear > 0 {
-		return saturatingDuration(s.Exp() * p.MeanUptime())
+		return saturatingDuration(s.Exp() * p.MeanUptimeNanos())
 	}
 	return s.ExpDuration(p.MTBF)
 }
@@ -38,13 +38,13 @@ func drawFirstUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 	switch p.Law {
 	case scenario.WeibullFaults:
 		// With F(t) = 1 − exp(−(t/scale)^k), (t/scale)^k has a gamma distribution with shape 1/k.
-		return saturatingDuration(weibullScale(p) * math.Pow(mathext.GammaIncRegInv(1/p.Shape, s.OpenFloat64()), 1/p.Shape))
+		return saturatingDuration(weibullScale(p) * math.Pow(mathext.GammaIncRegInv(1/p.Shape, s.Float64InOpenInterval()), 1/p.Shape))
 	case scenario.LognormalFaults:
 		// A random instant falls into an uptime with a probability proportional to its length,
 		// which multiplies the median by exp(σ²). A uniform fraction of that uptime remains.
-		sigma := math.Log(float64(p.P99)/float64(p.Median)) / rng.Z99
+		sigma := math.Log(float64(p.P99)/float64(p.Median)) / rng.StdNormalP99
 		return saturatingDuration(float64(p.Median) * math.Exp(sigma*sigma+sigma*s.Norm()) * s.Float64())
-	case scenario.ExponentialFaults, scenario.TracedFaults:
+	case scenario.ExponentialFaults, scenario.TraceFileFaults:
 	}
 	return drawExponentialUptime(p, s)
 }
@@ -55,14 +55,14 @@ func weibullScale(p *scenario.FaultProcess) float64 {
 	return float64(p.MTBF) / math.Gamma(1+1/p.Shape)
 }
 
-// drawDowntime draws how long a unit is down, at least one nanosecond.
+// drawDowntime draws how long a failed component is down, at least one nanosecond.
 func drawDowntime(d *scenario.RandomDuration, s *rng.Stream) time.Duration {
 	switch d.Distribution {
-	case scenario.ExponentialTime:
+	case scenario.ExponentialDistribution:
 		return max(1, s.ExpDuration(d.Mean))
-	case scenario.LognormalTime:
+	case scenario.LognormalDistribution:
 		return max(1, s.LognormalDuration(d.Median, d.P99))
-	case scenario.FixedTime:
+	case scenario.FixedDistribution:
 	}
 	return d.Mean
 }

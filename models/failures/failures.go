@@ -11,10 +11,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Draw returns the scenario for the run with the given seed. Its random faults are replaced by
+// DrawRandomFaults returns the scenario for the run with the given seed. Its random faults are replaced by
 // concrete ones, which follow the planned faults in chronological order. If spec has no random
 // faults, Draw returns spec itself.
-func Draw(spec *scenario.Spec, seed uint64) *scenario.Spec {
+func DrawRandomFaults(spec *scenario.Spec, seed uint64) *scenario.Spec {
 	if !slices.ContainsFunc(spec.Faults, isRandom) {
 		return spec
 	}
@@ -25,14 +25,15 @@ func Draw(spec *scenario.Spec, seed uint64) *scenario.Spec {
 		if f.Process == nil {
 			continue
 		}
-		// Random faults are numbered only among those with the same kind and unit, so that adding
-		// or removing any other fault does not change their random streams.
+		// Random faults are numbered only among those with the same kind and type of target, such
+		// as broker or rack. Adding or removing any other fault therefore does not change their
+		// random numbers.
 		name := f.Kind.String() + " of each " + f.Process.Each
-		if f.Process.Cause != "" { // the fault comes from a fleet, and the file may define an identical one
+		if f.Process.Cause != "" { // a fleet preset added this fault; the scenario file may define an identical one
 			name = "fleet " + spec.Clusters[f.Target.Cluster].Name + "/" + f.Process.Cause + "/" + name
 		}
 		countByName[name]++
-		p := faultProcess{spec: spec, fault: f, seed: seed, streamPrefix: fmt.Sprintf("%s/%d/", name, countByName[name])}
+		p := faultProcess{spec: spec, fault: f, seed: seed, rngStreamNamePrefix: fmt.Sprintf("%s/%d/", name, countByName[name])}
 		drawn = append(drawn, p.drawFaults()...)
 	}
 	slices.SortStableFunc(drawn, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
@@ -45,21 +46,21 @@ func isRandom(f scenario.Fault) bool { return f.Process != nil }
 
 // A faultProcess generates the occurrences of one random fault in one run.
 type faultProcess struct {
-	spec         *scenario.Spec
-	fault        *scenario.Fault
-	seed         uint64
-	streamPrefix string // prefix of the names of its random streams
+	spec                *scenario.Spec
+	fault               *scenario.Fault
+	seed                uint64
+	rngStreamNamePrefix string // prefix for naming this process's random number streams
 }
 
 // drawFaults returns all concrete faults of the process within the scenario's duration.
 func (p *faultProcess) drawFaults() []scenario.Fault {
 	config := p.fault.Process
-	if config.Law == scenario.TracedFaults {
-		return p.tracedFaults()
+	if config.Law == scenario.TraceFileFaults {
+		return p.faultsFromTrace()
 	}
 	var all []scenario.Fault
 	for _, unit := range p.spec.FailureUnits(p.fault) {
-		name := p.streamPrefix + p.unitName(&unit)
+		name := p.rngStreamNamePrefix + p.failureUnitName(&unit)
 		uptimes, downtimes, targetDraws := rng.New(p.seed, name, "times up"), rng.New(p.seed, name, "times away"), rng.New(p.seed, name, "who else")
 		at, uptime := time.Duration(0), drawFirstUptime(config, &uptimes)
 		for uptime < p.spec.Duration-at {
@@ -81,10 +82,10 @@ func (p *faultProcess) drawFaults() []scenario.Fault {
 	return all
 }
 
-// tracedFaults returns the faults listed in a trace. Only their durations may be random.
-func (p *faultProcess) tracedFaults() []scenario.Fault {
+// faultsFromTrace returns the faults listed in a trace. Only their durations may be random.
+func (p *faultProcess) faultsFromTrace() []scenario.Fault {
 	var all []scenario.Fault
-	downtimes := rng.New(p.seed, p.streamPrefix, "times away")
+	downtimes := rng.New(p.seed, p.rngStreamNamePrefix, "times away")
 	for _, failure := range p.fault.Process.Failures {
 		if failure.At < p.spec.Duration {
 			all = append(all, concreteFault(p.fault, failure.At, drawDowntime(&p.fault.Process.Duration, &downtimes), failure.Target))
@@ -101,14 +102,14 @@ func concreteFault(random *scenario.Fault, at, downtime time.Duration, target sc
 	return f
 }
 
-// unitName returns a unique name for a failure unit that does not depend on the rest of the
-// scenario.
-func (p *faultProcess) unitName(unit *scenario.Target) string {
+// failureUnitName returns a unique name for a component that can fail, such as a broker or rack.
+// The name does not depend on the rest of the scenario.
+func (p *faultProcess) failureUnitName(unit *scenario.Target) string {
 	cluster := p.spec.Clusters[unit.Cluster].Name
 	switch unit.Kind { //nolint:exhaustive // the others are numbered in their cluster
 	case scenario.TargetRack:
 		return cluster + "/" + unit.Rack
-	case scenario.TargetMember:
+	case scenario.TargetGroupMember:
 		return fmt.Sprintf("%s/%s/%d", cluster, p.spec.Groups[unit.Group].Name, unit.Node)
 	case scenario.TargetProducer:
 		return fmt.Sprintf("%s/%s/%d", cluster, p.spec.Producers[unit.Producer].Name, unit.Node)

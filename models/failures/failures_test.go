@@ -33,7 +33,7 @@ faults:
 
 // uptimeDistributions returns YAML for several distributions, each with a mean of 36 h.
 func uptimeDistributions() []string {
-	median := 36 * math.Exp(-0.5*math.Pow(math.Log(10)/rng.Z99, 2))
+	median := 36 * math.Exp(-0.5*math.Pow(math.Log(10)/rng.StdNormalP99, 2))
 	return []string{
 		"process: exponential, mtbf: 36 h",
 		"process: weibull, mtbf: 36 h, shape: 0.7",
@@ -42,9 +42,9 @@ func uptimeDistributions() []string {
 	}
 }
 
-// TestFailureRateMatchesMTBF checks that units which recover immediately fail t/mean times in a
-// time t, for any distribution and however short t is. A run starts in equilibrium, where the rate
-// of a renewal process is 1/mean at all times.
+// TestFailureRateMatchesMTBF checks that a broker which recovers immediately fails t/MTBF times in
+// a time t, for any uptime distribution and however short t is. This holds because a run starts in
+// the equilibrium of the renewal process, where the failure rate is 1/MTBF at all times.
 func TestFailureRateMatchesMTBF(t *testing.T) {
 	t.Parallel()
 	for _, distribution := range uptimeDistributions() {
@@ -54,7 +54,7 @@ func TestFailureRateMatchesMTBF(t *testing.T) {
 			sum, squares := 0.0, 0.0
 			for seed := range uint64(runs) {
 				n := 0.0
-				for _, f := range Draw(spec, seed).Faults {
+				for _, f := range DrawRandomFaults(spec, seed).Faults {
 					if f.At < until {
 						n++
 					}
@@ -70,8 +70,8 @@ func TestFailureRateMatchesMTBF(t *testing.T) {
 	}
 }
 
-// TestDowntimesFollowDistribution checks the mean downtime, and that a unit does not fail while it
-// is down.
+// TestDowntimesFollowDistribution checks the mean downtime, and that a broker does not fail again
+// while it is down.
 func TestDowntimesFollowDistribution(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -88,7 +88,7 @@ func TestDowntimesFollowDistribution(t *testing.T) {
 		sum, n := 0.0, 0.0
 		for seed := range uint64(20) {
 			recoveredAt := make(map[int]time.Duration)
-			for _, f := range Draw(spec, seed).Faults {
+			for _, f := range DrawRandomFaults(spec, seed).Faults {
 				if f.At < recoveredAt[f.Target.Node] {
 					t.Fatalf("%s: broker %d fails at %v, and is back at %v", c.duration, f.Target.Node, f.At, recoveredAt[f.Target.Node])
 				}
@@ -103,9 +103,9 @@ func TestDowntimesFollowDistribution(t *testing.T) {
 }
 
 const (
-	randomCrashes    = "  - {process: exponential, mtbf: 10 h, each: broker, kind: broker_crash, duration: {exponential: 10 min}}\n"
-	randomRackLosses = "  - {process: weibull, mtbf: 20 h, shape: 0.7, each: rack, kind: rack_loss, duration: 1 h}\n"
-	plannedStop      = "  - {at: 1 h, kind: broker_stop, target: broker 1, duration: 5 min}\n"
+	randomCrashesYAML    = "  - {process: exponential, mtbf: 10 h, each: broker, kind: broker_crash, duration: {exponential: 10 min}}\n"
+	randomRackLossesYAML = "  - {process: weibull, mtbf: 20 h, shape: 0.7, each: rack, kind: rack_loss, duration: 1 h}\n"
+	plannedStopYAML      = "  - {at: 1 h, kind: broker_stop, target: broker 1, duration: 5 min}\n"
 )
 
 // TestFaultsUseIndependentRandomStreams checks that a seed determines the faults, and that adding a
@@ -113,22 +113,22 @@ const (
 func TestFaultsUseIndependentRandomStreams(t *testing.T) {
 	t.Parallel()
 	faultsOfKind := func(spec *scenario.Spec, kind scenario.FaultKind) []scenario.Fault {
-		faults := slices.DeleteFunc(Draw(spec, 7).Faults, func(f scenario.Fault) bool { return f.Kind != kind })
+		faults := slices.DeleteFunc(DrawRandomFaults(spec, 7).Faults, func(f scenario.Fault) bool { return f.Kind != kind })
 		for i := range faults {
 			faults[i].Line = 0
 		}
 		return faults
 	}
-	alone := faultsOfKind(parseWithFaults(t, randomCrashes), scenario.BrokerCrash)
-	both := parseWithFaults(t, randomRackLosses+plannedStop+randomCrashes)
+	alone := faultsOfKind(parseWithFaults(t, randomCrashesYAML), scenario.BrokerCrash)
+	both := parseWithFaults(t, randomRackLossesYAML+plannedStopYAML+randomCrashesYAML)
 	if len(alone) < 50 || !reflect.DeepEqual(alone, faultsOfKind(both, scenario.BrokerCrash)) {
 		t.Errorf("%d crashes are not the same beside lost racks", len(alone))
 	}
-	run := Draw(both, 7)
-	if !reflect.DeepEqual(run, Draw(both, 7)) {
+	run := DrawRandomFaults(both, 7)
+	if !reflect.DeepEqual(run, DrawRandomFaults(both, 7)) {
 		t.Error("one seed gives two lists")
 	}
-	if reflect.DeepEqual(run.Faults, Draw(both, 8).Faults) {
+	if reflect.DeepEqual(run.Faults, DrawRandomFaults(both, 8).Faults) {
 		t.Error("two seeds give one list")
 	}
 	if run.Faults[0].Kind != scenario.BrokerStop || run.Faults[0].IsSampled {
@@ -137,17 +137,18 @@ func TestFaultsUseIndependentRandomStreams(t *testing.T) {
 	if !slices.IsSortedFunc(run.Faults[1:], func(a, b scenario.Fault) int { return int(a.At - b.At) }) {
 		t.Error("they are not in order of time")
 	}
-	if plannedOnly := parseWithFaults(t, plannedStop); Draw(plannedOnly, 7) != plannedOnly {
+	if plannedOnly := parseWithFaults(t, plannedStopYAML); DrawRandomFaults(plannedOnly, 7) != plannedOnly {
 		t.Error("a scenario without random faults is not itself")
 	}
 }
 
-// TestTracedFaultsFollowFile also checks that failures after the end of the scenario are dropped.
-func TestTracedFaultsFollowFile(t *testing.T) {
+// TestFaultsAreReadFromTraceFile checks the times and targets of faults from a trace file, and that
+// failures after the end of the scenario are dropped.
+func TestFaultsAreReadFromTraceFile(t *testing.T) {
 	t.Parallel()
 	spec := parseWithFaults(t, "  - {process: trace, file: bad.csv, kind: broker_crash, duration: 10 min}\n",
 		scenario.File{Name: "bad.csv", Text: "80 h,broker 1\n3 h,broker 2\n1 h,random\n"})
-	faults := Draw(spec, 1).Faults
+	faults := DrawRandomFaults(spec, 1).Faults
 	if len(faults) != 2 || faults[0].At != time.Hour || faults[0].Target.Kind != scenario.TargetRandomBroker ||
 		faults[1].Target.Node != 2 || faults[1].Duration != 10*time.Minute {
 		t.Errorf("%+v", faults)
@@ -159,7 +160,7 @@ func TestTracedFaultsFollowFile(t *testing.T) {
 func TestPermanentFailureOccursOnce(t *testing.T) {
 	t.Parallel()
 	spec := parseWithFaults(t, "  - {process: exponential, mtbf: 1 h, each: broker, kind: disk_loss}\n")
-	if faults := Draw(spec, 1).Faults; len(faults) != 20 || faults[0].Duration != scenario.Forever {
+	if faults := DrawRandomFaults(spec, 1).Faults; len(faults) != 20 || faults[0].Duration != scenario.Forever {
 		t.Errorf("%d faults, want one of each of 20 brokers", len(faults))
 	}
 }

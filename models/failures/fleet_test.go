@@ -36,8 +36,9 @@ func withOnlyCause(spec *scenario.Spec, cause string) *scenario.Spec {
 	return &filtered
 }
 
-// TestFleetFailureRatesMatchPublishedValues checks the number of affected brokers per year against
-// values computed by hand from each fleet's MTBFs and shares.
+// TestFleetFailureRatesMatchPublishedValues checks how many brokers fail per year with each fleet
+// preset (a built-in set of failure rates). The expected values are computed by hand from the
+// preset's MTBFs and the fraction of brokers that each failure affects.
 func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 	t.Parallel()
 	for fleet, causes := range map[string]map[string]struct{ perYear, brokersPerFailure float64 }{
@@ -59,7 +60,7 @@ func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 			}
 			years := float64(runs) * 36500 / 365.25
 			for seed := range runs {
-				affected += float64(len(Draw(filtered, seed).Faults))
+				affected += float64(len(DrawRandomFaults(filtered, seed).Faults))
 			}
 			// The tolerance is four standard errors of a Poisson number of failures, each of which
 			// affects brokersPerFailure brokers.
@@ -77,7 +78,7 @@ func TestMachinesFailInPairs(t *testing.T) {
 	spec := withOnlyCause(centuryScenario(t, "  - {fleet: aws_ebs, rates: high}\n"), "a machine reboots")
 	pairs, all := 0.0, 0.0
 	for seed := range uint64(5) {
-		faults := Draw(spec, seed).Faults
+		faults := DrawRandomFaults(spec, seed).Faults
 		for i := range faults {
 			all++
 			if near := func(j int) bool {
@@ -94,13 +95,13 @@ func TestMachinesFailInPairs(t *testing.T) {
 	}
 }
 
-// TestFleetDoesNotChangeOtherRandomFaults checks that a scenario's own crashes stay the same when a
-// fleet, which also has crashes, is added.
+// TestFleetDoesNotChangeOtherRandomFaults checks that the random crashes defined by a scenario stay
+// the same when it adds a fleet preset, which defines random crashes too.
 func TestFleetDoesNotChangeOtherRandomFaults(t *testing.T) {
 	t.Parallel()
 	const crashes = "  - {process: exponential, mtbf: 900 h, each: broker, kind: broker_crash, duration: 7 min}\n"
-	alone := Draw(centuryScenario(t, crashes), 7).Faults
-	withFleet := slices.DeleteFunc(Draw(centuryScenario(t, crashes+"  - {fleet: own_hdd}\n"), 7).Faults, func(f scenario.Fault) bool { return f.Duration != 7*time.Minute })
+	alone := DrawRandomFaults(centuryScenario(t, crashes), 7).Faults
+	withFleet := slices.DeleteFunc(DrawRandomFaults(centuryScenario(t, crashes+"  - {fleet: own_hdd}\n"), 7).Faults, func(f scenario.Fault) bool { return f.Duration != 7*time.Minute })
 	if len(alone) < 1000 || !reflect.DeepEqual(alone, withFleet) {
 		t.Errorf("%d crashes alone, %d beside a fleet", len(alone), len(withFleet))
 	}
@@ -125,7 +126,7 @@ func TestCorrelatedFailureTargets(t *testing.T) {
 			return last.Kind == scenario.TargetLeaderOf && f[0].Target.Kind == scenario.TargetFollowerOf && len(f) == 3-last.Topic
 		},
 	} {
-		faults := Draw(centuryScenario(t, "  - {process: exponential, mtbf: 10000 h, duration: 1 h, "+settings+"}\n"), 1).Faults
+		faults := DrawRandomFaults(centuryScenario(t, "  - {process: exponential, mtbf: 10000 h, duration: 1 h, "+settings+"}\n"), 1).Faults
 		failures := 0
 		for begin := 0; begin < len(faults); failures++ {
 			end := begin + 1

@@ -11,8 +11,8 @@ import (
 // Approximations lists the metrics that can differ from the batch model's in this scenario by more than
 // the tolerances of docs/days.md. TestFlowModelAgreesWithBatchModel (package models) fails for any
 // difference that is not listed.
-func (p *Model) Approximations() []result.Approximation {
-	c := p.plan.conditions()
+func (m *Model) Approximations() []result.Approximation {
+	c := m.precomputed.conditions()
 	var list []result.Approximation
 	for _, a := range slices.Concat(c.brokerApproximations(), c.producerApproximations(), c.consumerApproximations()) {
 		if a.applies {
@@ -33,31 +33,31 @@ type approximation struct {
 
 // conditions holds the properties of a scenario that determine which approximations apply.
 type conditions struct {
-	hasProducers, hasConsumers bool // the scenario has at least one
+	hasProducers, hasConsumers bool // the scenario has at least one producer, or one consumer group
 
-	brokerFails     bool
-	brokerStalls    bool // writes stall: an uncontrolled shutdown, or too few replicas remain
-	lastReplicaLost bool
-	hasReassignment bool
-	hasThrottle     bool // a reassignment has a throttle
+	hasBrokerFault         bool
+	hasWriteStall          bool // writes stall: an uncontrolled shutdown, or too few replicas remain
+	lastReplicaLost        bool
+	hasReassignment        bool
+	hasReplicationThrottle bool // a reassignment has a replication throttle
 
-	hasKeylessProducer, acksNone, hasTransactions, hasBursts bool // true if any producer has the property
-	producerQuota, consumerQuota                             bool
+	hasKeylessProducer, hasAcksZeroProducer, hasTransactions, hasBursts bool // each is true if it applies to at least one producer
+	hasThrottledProducer, hasGroupNearQuota                             bool
 
-	hasRebalances, hasSlowDownstream, fastConsumers, longPolls, overloaded, commitsEachPoll bool // true if any group has the property
+	hasRebalances, hasSlowDownstream, hasFastConsumers, hasLongPolls, hasOverloadedGroup, commitsEachPoll bool // each is true if it applies to at least one consumer group
 }
 
 const (
-	// fastRecordTime is the processing time per record below which a consumer keeps pace with a
+	// fastConsumerTimePerRecord is the processing time per record below which a consumer keeps pace with a
 	// producer that flushes its buffer. A Java producer sends about one 16 KB batch per millisecond
 	// and partition.
-	fastRecordTime = 500 * time.Microsecond
-	// longPollTime is the processing time of a full poll above which the poll noticeably delays a
+	fastConsumerTimePerRecord = 500 * time.Microsecond
+	// longPollThreshold is the processing time of a full poll above which the poll noticeably delays a
 	// commit.
-	longPollTime = time.Second
+	longPollThreshold = time.Second
 )
 
-func (p *plan) conditions() conditions {
+func (p *precomputedScenario) conditions() conditions {
 	c := conditions{hasProducers: len(p.spec.Producers) > 0, hasConsumers: len(p.spec.Groups) > 0}
 	for i := range p.spec.Faults {
 		c.addFault(p.spec, &p.spec.Faults[i])
@@ -65,60 +65,60 @@ func (p *plan) conditions() conditions {
 	for i := range p.spec.Producers {
 		x := &p.spec.Producers[i]
 		c.hasKeylessProducer = c.hasKeylessProducer || x.Keys.Count == 0
-		c.acksNone = c.acksNone || x.Config.Acks == scenario.AcksNone
+		c.hasAcksZeroProducer = c.hasAcksZeroProducer || x.Config.Acks == scenario.AcksNone
 		c.hasTransactions = c.hasTransactions || x.Config.Transactional
 		c.hasBursts = c.hasBursts || len(x.Rate.Bursts) > 0
-		c.producerQuota = c.producerQuota || p.producers[i].throttle != nil
+		c.hasThrottledProducer = c.hasThrottledProducer || p.producers[i].throttle != nil
 	}
 	for i := range p.spec.Groups {
 		g := &p.spec.Groups[i]
 		record := g.Processing.Time / time.Duration(max(1, g.Processing.Threads))
 		c.hasRebalances = c.hasRebalances || g.Autoscaler != nil
-		c.fastConsumers = c.fastConsumers || record <= fastRecordTime
-		c.longPolls = c.longPolls || record.Seconds()*float64(g.Config.MaxPollRecords) >= longPollTime.Seconds()
-		c.overloaded = c.overloaded || p.peakRate(g)*record.Seconds() > float64(g.MaxMembers())
+		c.hasFastConsumers = c.hasFastConsumers || record <= fastConsumerTimePerRecord
+		c.hasLongPolls = c.hasLongPolls || record.Seconds()*float64(g.Config.MaxPollRecords) >= longPollThreshold.Seconds()
+		c.hasOverloadedGroup = c.hasOverloadedGroup || p.peakGroupInputRate(g)*record.Seconds() > float64(g.MaxMembers())
 		c.commitsEachPoll = c.commitsEachPoll || g.Commit != scenario.CommitAfterProcessing
-		c.consumerQuota = c.consumerQuota || p.nearsQuota(p.groupQuotas[i])
+		c.hasGroupNearQuota = c.hasGroupNearQuota || p.isNearQuota(p.groupQuotas[i])
 	}
 	return c
 }
 
 func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	if f.Move != nil {
-		c.hasReassignment, c.hasThrottle = true, c.hasThrottle || f.Move.Throttle != scenario.Unthrottled
+		c.hasReassignment, c.hasReplicationThrottle = true, c.hasReplicationThrottle || f.Move.Throttle != scenario.Unthrottled
 	}
-	if !isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetMember {
-		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
+	if !isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember {
+		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
 		c.hasSlowDownstream = c.hasSlowDownstream || f.Kind == scenario.SlowDownstream
 		return
 	}
-	c.brokerFails = true
-	c.brokerStalls = c.brokerStalls || !slices.Contains([]scenario.FaultKind{scenario.BrokerStop, scenario.RollingRestart, scenario.ReplaceBroker}, f.Kind)
+	c.hasBrokerFault = true
+	c.hasWriteStall = c.hasWriteStall || !slices.Contains([]scenario.FaultKind{scenario.BrokerStop, scenario.RollingRestart, scenario.ReplaceBroker}, f.Kind)
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
-		c.brokerStalls = c.brokerStalls || t.ReplicationFactor == t.EffectiveMinISR()
+		c.hasWriteStall = c.hasWriteStall || t.ReplicationFactor == t.EffectiveMinISR()
 		c.lastReplicaLost = c.lastReplicaLost || t.ReplicationFactor == 1 && f.Kind.Traits().DestroysData
 	}
 }
 
-// peakRate returns an upper bound on the records per second that a group receives.
-func (p *plan) peakRate(g *scenario.Group) (rate float64) {
+// peakGroupInputRate returns an upper bound on the records per second that a group receives.
+func (p *precomputedScenario) peakGroupInputRate(g *scenario.Group) (rate float64) {
 	for _, topic := range g.Topics {
-		for _, i := range p.byTopic[topic] {
-			rate += p.streams[i].peakRate(0, p.streams[i].curve.End())
+		for _, i := range p.streamIndexesByTopic[topic] {
+			rate += p.streams[i].peakRate(0, p.streams[i].rateCurve.End())
 		}
 	}
 	return rate
 }
 
-// nearsQuota reports whether a client's peak rate is more than half of what one of its quotas allows.
-func (p *plan) nearsQuota(a *quotaAllowance) bool {
-	return a != nil && slices.ContainsFunc(a.claims, func(c quotaClaim) bool {
+// isNearQuota reports whether a client's peak rate is more than half of what one of its quotas allows.
+func (p *precomputedScenario) isNearQuota(a *quotaAllowance) bool {
+	return a != nil && slices.ContainsFunc(a.usages, func(c quotaUsage) bool {
 		peak := 0.0
-		for _, i := range c.streams {
-			peak += p.streams[i].peakRate(0, p.streams[i].curve.End())
+		for _, i := range c.streamIndexes {
+			peak += p.streams[i].peakRate(0, p.streams[i].rateCurve.End())
 		}
-		return peak > c.maxRate/2
+		return peak > c.maxRecordsPerSecond/2
 	})
 }
 
@@ -134,7 +134,7 @@ func (c *conditions) brokerApproximations() []approximation {
 			reason: "Utilization is computed from average rates, without bursts of a few seconds.",
 		},
 		{
-			applies: c.brokerFails, bias: result.TooLow,
+			applies: c.hasBrokerFault, bias: result.TooLow,
 			metrics: []string{"network.in", "network.out", "disk.write"}, statistics: []string{"mean"},
 			reason: "The traffic of a returning broker is left out if it catches up within a second or was paused briefly.",
 		},
@@ -147,12 +147,12 @@ func (c *conditions) brokerApproximations() []approximation {
 			reason: "A small replica counts as written to disk when it is copied, although the page cache spreads the writes.",
 		},
 		{
-			applies: c.hasThrottle, bias: result.TooLow,
+			applies: c.hasReplicationThrottle, bias: result.TooLow,
 			metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.time", "lag.records"}, statistics: []string{"value", "p99", "max"},
 			reason: "A replication throttle works in bursts and can hold up a partition for several seconds. The model uses an even rate.",
 		},
 		{
-			applies: c.brokerFails || c.hasReassignment, metrics: []string{"loss.bound.acked"},
+			applies: c.hasBrokerFault || c.hasReassignment, metrics: []string{"loss.bound.acked"},
 			reason: "The bound uses estimated times at which brokers stop and rejoin the ISR.",
 		},
 		{
@@ -163,33 +163,33 @@ func (c *conditions) brokerApproximations() []approximation {
 }
 
 func (c *conditions) producerApproximations() []approximation {
-	leaderChanges := c.brokerFails || c.hasReassignment
+	leaderChanges := c.hasBrokerFault || c.hasReassignment
 	return []approximation{
 		{
-			applies: c.hasKeylessProducer && c.brokerStalls, bias: result.TooHigh,
+			applies: c.hasKeylessProducer && c.hasWriteStall, bias: result.TooHigh,
 			metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.records", "lag.time", "lag.committed", "lag.drain"},
 			reason:  "Producers without keys avoid a partition that stalls, but the model sends it an equal share until the broker is fenced.",
 		},
 		{
-			applies: c.acksNone && leaderChanges, bias: result.TooLow, metrics: []string{"records.lost.unconfirmed"},
+			applies: c.hasAcksZeroProducer && leaderChanges, bias: result.TooLow, metrics: []string{"records.lost.unconfirmed"},
 			reason: "With acks=0, a producer can keep sending to a former leader for minutes. The model counts only the first seconds.",
 		},
 		{
-			applies: c.acksNone && leaderChanges, bias: result.TooHigh,
+			applies: c.hasAcksZeroProducer && leaderChanges, bias: result.TooHigh,
 			metrics: []string{"records.delivered", "durability.end_to_end", "durability.end_to_end.nines"},
 			reason:  "The losses of a producer with acks=0 are counted only for the first seconds after a leader change.",
 		},
 		{
-			applies: c.hasTransactions && c.brokerFails, bias: result.TooLow,
+			applies: c.hasTransactions && c.hasBrokerFault, bias: result.TooLow,
 			metrics: []string{"produce.latency", "delivery.latency", "lag.time", "lag.records", "lag.committed"},
 			reason:  "A transaction that waits for one partition holds up its producer's other partitions, which the model leaves out.",
 		},
 		{
-			applies: c.brokerStalls && c.hasConsumers, bias: result.TooLow, metrics: []string{"records.out_of_order"},
+			applies: c.hasWriteStall && c.hasConsumers, bias: result.TooLow, metrics: []string{"records.out_of_order"},
 			reason: "Records that a producer retries after a broker failure are not counted as reordered.",
 		},
 		{
-			applies: c.producerQuota,
+			applies: c.hasThrottledProducer,
 			metrics: []string{
 				"produce.latency", "delivery.latency", "produce.stall", "lag.time", "lag.records", "throttled.time",
 				"records.acked", "records.delivered", "records.in_flight_at_end", "consumers.time",
@@ -202,28 +202,28 @@ func (c *conditions) producerApproximations() []approximation {
 func (c *conditions) consumerApproximations() []approximation {
 	return []approximation{
 		{
-			applies: c.fastConsumers && c.brokerFails, metrics: []string{"lag.records"}, statistics: []string{"max"},
+			applies: c.hasFastConsumers && c.hasBrokerFault, metrics: []string{"lag.records"}, statistics: []string{"max"},
 			reason: "Consumers that need at most 0.5 ms per record clear a backlog about as fast as it is written, so its peak is very short.",
 		},
 		{
-			applies: c.hasConsumers && (c.brokerFails || c.longPolls || c.hasBursts), bias: result.TooLow,
+			applies: c.hasConsumers && (c.hasBrokerFault || c.hasLongPolls || c.hasBursts), bias: result.TooLow,
 			metrics: []string{"lag.committed"}, statistics: []string{"p99", "max"},
 			reason: "The model leaves out commits that wait for a new coordinator or a long poll, and averages short bursts of traffic.",
 		},
 		{
-			applies: c.longPolls, metrics: []string{"lag.drain"},
+			applies: c.hasLongPolls, metrics: []string{"lag.drain"},
 			reason: "A full poll takes a second or more, so lag falls in steps and the time of its peak is uncertain.",
 		},
 		{
-			applies: c.fastConsumers && c.brokerStalls, bias: result.TooHigh, metrics: []string{"lag.time"}, statistics: []string{"max"},
+			applies: c.hasFastConsumers && c.hasWriteStall, bias: result.TooHigh, metrics: []string{"lag.time"}, statistics: []string{"max"},
 			reason: "Fast consumers can clear a backlog between two samples of their lag. The model always counts the backlog's age.",
 		},
 		{
-			applies: c.longPolls && c.hasRebalances, metrics: []string{"rebalance.pause"},
+			applies: c.hasLongPolls && c.hasRebalances, metrics: []string{"rebalance.pause"},
 			reason: "A reassigned partition waits behind long polls of other partitions, in an order that the model draws at random.",
 		},
 		{
-			applies: c.overloaded, metrics: []string{"delivery.latency", "lag.time"}, statistics: []string{"p99", "max"},
+			applies: c.hasOverloadedGroup, metrics: []string{"delivery.latency", "lag.time"}, statistics: []string{"p99", "max"},
 			reason: "At its peak, a group receives more than it can process. The age of the oldest record then depends on the order of fetches.",
 		},
 		{
@@ -239,7 +239,7 @@ func (c *conditions) consumerApproximations() []approximation {
 			reason: "A producer without keys fills one partition at a time. The wait of a partition for its next record is not counted.",
 		},
 		{
-			applies: c.consumerQuota,
+			applies: c.hasGroupNearQuota,
 			metrics: []string{
 				"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain", "rebalance.pause", "throttled.time",
 				"records.delivered", "records.in_flight_at_end", "consumers.time",

@@ -11,18 +11,18 @@ import (
 // autoscalerState connects an autoscaler to a group. The autoscaler observes the metrics that
 // brokers and members would report, and its decisions start and stop members.
 type autoscalerState struct {
-	scaler            autoscale.Scaler
-	record            autoscale.History
-	view              autoscale.GroupState
-	offsets           []autoscale.PartitionOffsets // by partition; nil if the autoscaler does not use offsets
-	desiredPods       int                          // pods that are running or starting
-	lastObservation   sim.Time                     // time of the previous observation
-	arrivedRecords    []float64                    // by stream: total up to lastObservation
-	rates             []float64                    // by stream: records/s at the current observation
-	previousBacklog   float64                      // unprocessed records at lastObservation
-	commitAges        []float64                    // by member: seconds since its last commit
-	needsPerPartition bool                         // if false, the offsets may be summed in totalOffsets
-	totalOffsets      [1]autoscale.PartitionOffsets
+	scaler                     autoscale.Scaler
+	decisionHistory            autoscale.History
+	observedState              autoscale.GroupState
+	offsets                    []autoscale.PartitionOffsets // by partition; nil if the autoscaler does not use offsets
+	desiredPods                int                          // pods that are running or starting
+	lastObservedAt             sim.Time                     // time at which the autoscaler last observed the group
+	arrivedRecords             []float64                    // records that arrived up to lastObservedAt, by record stream
+	ratesByStream              []float64                    // records/s at the current observation, by record stream
+	previousBacklog            float64                      // unprocessed records at the autoscaler's previous observation
+	secondsSinceCommitByMember []float64                    // seconds since each member's last offset commit
+	needsPerPartitionOffsets   bool                         // if false, the offsets may be summed in totalOffsets
+	totalOffsets               [1]autoscale.PartitionOffsets
 }
 
 // newAutoscalerState returns the autoscaler of a group, or nil if the group has none.
@@ -32,11 +32,11 @@ func newAutoscalerState(config *scenario.Group, streams, partitions int, seed ui
 	}
 	s := &autoscalerState{
 		scaler:         autoscale.NewForGroup(config.Name, config.Autoscaler, seed),
-		desiredPods:    config.InitialPods(),
-		arrivedRecords: make([]float64, streams), rates: make([]float64, streams), commitAges: make([]float64, config.MaxMembers()),
+		desiredPods:    config.InitialPodCount(),
+		arrivedRecords: make([]float64, streams), ratesByStream: make([]float64, streams), secondsSinceCommitByMember: make([]float64, config.MaxMembers()),
 	}
 	if autoscale.NeedsOffsets(config.Autoscaler) {
-		s.offsets, s.needsPerPartition = make([]autoscale.PartitionOffsets, partitions), autoscale.NeedsPerPartitionOffsets(config.Autoscaler)
+		s.offsets, s.needsPerPartitionOffsets = make([]autoscale.PartitionOffsets, partitions), autoscale.NeedsPerPartitionOffsets(config.Autoscaler)
 	}
 	return s
 }
@@ -46,15 +46,15 @@ func (s *autoscalerState) nextEvaluation() sim.Time {
 	if s == nil {
 		return sim.Never
 	}
-	return sim.Time(s.scaler.Next())
+	return sim.Time(s.scaler.NextEvaluationAt())
 }
 
 // evaluateAutoscaler runs the autoscaler once and starts or stops pods according to its decision.
 func (g *consumerGroup) evaluateAutoscaler() {
 	s := g.autoscaler
 	g.updateAutoscalerView()
-	d := s.scaler.Evaluate(&s.view)
-	s.record.Add(time.Duration(g.now), s.desiredPods, d)
+	d := s.scaler.Evaluate(&s.observedState)
+	s.decisionHistory.Add(time.Duration(g.now), s.desiredPods, d)
 	for s.desiredPods < d.Members && s.desiredPods < g.spec.MaxPods() {
 		g.schedulePod(s.desiredPods)
 		s.desiredPods++
@@ -63,7 +63,7 @@ func (g *consumerGroup) evaluateAutoscaler() {
 		// Kubernetes removes pods that are not ready first, and then the youngest
 		// (ActivePodsWithRanks in pkg/controller/controller_utils.go).
 		s.desiredPods--
-		g.cancelStart(s.desiredPods)
+		g.cancelPodStart(s.desiredPods)
 		g.releasePod(s.desiredPods)
 		for i := range g.spec.ConsumersOf(s.desiredPods) {
 			if g.membership.Members[i].Up {
@@ -76,25 +76,25 @@ func (g *consumerGroup) evaluateAutoscaler() {
 // updateAutoscalerView fills in the metrics that the autoscaler observes.
 func (g *consumerGroup) updateAutoscalerView() {
 	s := g.autoscaler
-	v := &s.view
+	v := &s.observedState
 	arrived := 0.0
 	for k := range g.streams {
-		n := g.streams[k].records(s.lastObservation, g.now)
+		n := g.streams[k].recordsBetween(s.lastObservedAt, g.now)
 		s.arrivedRecords[k] += n
 		arrived += n
 	}
 	backlog, _ := g.totalLag(g.now)
-	seconds := g.now.Sub(s.lastObservation).Seconds()
-	v.Members, v.ReadyMembers, v.LagTime = s.desiredPods, g.spec.PodsFor(g.metrics.running), g.lagAge()
-	v.ProcessedPerSecond, v.Utilization = 0, 0
+	seconds := g.now.Sub(s.lastObservedAt).Seconds()
+	v.RequestedMembers, v.ReadyMembers, v.OldestRecordAge = s.desiredPods, g.spec.PodCountForConsumers(g.metrics.runningMembers), g.lagAge()
+	v.ProcessedRecordsPerSecond, v.Utilization = 0, 0
 	if seconds > 0 && v.ReadyMembers > 0 {
-		v.ProcessedPerSecond = max(0, arrived+s.previousBacklog-backlog) / seconds
-		v.Utilization = min(1, v.ProcessedPerSecond/g.maxThroughput(&consumer{slowdown: 1})/float64(g.metrics.running))
+		v.ProcessedRecordsPerSecond = max(0, arrived+s.previousBacklog-backlog) / seconds
+		v.Utilization = min(1, v.ProcessedRecordsPerSecond/g.maxThroughput(&consumer{slowdownFactor: 1})/float64(g.metrics.runningMembers))
 	}
-	s.lastObservation, s.previousBacklog = g.now, backlog
+	s.lastObservedAt, s.previousBacklog = g.now, backlog
 	switch {
 	case s.offsets == nil:
-	case s.needsPerPartition || len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0:
+	case s.needsPerPartitionOffsets || len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0:
 		g.observeOffsets()
 	default:
 		g.observeTotalOffsets()
@@ -107,13 +107,13 @@ func (g *consumerGroup) updateAutoscalerView() {
 func (g *consumerGroup) observeOffsets() {
 	s := g.autoscaler
 	for i := range g.members {
-		s.commitAges[i] = g.now.Sub(g.members[i].lastCommit(g, g.now)).Seconds()
+		s.secondsSinceCommitByMember[i] = g.now.Sub(g.members[i].lastCommitTime(g, g.now)).Seconds()
 	}
-	s.view.Partitions = s.offsets
+	s.observedState.Partitions = s.offsets
 	from := 0
 	for topic := range g.spec.Topics {
 		to := from
-		for to < len(g.partitions) && g.partitions[to].topic == topic {
+		for to < len(g.partitions) && g.partitions[to].topicIndex == topic {
 			to++
 		}
 		g.observeTopicOffsets(topic, from, to)
@@ -121,35 +121,35 @@ func (g *consumerGroup) observeOffsets() {
 	}
 }
 
-// observeTopicOffsets computes the offsets of one topic, whose partitions have the indexes from to
-// to-1 in the group.
+// observeTopicOffsets computes the end offsets and committed offsets of one topic. The topic's
+// partitions are g.partitions[from:to].
 func (g *consumerGroup) observeTopicOffsets(topic, from, to int) {
 	s := g.autoscaler
-	end, rate, uneven := 0.0, 0.0, false // per partition, summed over the evenly distributed streams
+	end, rate, uneven := 0.0, 0.0, false // end offset and records/s of one partition, counting only records without keys
 	for k := range g.streams {
 		x := &g.streams[k]
-		s.rates[k] = x.rate(g.now)
+		s.ratesByStream[k] = x.rateAt(g.now)
 		switch {
-		case x.topic != topic:
+		case x.groupTopicIndex != topic:
 		case x.partitionShares != nil:
 			uneven = true
 		default:
 			end += s.arrivedRecords[k] * x.partitionShare(0)
-			rate += s.rates[k] * x.partitionShare(0)
+			rate += s.ratesByStream[k] * x.partitionShare(0)
 		}
 	}
 	for p := from; p < to; p++ {
 		x, end, rate := &g.partitions[p], end, rate
 		for k := 0; uneven && k < len(g.streams); k++ {
-			if stream := &g.streams[k]; stream.topic == topic && stream.partitionShares != nil {
+			if stream := &g.streams[k]; stream.groupTopicIndex == topic && stream.partitionShares != nil {
 				end += stream.partitionShare(x.number) * s.arrivedRecords[k]
-				rate += stream.partitionShare(x.number) * s.rates[k]
+				rate += stream.partitionShare(x.number) * s.ratesByStream[k]
 			}
 		}
 		behind, hasBacklog := g.partitionBacklog(int32(p), g.now)
 		if !hasBacklog {
-			behind = rate * s.commitAges[x.owner]
+			behind = rate * s.secondsSinceCommitByMember[x.owner]
 		}
-		s.view.Partitions[p] = autoscale.PartitionOffsets{End: int64(end), Committed: int64(max(0, end-behind))}
+		s.observedState.Partitions[p] = autoscale.PartitionOffsets{LogEnd: int64(end), Committed: int64(max(0, end-behind))}
 	}
 }

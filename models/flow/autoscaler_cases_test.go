@@ -24,7 +24,7 @@ consumers: [{group: g, topics: [t], processing: {time: 0.1 ms}, client: java, au
 // groupSizeHistory returns the successive sizes of a group, separated by spaces.
 func groupSizeHistory(g *consumerGroup) string {
 	visited := []int{g.spec.Members}
-	for _, e := range g.autoscaler.record {
+	for _, e := range g.autoscaler.decisionHistory {
 		if e.Members != visited[len(visited)-1] {
 			visited = append(visited, e.Members)
 		}
@@ -32,10 +32,10 @@ func groupSizeHistory(g *consumerGroup) string {
 	return strings.Trim(fmt.Sprint(visited), "[]")
 }
 
-// lastScaledTo returns the last time at which the autoscaler changed the group's size to members.
-func lastScaledTo(g *consumerGroup, members int) sim.Time {
+// lastTimeScaledTo returns the last time at which the autoscaler changed the group's size to members.
+func lastTimeScaledTo(g *consumerGroup, members int) sim.Time {
 	at := sim.Never
-	for _, e := range g.autoscaler.record {
+	for _, e := range g.autoscaler.decisionHistory {
 		if e.Members == members && e.PreviousMembers != members {
 			at = sim.Time(e.At)
 		}
@@ -71,9 +71,9 @@ func TestScaleUpFollowsHPALimits(t *testing.T) {
 	}
 }
 
-// TestScaleUpContinuesAfterLagSpikeEnds has one HPA sync observe a lag of 30,000 records that is
-// gone at the next sync. With the default rules, the group still grows to the size recommended for
-// the spike (kubernetes#96671) and shrinks after five minutes.
+// TestScaleUpContinuesAfterLagSpikeEnds creates a lag of 30,000 records that the HPA observes in
+// only one sync. With the default rules, the group still grows to the size recommended for the
+// spike (kubernetes#96671) and shrinks after five minutes.
 func TestScaleUpContinuesAfterLagSpikeEnds(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ autoscaler, want string }{
@@ -86,7 +86,7 @@ func TestScaleUpContinuesAfterLagSpikeEnds(t *testing.T) {
 		if got := groupSizeHistory(g); got != c.want {
 			t.Errorf("members: %s, want %s", got, c.want)
 		}
-		if at := lastScaledTo(g, 2); at < sim.Time(420*time.Second) || at > sim.Time(450*time.Second) {
+		if at := lastTimeScaledTo(g, 2); at < sim.Time(420*time.Second) || at > sim.Time(450*time.Second) {
 			t.Errorf("back at %v, want 300 s after the sync that saw the spike, and a sync more", at)
 		}
 	}
@@ -103,7 +103,7 @@ func TestAutoscalerSeesUncommittedRecordsAsLag(t *testing.T) {
 		g := parseAndSimulateGroup(t, autoscaledScenario, "consumers.g.autoscaler", "{kind: keda, min: 1, max: 100, lag_threshold: "+c.threshold+"}", "consumers.g.members", "25",
 			"producers.p.rate", "100k/s", "consumers.g.processing.time", "0.01 ms")
 		seen, evaluations := 0.0, 0.0
-		for _, e := range g.autoscaler.record {
+		for _, e := range g.autoscaler.decisionHistory {
 			if e.At > 10*time.Minute || c.threshold == "10" {
 				seen, evaluations = seen+e.MetricValue, evaluations+1
 			}
@@ -128,7 +128,7 @@ func TestScaleToZeroIgnoresHPAPolicies(t *testing.T) {
 		t.Errorf("members: %s, want all and then none", got)
 	}
 	// The last commit comes up to 5 s after the last record, and KEDA polls up to 30 s after that.
-	if at := lastScaledTo(g, 0); at < sim.Time(870*time.Second) || at > sim.Time(940*time.Second) {
+	if at := lastTimeScaledTo(g, 0); at < sim.Time(870*time.Second) || at > sim.Time(940*time.Second) {
 		t.Errorf("none left at %v, want 300 to 330 s after the last poll that saw lag", at)
 	}
 }
@@ -204,7 +204,7 @@ func TestRollingRestartOfStaticMembersAvoidsRebalances(t *testing.T) {
 	} {
 		g := parseAndSimulateGroup(t, oneHourScenario+"faults: [{at: 10 min, kind: rolling_restart, target: members of g, pause: 30 s}]\n", "topics.t.partitions", "40",
 			"consumers.g.members", "20", "consumers.g.startup", "20 s", "consumers.g.protocol", "eager", "consumers.g.config", c.config)
-		if got := g.membership.Rebalances() - g.metrics.initialRebalances; got != c.rebalances {
+		if got := g.membership.Rebalances() - g.metrics.initialRebalanceCount; got != c.rebalances {
 			t.Errorf("%s: %d rebalances, want %d", c.name, got, c.rebalances)
 		}
 	}

@@ -23,12 +23,12 @@ func TestNewOwnerRestoresStateBeforeConsuming(t *testing.T) {
 		spec := parseSpec(t, oneHourScenario+crashFault)
 		spec.Groups[0].State = &state
 		g := simulateGroup(spec)
-		const session = 45 * time.Second // the others notice up to one 3 s heartbeat later
-		if pause := g.metrics.longestPause - c.load; pause < session-3*time.Second || pause > session+4*time.Second {
-			t.Errorf("nobody read for %v; the session takes %v, the state %v", g.metrics.longestPause, session, c.load)
+		const session = 45 * time.Second // session timeout; the other members notice up to one 3 s heartbeat later
+		if pause := g.metrics.longestRebalancePause - c.load; pause < session-3*time.Second || pause > session+4*time.Second {
+			t.Errorf("nobody read for %v; the session takes %v, the state %v", g.metrics.longestRebalancePause, session, c.load)
 		}
-		if most := 300 * c.checkpoint.Seconds(); g.metrics.duplicates[0] <= 0 || g.metrics.duplicates[0] > most {
-			t.Errorf("%.0f records were processed again; 300 a second came since a checkpoint at most %v ago", g.metrics.duplicates[0], c.checkpoint)
+		if most := 300 * c.checkpoint.Seconds(); g.metrics.duplicatesByTopic[0] <= 0 || g.metrics.duplicatesByTopic[0] > most {
+			t.Errorf("%.0f records were processed again; 300 a second came since a checkpoint at most %v ago", g.metrics.duplicatesByTopic[0], c.checkpoint)
 		}
 	}
 }
@@ -41,7 +41,7 @@ func TestRetentionDeletesUnreadRecords(t *testing.T) {
 	const minute = 60 * 1200.0 // records per minute
 	for _, c := range []struct {
 		name, topic, reset string
-		deleted, skipped   float64 // in minutes of records
+		deleted, skipped   float64 // expected amounts, in minutes' worth of records
 	}{
 		{"by time", "{retention.ms: 600000, segment.ms: 60000}", "earliest", 29.5, 0},
 		// Each of the 12 partitions receives 100 KiB/s, or 6,000 KiB per minute.
@@ -52,7 +52,7 @@ func TestRetentionDeletesUnreadRecords(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			g := parseAndSimulateGroup(t, oneHourScenario+stopFault, "topics.t.config", c.topic, "consumers.g.config", "{auto.offset.reset: "+c.reset+"}",
 				"cluster.config.log.retention.check.interval.ms", "60000")
-			e := g.unprocessed[0]
+			e := g.unprocessedCountsByStream[0]
 			for _, x := range []struct {
 				what      string
 				got, want float64
@@ -75,7 +75,7 @@ func TestActiveSegmentOfIdleTopicExpires(t *testing.T) {
 	const minute = 60 * 1200.0 // records per minute
 	g := parseAndSimulateGroup(t, oneHourScenario+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n",
 		"producers.p.rate", "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 20 min, rate: 0/s}]}", "topics.t.config", "{retention.ms: 600000}")
-	if got := g.unprocessed[0].deleted; got < 9.9*minute || got > 10.1*minute {
+	if got := g.unprocessedCountsByStream[0].deleted; got < 9.9*minute || got > 10.1*minute {
 		t.Errorf("%.1f minutes of records were deleted, want 10", got/minute)
 	}
 }
@@ -91,7 +91,7 @@ func TestRetentionChecksHaveRandomPhase(t *testing.T) {
 		"topics.t.config", "{retention.ms: 60000, segment.ms: 60000}")
 	sum := 0.0
 	for seed := range uint64(runs) {
-		sum += simulateGroupWithSeed(spec, seed).unprocessed[0].deleted / minute
+		sum += simulateGroupWithSeed(spec, seed).unprocessedCountsByStream[0].deleted / minute
 	}
 	// Whole minutes from 9 to 13 have a standard deviation of 1.4, so the mean of 100 runs has a
 	// standard error of 0.14.

@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A loadHistogram holds the time and the records of healthy operation by load level, in buckets
-// that differ by a factor of √2. The batch model provides the baseline latency and lag for each
-// level.
+// A loadHistogram records, for each record rate, how much time and how many records passed without
+// a fault or backlog. The rates of adjacent buckets differ by a factor of √2. The batch model
+// provides the baseline latency and lag for each bucket.
 type loadHistogram struct{ buckets []loadBucket }
 
 type loadBucket struct {
@@ -22,59 +22,59 @@ type loadBucket struct {
 }
 
 const (
-	bucketsPerDoubling = 2  // buckets for each factor of 2 in load
-	minRateExponent    = 10 // the lowest bucket is 2^-minRateExponent records/s
+	bucketsPerDoubling   = 2  // buckets for each factor of 2 in load
+	lowestBucketExponent = 10 // the lowest bucket is 2^-lowestBucketExponent records/s
 )
 
-func (c *loadHistogram) add(rate float64, d time.Duration, records float64) {
+func (h *loadHistogram) add(rate float64, d time.Duration, records float64) {
 	at := 0
 	if rate > 0 {
-		at = max(0, int(math.Round(bucketsPerDoubling*(math.Log2(rate)+minRateExponent))))
+		at = max(0, int(math.Round(bucketsPerDoubling*(math.Log2(rate)+lowestBucketExponent))))
 	}
-	for len(c.buckets) <= at {
-		c.buckets = append(c.buckets, loadBucket{})
+	for len(h.buckets) <= at {
+		h.buckets = append(h.buckets, loadBucket{})
 	}
-	c.buckets[at].duration += d
-	c.buckets[at].records += records
+	h.buckets[at].duration += d
+	h.buckets[at].records += records
 }
 
 // bucketRate returns the records per second at the center of bucket i.
-func (c *loadHistogram) bucketRate(i int) float64 {
-	return math.Exp2(float64(i)/bucketsPerDoubling - minRateExponent)
+func (h *loadHistogram) bucketRate(i int) float64 {
+	return math.Exp2(float64(i)/bucketsPerDoubling - lowestBucketExponent)
 }
 
-// addBaselines adds the latency and lag of producers and consumers during healthy operation, which
+// addBaselineMetrics adds the latency and lag of producers and consumers during healthy operation, which
 // the flow model does not simulate itself.
-func (d *simulation) addBaselines() error {
-	for i := range d.producers {
-		if err := d.addBaselineWrites(i); err != nil {
+func (sm *simulation) addBaselineMetrics() error {
+	for i := range sm.producers {
+		if err := sm.addBaselineProduceLatency(i); err != nil {
 			return err
 		}
 	}
-	for i, g := range d.groups {
-		if err := d.addBaselineReads(i, g); err != nil {
+	for i, g := range sm.groups {
+		if err := sm.addBaselineConsumerMetrics(i, g); err != nil {
 			return err
 		}
 	}
-	for _, g := range d.groups {
-		g.addProducerThrottleDelay(d.producers)
+	for _, g := range sm.groups {
+		g.addProducerThrottleDelay(sm.producers)
 	}
 	return nil
 }
 
-// addBaselineWrites adds the latencies of a producer's records that were not delayed.
-func (d *simulation) addBaselineWrites(producer int) error {
-	w, topic := &d.producers[producer], d.spec.Producers[producer].Topic
+// addBaselineProduceLatency adds the latencies of a producer's records that were not delayed.
+func (sm *simulation) addBaselineProduceLatency(producer int) error {
+	w, topic := &sm.producers[producer], sm.spec.Producers[producer].Topic
 	var c loadHistogram
 	total := 0.0
-	end := w.curve.End()
-	for at := sim.Time(d.spec.Warmup); at < end; at = at.Add(baselineSampleInterval) {
+	end := w.rateCurve.End()
+	for at := sim.Time(sm.spec.Warmup); at < end; at = at.Add(baselineSampleInterval) {
 		next := min(at.Add(baselineSampleInterval), end)
-		records := w.offered(at, next)
-		c.add(float64(d.meanPartitionRate(topic, at))*float64(d.spec.Topics[topic].Partitions), next.Sub(at), records)
+		records := w.offeredRecords(at, next)
+		c.add(float64(sm.meanPartitionRate(topic, at))*float64(sm.spec.Topics[topic].Partitions), next.Sub(at), records)
 		total += records
 	}
-	contended, err := d.addContendedWrites(producer)
+	contended, err := sm.addContendedProduceLatency(producer)
 	if err != nil {
 		return err
 	}
@@ -82,13 +82,13 @@ func (d *simulation) addBaselineWrites(producer int) error {
 		if c.buckets[i].records == 0 {
 			continue
 		}
-		q, err := d.sampler.Baseline(d.ctx, topic, unit.Rate(c.bucketRate(i)/float64(d.spec.Topics[topic].Partitions)), 0)
+		q, err := sm.sampler.Baseline(sm.ctx, topic, unit.Rate(c.bucketRate(i)/float64(sm.spec.Topics[topic].Partitions)), 0)
 		if err != nil {
 			return err
 		}
-		latency := q.ProduceLatency[d.producerIndexInTopic(producer)]
+		latency := q.ProduceLatency[sm.producerIndexInTopic(producer)]
 		w.latency.MergeScaled(latency, 1, c.buckets[i].records*max(0, 1-(w.delayedRecords+contended)/total))
-		d.topics[topic].Stall = max(d.topics[topic].Stall, time.Duration(latency.Max()))
+		sm.topics[topic].LongestProduceStall = max(sm.topics[topic].LongestProduceStall, time.Duration(latency.Max()))
 	}
 	return nil
 }
@@ -97,70 +97,71 @@ func (d *simulation) addBaselineWrites(producer int) error {
 const baselineSampleInterval = 5 * time.Minute
 
 // producerIndexInTopic returns a producer's position among the producers that write to its topic.
-func (d *simulation) producerIndexInTopic(producer int) int {
+func (sm *simulation) producerIndexInTopic(producer int) int {
 	n := 0
 	for i := range producer {
-		if slices.Contains(d.spec.Producers[i].TopicIndexes(), d.spec.Producers[producer].Topic) {
+		if slices.Contains(sm.spec.Producers[i].TopicIndexes(), sm.spec.Producers[producer].Topic) {
 			n++
 		}
 	}
 	return n
 }
 
-// addBaselineReads adds a group's lag and latencies for the periods in which it kept up.
-func (d *simulation) addBaselineReads(group int, g *consumerGroup) error {
-	baselines, err := d.sampleBaselines(group, g)
+// addBaselineConsumerMetrics adds a group's lag and latencies for the periods in which it kept up.
+func (sm *simulation) addBaselineConsumerMetrics(group int, g *consumerGroup) error {
+	baselines, err := sm.sampleGroupBaselines(group, g)
 	if err != nil {
 		return err
 	}
-	contended, contendedTime, err := d.addContendedReads(group, g, baselines)
+	contended, contendedTime, err := sm.addContendedConsumerMetrics(group, g, baselines)
 	if err != nil {
 		return err
 	}
 	v := &g.metrics
 	neverLagged := v.lagTime.Count() == 0 // the group always kept up
-	if at := slices.IndexFunc(d.baselineGroups, func(o *consumerGroup) bool {
+	if at := slices.IndexFunc(sm.lagFreeGroups, func(o *consumerGroup) bool {
 		return slices.Equal(o.metrics.baselines, baselines) && len(o.spec.Topics) == len(g.spec.Topics)
 	}); neverLagged && at >= 0 {
-		v.groupDistributions = d.baselineGroups[at].metrics.groupDistributions // safe to share, because the distributions are final
+		v.groupDistributions = sm.lagFreeGroups[at].metrics.groupDistributions // sharing is safe, because these lag and latency distributions no longer change
 		return nil
 	}
 	if !neverLagged {
 		v.addInFlightLag(baselines)
 	}
 	for _, b := range baselines {
-		v.lagRecords.MergeScaled(b.baseline.LagRecords, b.memberScale, b.durationNanos)
+		v.lagRecords.MergeScaled(b.baseline.LagRecords, b.memberCountRatio, b.durationNanos)
 		v.lagTime.MergeScaled(b.baseline.LagTime, 1, b.durationNanos*(1-contendedTime))
-		v.committed.MergeScaled(b.baseline.CommittedLag, b.memberScale, b.durationNanos)
-		for k := range v.delivery {
-			v.delivery[k].MergeScaled(b.baseline.DeliveryLatency, 1, b.records*(1-contended[k])/float64(len(v.delivery)))
+		v.committedLag.MergeScaled(b.baseline.CommittedLag, b.memberCountRatio, b.durationNanos)
+		for k := range v.deliveryLatencyByTopic {
+			v.deliveryLatencyByTopic[k].MergeScaled(b.baseline.DeliveryLatency, 1, b.records*(1-contended[k])/float64(len(v.deliveryLatencyByTopic)))
 		}
 	}
 	if neverLagged {
-		v.baselines, d.baselineGroups = baselines, append(d.baselineGroups, g)
+		v.baselines, sm.lagFreeGroups = baselines, append(sm.lagFreeGroups, g)
 	}
 	return nil
 }
 
-// addInFlightLag adds to each recorded backlog the records in flight at members that keep up, which
-// the flow model does not track.
-func (v *groupMetrics) addInFlightLag(baselines []weightedBaseline) {
-	time, lag, committed := epsilon, 0.0, 0.0
+// addInFlightLag adds the normal lag of healthy members to each recorded backlog size. Even members
+// that keep up have some records in flight, and the flow model does not track those records.
+func (gm *groupMetrics) addInFlightLag(baselines []weightedBaseline) {
+	time, lag, committed := recordCountEpsilon, 0.0, 0.0
 	mean := func(s *stats.Sketch) float64 { return s.Sum() / max(1, float64(s.Count())) }
 	for _, b := range baselines {
 		time += b.durationNanos
-		lag += b.durationNanos * b.memberScale * mean(b.baseline.LagRecords)
-		committed += b.durationNanos * b.memberScale * mean(b.baseline.CommittedLag)
+		lag += b.durationNanos * b.memberCountRatio * mean(b.baseline.LagRecords)
+		committed += b.durationNanos * b.memberCountRatio * mean(b.baseline.CommittedLag)
 	}
-	for i := range v.backlogByShare {
-		share := float64(i) / float64(len(v.backlogByShare)-1)
-		addShifted(&v.lagRecords, &v.backlogByShare[i], share*lag/time)
-		addShifted(&v.committed, &v.backlogByShare[i], share*committed/time)
+	for i := range gm.backlogByLagFreeQuartile {
+		share := float64(i) / float64(len(gm.backlogByLagFreeQuartile)-1)
+		mergeWithOffset(&gm.lagRecords, &gm.backlogByLagFreeQuartile[i], share*lag/time)
+		mergeWithOffset(&gm.committedLag, &gm.backlogByLagFreeQuartile[i], share*committed/time)
 	}
 }
 
-// addShifted adds all values of s to the sketch to, each increased by the given amount.
-func addShifted(to, s *stats.Sketch, by float64) {
+// mergeWithOffset adds every value of sketch s to the destination sketch, increased by a constant
+// offset.
+func mergeWithOffset(to, s *stats.Sketch, by float64) {
 	for b := range s.Buckets() {
 		at := b.Low + (b.High-b.Low)/2
 		if b.High == s.Max() {
@@ -174,23 +175,23 @@ func addShifted(to, s *stats.Sketch, by float64) {
 // records at that level.
 type weightedBaseline struct {
 	baseline               *impact.GroupBaseline
-	memberScale            float64 // group size relative to the sampled group
+	memberCountRatio       float64 // the group's member count divided by that of the group in the batch model
 	durationNanos, records float64
 }
 
-func (d *simulation) sampleBaselines(group int, g *consumerGroup) ([]weightedBaseline, error) {
+func (sm *simulation) sampleGroupBaselines(group int, g *consumerGroup) ([]weightedBaseline, error) {
 	topic := g.spec.Topics[0]
-	partitions, highest := float64(d.spec.Topics[topic].Partitions), d.peakPartitionRate(topic)
+	partitions, highest := float64(sm.spec.Topics[topic].Partitions), sm.peakPartitionRate(topic)
 	var baselines []weightedBaseline
 	for i, l := range g.metrics.baselineLoad.buckets {
 		if l.duration == 0 && l.records == 0 {
 			continue
 		}
-		r, err := d.sampler.GroupBaseline(d.ctx, topic, group, unit.Rate(g.metrics.baselineLoad.bucketRate(i)/partitions), highest, 0)
+		r, err := sm.sampler.GroupBaseline(sm.ctx, topic, group, unit.Rate(g.metrics.baselineLoad.bucketRate(i)/partitions), highest, 0)
 		if err != nil {
 			return nil, err
 		}
-		times := float64(min(g.spec.Members, len(g.partitions))) / r.Members
+		times := float64(min(g.spec.Members, len(g.partitions))) / r.MemberCount
 		baselines = append(baselines, weightedBaseline{r, times, float64(l.duration), l.records})
 	}
 	return baselines, nil
@@ -198,10 +199,10 @@ func (d *simulation) sampleBaselines(group int, g *consumerGroup) ([]weightedBas
 
 // peakPartitionRate returns the peak records per second of a topic, divided by its number of
 // partitions.
-func (d *simulation) peakPartitionRate(topic int) unit.Rate {
+func (sm *simulation) peakPartitionRate(topic int) unit.Rate {
 	sum := 0.0
-	for _, i := range d.byTopic[topic] {
-		sum += d.streams[i].peakRate(0, d.streams[i].curve.End())
+	for _, i := range sm.streamIndexesByTopic[topic] {
+		sum += sm.streams[i].peakRate(0, sm.streams[i].rateCurve.End())
 	}
-	return unit.Rate(sum / float64(d.spec.Topics[topic].Partitions))
+	return unit.Rate(sum / float64(sm.spec.Topics[topic].Partitions))
 }

@@ -31,12 +31,12 @@ func BenchmarkFullDayRun(b *testing.B) {
 		{"rebalances=200,autoscaler", 1, 1000, 67, []scenario.Override{scaler}},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			spec, problems := scenarios.Parse("day.yaml", []byte(large.NetflixDay(c.loadFactor, c.partitions, c.restarts)), c.changes)
+			spec, problems := scenarios.Parse("day.yaml", []byte(large.NetflixDayScenario(c.loadFactor, c.partitions, c.restarts)), c.changes)
 			if len(problems) > 0 {
 				b.Fatal(problems)
 			}
 			spec.Faults = spec.Faults[3:]
-			r := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SampleCount: 12, Workers: 2}))
+			r := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2}))
 			for number := range 2 { // fills the sampler's cache
 				if _, err := r.Run(context.Background(), number); err != nil {
 					b.Fatal(err)

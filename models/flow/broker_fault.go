@@ -13,17 +13,17 @@ import (
 
 // A brokerFault is a fault that takes brokers down, with its target resolved to broker IDs.
 type brokerFault struct {
-	at           sim.Time
-	kind         scenario.FaultKind
-	downtime     time.Duration // Forever if the brokers never return
-	recoveryTime time.Duration // log recovery after an unclean shutdown
-	staleLogTime time.Duration // time since the logs last grew, if the fault interrupts a recovery
-	catchUpTime  time.Duration // until the last partition has caught up; Forever if it never does
-	catchUps     []catchUp     // sorted by partition; omits partitions that catch up at once
-	brokers      []kafka.BrokerID
-	voters       []int // controllers that fail too, with the batch model's IDs (from 101)
-	fault        *scenario.Fault
-	replacement  *scenario.Fault // fault that replaces the broker with an empty machine, or nil
+	at                  sim.Time
+	kind                scenario.FaultKind
+	downtime            time.Duration      // Forever if the brokers never return
+	recoveryTime        time.Duration      // log recovery after an unclean shutdown
+	timeSinceLastAppend time.Duration      // time since the logs last grew, if the fault interrupts a recovery
+	catchUpTime         time.Duration      // time that the slowest partition needs to catch up; Forever if it never does
+	partitionCatchUps   []partitionCatchUp // sorted by partition; omits partitions that catch up at once
+	brokers             []kafka.BrokerID
+	failedControllerIDs []int // IDs of the controllers that fail too, numbered from 101 as in the batch model
+	fault               *scenario.Fault
+	replacement         *scenario.Fault // fault that replaces the broker with an empty machine, or nil
 }
 
 // restartAt returns the time at which the brokers are running again.
@@ -51,21 +51,21 @@ func (b *brokerFault) inSyncAt() sim.Time { return b.at.Add(b.outOfSyncTime()) }
 // resolveBrokerFaults resolves the targets of the scenario's broker faults and returns them in time
 // order, together with the crashes in diskFull. It returns a warning for each fault that has no
 // live target.
-func (d *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Stream) (all []brokerFault, warnings []string) {
-	spec, c := d.spec, &d.cluster
+func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Stream) (all []brokerFault, warnings []string) {
+	spec, c := sm.spec, &sm.cluster
 	all = slices.Clone(diskFull)
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetMember {
+		if f := &spec.Faults[i]; isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember {
 			faults = append(faults, i)
 		}
 	}
 	slices.SortStableFunc(faults, func(a, b int) int { return int(spec.Faults[a].At - spec.Faults[b].At) })
-	for _, group := range groupSimultaneous(spec, faults) {
+	for _, group := range groupSimultaneousFaults(spec, faults) {
 		i := group[0]
 		f := &spec.Faults[i]
 		at := sim.Time(f.At)
-		c.seekPlacement(at)
+		c.setPlacementToTime(at)
 		var brokers []kafka.BrokerID
 		for _, k := range group {
 			brokers = append(brokers, c.targetBrokers(&spec.Faults[k].Target, all, at, random)...)
@@ -76,12 +76,12 @@ func (d *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Str
 			continue // the rack has only controllers, and the flow model simulates only brokers
 		}
 		if f.Kind == scenario.ReplaceBroker && len(brokers) > 0 {
-			all = appendReplacement(spec, all, f, brokers[0])
+			all = appendBrokerReplacement(spec, all, f, brokers[0])
 			interruptRecovery(all[:len(all)-1], &all[len(all)-1])
 			continue
 		}
 		if f.Kind == scenario.RollingRestart {
-			all = d.appendRollingRestart(all, f, brokers)
+			all = sm.appendRollingRestart(all, f, brokers)
 			continue
 		}
 		brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return isDown(all, b, at) })
@@ -91,7 +91,7 @@ func (d *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Str
 			}
 			continue
 		}
-		all = d.appendWithRecovery(all, brokerFault{at: at, kind: f.Kind, downtime: f.Duration, brokers: brokers, voters: votersInLostRack(&spec.Clusters[f.Target.Cluster], f), fault: f})
+		all = sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: f.Kind, downtime: f.Duration, brokers: brokers, failedControllerIDs: votersInLostRack(&spec.Clusters[f.Target.Cluster], f), fault: f})
 	}
 	runEnd := sim.Time(spec.Duration + spec.Drain) // a slow rolling restart may outlast the run
 	all = slices.DeleteFunc(all, func(b brokerFault) bool { return b.at >= runEnd })
@@ -100,14 +100,14 @@ func (d *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Str
 	return all, warnings
 }
 
-// minInterchangeableBrokers is the number of simultaneous faults from which their brokers are
-// treated as interchangeable. Sampling them separately needs one partition for each combination of
-// brokers, which means hundreds when a whole cluster fails.
-const minInterchangeableBrokers = 6
+// minFaultsToMerge is the smallest number of identical, simultaneous broker faults that are merged
+// into one fault with interchangeable brokers. Without merging, the batch model needs one partition
+// for each combination of failed brokers, which means hundreds when a whole cluster fails.
+const minFaultsToMerge = 6
 
-// groupSimultaneous groups the indexes of identical faults that hit many brokers at the same time.
+// groupSimultaneousFaults groups the indexes of identical faults that hit many brokers at the same time.
 // Every other fault forms a group of its own.
-func groupSimultaneous(spec *scenario.Spec, faults []int) (groups [][]int) {
+func groupSimultaneousFaults(spec *scenario.Spec, faults []int) (groups [][]int) {
 	grouped := map[int]bool{}
 	for n, i := range faults {
 		if grouped[i] {
@@ -123,7 +123,7 @@ func groupSimultaneous(spec *scenario.Spec, faults []int) (groups [][]int) {
 				group = append(group, k)
 			}
 		}
-		if len(group) < minInterchangeableBrokers {
+		if len(group) < minFaultsToMerge {
 			group = group[:1]
 		}
 		for _, k := range group {
@@ -160,7 +160,7 @@ func (c *cluster) markQuorumLoss(spec *scenario.Spec, all []brokerFault) {
 		}
 		slices.Sort(down)
 		if 2*len(slices.Compact(down)) >= spec.Clusters[clusterIndex].VoterCount() {
-			b.voters = voters
+			b.failedControllerIDs = voters
 		}
 	}
 }
@@ -173,8 +173,8 @@ func (c *cluster) colocatedControllers(spec *scenario.Spec, b *brokerFault) []in
 		return nil
 	}
 	var voters []int
-	for i, v := range spec.Clusters[clusterIndex].VotingBrokers() {
-		if slices.Contains(b.brokers, kafka.BrokerID(c.brokerOffset[clusterIndex]+v+1)) {
+	for i, v := range spec.Clusters[clusterIndex].VoterBrokerIndexes() {
+		if slices.Contains(b.brokers, kafka.BrokerID(c.brokerIDOffsets[clusterIndex]+v+1)) {
 			voters = append(voters, 101+i)
 		}
 	}
@@ -206,22 +206,22 @@ func isBrokerFault(kind scenario.FaultKind) bool {
 	return false
 }
 
-// heartbeatWait approximates how long a broker waits for the controller's permission to shut down,
+// controllerHeartbeatWait approximates how long a broker waits for the controller's permission to shut down,
 // and again to be unfenced after it starts. Each wait is one broker.heartbeat.interval.ms (kafka.md
 // I).
-const heartbeatWait = 2 * time.Second
+const controllerHeartbeatWait = 2 * time.Second
 
 // appendRollingRestart appends one fault per broker. Each broker stops after the previous one has
 // restarted and the configured pause has passed.
-func (d *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault, brokers []kafka.BrokerID) []brokerFault {
-	c, at := &d.cluster, sim.Time(f.At)
+func (sm *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault, brokers []kafka.BrokerID) []brokerFault {
+	c, at := &sm.cluster, sim.Time(f.At)
 	for _, b := range brokers {
 		// The fault's duration starts when the process has exited, which takes a fifth of the
 		// startup time (batch.exitLaw).
 		start := c.brokers[b-1].Hardware.CleanLoad.Median
-		downtime := heartbeatWait + start/5 + f.Duration
-		all = d.appendWithRecovery(all, brokerFault{at: at, kind: scenario.BrokerStop, downtime: downtime, brokers: []kafka.BrokerID{b}, fault: f})
-		at = at.Add(downtime + start + heartbeatWait + f.Pause)
+		downtime := controllerHeartbeatWait + start/5 + f.Duration
+		all = sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: scenario.BrokerStop, downtime: downtime, brokers: []kafka.BrokerID{b}, fault: f})
+		at = at.Add(downtime + start + controllerHeartbeatWait + f.Pause)
 	}
 	return all
 }
@@ -254,9 +254,9 @@ func (c *cluster) firstLiveReplica(p int32, all []brokerFault, at sim.Time) kafk
 func (c *cluster) targetBrokers(t *scenario.Target, all []brokerFault, at sim.Time, random *rng.Stream) []kafka.BrokerID {
 	switch t.Kind { //nolint:exhaustive // the others name all brokers, or none and are refused before
 	case scenario.TargetBroker:
-		return []kafka.BrokerID{kafka.BrokerID(c.brokerOffset[t.Cluster] + t.Node)}
+		return []kafka.BrokerID{kafka.BrokerID(c.brokerIDOffsets[t.Cluster] + t.Node)}
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
-		p := int32(c.firstPartition[t.Topic] + t.Partition)
+		p := int32(c.firstPartitionByTopic[t.Topic] + t.Partition)
 		leader := c.firstLiveReplica(p, all, at)
 		if t.Kind == scenario.TargetLeaderOf && leader != kafka.NoBroker {
 			return []kafka.BrokerID{leader}

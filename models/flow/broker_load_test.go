@@ -24,7 +24,7 @@ consumers: [{group: g, topics: [t], members: 4, processing: {time: 0.01 ms}}]
 // newTestSimulation returns a simulation without an incident sampler.
 func newTestSimulation(t *testing.T, text string, overrides ...string) *simulation {
 	t.Helper()
-	return New(parseSpec(t, text, overrides...)).plan.newSimulation(context.Background(), nil, 1)
+	return New(parseSpec(t, text, overrides...)).precomputed.newSimulation(context.Background(), nil, 1)
 }
 
 // TestReturningBrokerCatchUpTime checks that the catch-up time is the missed data divided by the
@@ -62,7 +62,7 @@ func TestReturningBrokerCatchUpTime(t *testing.T) {
 				t.Errorf("it copies for %v, want %v", got, c.wantDuration)
 			}
 			reads := slices.ContainsFunc(d.extraLoads, func(s extraLoad) bool {
-				return slices.ContainsFunc(s.byBroker, func(t traffic) bool { return t.read > 0 })
+				return slices.ContainsFunc(s.trafficByBroker, func(t traffic) bool { return t.diskRead > 0 })
 			})
 			if reads != c.wantDiskReads {
 				t.Errorf("others read from their disks: %t, want %t", reads, c.wantDiskReads)
@@ -88,14 +88,15 @@ func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
 		t.Errorf("the day warns %q, want %q", warnings, want)
 	}
 	s, warnings := use("cluster.hardware.disk_burst", "30 MB/s", "cluster.hardware.disk_credit", "30 min", "duration", "50 min")
-	if len(warnings) > 0 || s.PeakUtilization.Value > 0.7 {
-		t.Errorf("as long as there is credit the day warns %q, and %.0f %% of the disk are in use; want two thirds", warnings, 100*s.PeakUtilization.Value)
+	if len(warnings) > 0 || s.PeakUtilization.BusyFraction > 0.7 {
+		t.Errorf("as long as there is credit the day warns %q, and %.0f %% of the disk are in use; want two thirds", warnings, 100*s.PeakUtilization.BusyFraction)
 	}
 }
 
-// TestLaggingGroupIsLimitedByDiskReads stops a group for ten minutes whose members can process five
-// times the load. Each 30 MB/s disk needs 20 MB/s for writes but gives half of its capacity to
-// reads. Three brokers therefore deliver 45,000 records/s while 20,000 arrive.
+// TestLaggingGroupIsLimitedByDiskReads stops a consumer group for ten minutes. Its members could
+// process five times the load, but must read the backlog from disk. Each 30 MB/s disk needs 20 MB/s
+// for writes but gives half of its capacity to reads. Three brokers therefore deliver 45,000
+// records/s while 20,000 arrive.
 func TestLaggingGroupIsLimitedByDiskReads(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: away
@@ -109,16 +110,16 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	catchUpTime := func(overrides ...string) (time.Duration, *consumerGroup) {
 		d := newTestSimulation(t, text, overrides...)
 		g := newConsumerGroup(d.spec, 0, d.streams, d.oneWayDelays[0], 1)
-		g.metrics.initialize(d.plan, 0)
+		g.metrics.initialize(d.precomputedScenario, 0)
 		g.coldReads = d.newColdReads(0)
 		g.formGroup()
-		loadEnds, last := d.endTimes()
+		loadEnds, last := d.loadAndRunEnd()
 		g.scheduleFaults(d.spec, 0)
 		g.timeline = groupTimeline{nil, loadEnds, last}
 		runGroups(g)
-		for i, x := range slices.Backward(g.metrics.points) {
-			if x.lag > 20_000 {
-				return time.Duration(i)*g.metrics.step - 20*time.Minute, g
+		for i, x := range slices.Backward(g.metrics.lagSeries) {
+			if x.lagRecords > 20_000 {
+				return time.Duration(i)*g.metrics.pointInterval - 20*time.Minute, g
 			}
 		}
 		return 0, g
@@ -132,7 +133,7 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	if most := time.Duration(g.metrics.lagTime.Max()); !isNear(most, 10*time.Minute, 15*time.Second) {
 		t.Errorf("it is up to %v behind, want the ten minutes", most)
 	}
-	if n := len(g.coldReads.extraLoads); n != 1 || !isNear(time.Duration(g.coldReads.extraLoads[0].perBroker.read), 15e6, 1e6) {
+	if n := len(g.coldReads.extraLoads); n != 1 || !isNear(time.Duration(g.coldReads.extraLoads[0].uniformTraffic.diskRead), 15e6, 1e6) {
 		t.Errorf("disks have %d surges, want one of 15 MB/s: %v", n, g.coldReads.extraLoads)
 	}
 	if fromMemory, g := catchUpTime("cluster.hardware.page_cache", "100 GB"); !isNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.coldReads.extraLoads) > 0 {
@@ -149,7 +150,7 @@ func TestRackLossIncidentIncludesAllBrokersOfRack(t *testing.T) {
 	lost := brokerFault{kind: scenario.RackLoss, downtime: time.Minute, brokers: []kafka.BrokerID{1, 4}, fault: new(scenario.Fault)}
 	x := incident{[]brokerFault{lost}}
 	_, numbers := x.classifyPartitions(&d.cluster)
-	if faults, brokers := x.batchFaults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {
+	if faults, brokers := x.batchModelFaults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {
 		t.Errorf("a partition stands on %d of them, and %d die by %d faults; want 1, 2 and 2", numbers[0], brokers, len(faults))
 	}
 }

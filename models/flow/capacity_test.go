@@ -24,8 +24,8 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	const restartAt = 20 * time.Minute
 	catchUpTime := func(sets ...string) (after time.Duration, caughtUp bool) {
 		g := parseAndSimulateGroup(t, text, sets...)
-		for i := len(g.metrics.points) - 1; i >= 0 && g.metrics.points[i].lag < 1e6; i-- { // one second's worth of records
-			after, caughtUp = time.Duration(i)*g.metrics.step-restartAt, true
+		for i := len(g.metrics.lagSeries) - 1; i >= 0 && g.metrics.lagSeries[i].lagRecords < 1e6; i-- { // one second's worth of records
+			after, caughtUp = time.Duration(i)*g.metrics.pointInterval-restartAt, true
 		}
 		return after, caughtUp
 	}
@@ -37,17 +37,17 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	}
 }
 
-// TestDiurnalLoadRecordCountAndMemberTime simulates 24 hours at between 200,000 and a million
+// TestDailyLoadCycleGivesExpectedRecordCountAndConsumerHours simulates 24 hours at between 200,000 and a million
 // records/s, with 0.4 ms of processing per record.
-func TestDiurnalLoadRecordCountAndMemberTime(t *testing.T) {
+func TestDailyLoadCycleGivesExpectedRecordCountAndConsumerHours(t *testing.T) {
 	t.Parallel()
-	g := simulateGroup(parseSpec(t, large.NetflixDay(1, 1000, 0)))
-	end := g.streams[0].curve.End()
-	records := g.streams[0].records(0, end)
+	g := simulateGroup(parseSpec(t, large.NetflixDayScenario(1, 1000, 0)))
+	end := g.streams[0].rateCurve.End()
+	records := g.streams[0].recordsBetween(0, end)
 	if want := 0.6 * 1e6 * 86_400; records < 0.999*want || records > 1.001*want {
 		t.Errorf("%.4g records, want %.4g", records, want)
 	}
-	if least := 5760 * time.Hour; g.metrics.memberTime < least {
-		t.Errorf("members worked for %v in all; the records alone take %v", g.metrics.memberTime, least)
+	if least := 5760 * time.Hour; g.metrics.totalMemberUptime < least {
+		t.Errorf("members worked for %v in all; the records alone take %v", g.metrics.totalMemberUptime, least)
 	}
 }

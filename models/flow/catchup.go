@@ -13,14 +13,14 @@ import (
 
 // A catchUpJob is a reassignment, or the catch-up of brokers that return after a fault.
 type catchUpJob struct {
-	fault        *scenario.Fault // the reassignment or replacement; nil for an ordinary broker restart
-	taskIndex    int             // index into Operations.Reassignments, if fault is set
-	dueAt        sim.Time
-	brokerFault  *brokerFault    // nil for a reassignment
-	moves        []partitionMove // sorted by partition
-	pendingMoves int             // number of moves that have not finished
-	isStarted    bool
-	startedAt    sim.Time // later than dueAt if the job had to wait for another job
+	fault             *scenario.Fault // the reassignment or replacement; nil for an ordinary broker restart
+	reassignmentIndex int             // index into Operations.Reassignments, if fault is set
+	dueAt             sim.Time
+	brokerFault       *brokerFault    // nil for a reassignment
+	moves             []partitionMove // sorted by partition
+	pendingMoves      int             // number of moves that have not finished
+	isStarted         bool
+	startedAt         sim.Time // later than dueAt if the job had to wait for another job
 }
 
 // isThrottled reports whether the job has a replication throttle.
@@ -37,7 +37,7 @@ type partitionMove struct {
 // A laggingReplica is a replica that is catching up with its leader.
 type laggingReplica struct {
 	broker                  kafka.BrokerID
-	source                  kafka.BrokerID // the leader in this step; NoBroker if there is none
+	sourceBroker            kafka.BrokerID // the leader in this step; NoBroker if there is none
 	pool                    *fetcherPool
 	fetcher                 *fetcher
 	readsFromDisk           bool    // the leader reads the data from disk in this step
@@ -48,64 +48,64 @@ type laggingReplica struct {
 // equal share of the bandwidth that its broker, its leader, its fetcher and the throttles allow.
 type catchUpSimulator struct {
 	*simulation
-	clusterIndex  int // index into Spec.Clusters
-	brokers       []kafka.BrokerID
-	jobs          []catchUpJob
-	now           sim.Time
-	step          int
-	replicas      [][]kafka.BrokerID                 // current assignment, by partition
-	lagging       [][]*laggingReplica                // by partition: the replicas that are catching up
-	emptiedAt     []sim.Time                         // by partition: when it last restarted with an empty log; 0 if it never did
-	fetcherPools  map[[2]kafka.BrokerID]*fetcherPool // keyed by leader and follower
-	bandwidth     []brokerBandwidth                  // indexed by global broker ID
-	load          clusterLoad
-	demands       []bandwidthDemand // demands of the current step
-	unflushedSpan span              // period covered by brokerBandwidth.extraBytes
+	clusterIndex        int // index into Spec.Clusters
+	brokers             []kafka.BrokerID
+	jobs                []catchUpJob
+	now                 sim.Time
+	stepNumber          int
+	replicasByPartition [][]kafka.BrokerID                 // current assignment, by partition
+	laggingByPartition  [][]*laggingReplica                // by partition: the replicas that are catching up
+	logEmptiedAt        []sim.Time                         // when each partition last restarted with an empty log; 0 if it never did
+	fetcherPools        map[[2]kafka.BrokerID]*fetcherPool // keyed by leader and follower
+	bandwidth           []brokerBandwidth                  // indexed by global broker ID
+	load                clusterLoad
+	demands             []bandwidthDemand // demands of the current step
+	unreportedPeriod    timeSpan          // period whose catch-up traffic is not yet recorded as an extraLoad
 }
 
 // simulateCatchUp simulates reassignments and the catch-up of returning brokers until they finish
 // or the load ends.
-func (d *simulation) simulateCatchUp() {
-	d.cluster.seekPlacement(-1)
-	d.cluster.reassignments, d.extraLoads, d.contention, d.operations.Reassignments = nil, nil, nil, nil
-	for clusterIndex := range d.spec.Clusters {
-		h := catchUpSimulator{simulation: d, clusterIndex: clusterIndex, brokers: d.cluster.brokersOf(clusterIndex), jobs: d.jobsOf(clusterIndex)}
+func (sm *simulation) simulateCatchUp() {
+	sm.cluster.setPlacementToTime(-1)
+	sm.cluster.reassignments, sm.extraLoads, sm.contentionByTopic, sm.operations.Reassignments = nil, nil, nil, nil
+	for clusterIndex := range sm.spec.Clusters {
+		h := catchUpSimulator{simulation: sm, clusterIndex: clusterIndex, brokers: sm.cluster.brokersOf(clusterIndex), jobs: sm.catchUpJobsOf(clusterIndex)}
 		if len(h.jobs) == 0 {
 			continue
 		}
-		h.fetcherPools, h.bandwidth = make(map[[2]kafka.BrokerID]*fetcherPool), make([]brokerBandwidth, len(d.cluster.brokers)+1)
-		h.replicas, h.lagging = slices.Clone(d.cluster.replicas), make([][]*laggingReplica, len(d.cluster.replicas))
-		h.emptiedAt = make([]sim.Time, len(h.replicas))
+		h.fetcherPools, h.bandwidth = make(map[[2]kafka.BrokerID]*fetcherPool), make([]brokerBandwidth, len(sm.cluster.brokers)+1)
+		h.replicasByPartition, h.laggingByPartition = slices.Clone(sm.cluster.replicas), make([][]*laggingReplica, len(sm.cluster.replicas))
+		h.logEmptiedAt = make([]sim.Time, len(h.replicasByPartition))
 		for _, b := range h.brokers {
-			h.bandwidth[b].burstCredit = newBurstCredit(d.cluster.brokers[b-1].Hardware)
+			h.bandwidth[b].burstCredit = newBurstCredit(sm.cluster.brokers[b-1].Hardware)
 		}
 		h.run()
 	}
-	slices.SortStableFunc(d.cluster.reassignments, func(a, b reassignment) int { return cmp.Compare(a.completedAt, b.completedAt) })
+	slices.SortStableFunc(sm.cluster.reassignments, func(a, b reassignment) int { return cmp.Compare(a.completedAt, b.completedAt) })
 }
 
-// jobsOf returns the catch-up jobs of a cluster, sorted by due time.
-func (d *simulation) jobsOf(clusterIndex int) (jobs []catchUpJob) {
-	if d.spec.HasReplicaMoves() {
-		jobs = d.reassignmentJobs(clusterIndex)
+// catchUpJobsOf returns the catch-up jobs of a cluster, sorted by due time.
+func (sm *simulation) catchUpJobsOf(clusterIndex int) (jobs []catchUpJob) {
+	if sm.spec.HasReplicaMoves() {
+		jobs = sm.reassignmentJobs(clusterIndex)
 	}
-	for i := range d.brokerFaults {
-		if b := &d.brokerFaults[i]; b.needsCatchUp() && d.cluster.clusterOf(b.brokers[0]) == clusterIndex {
-			jobs = append(jobs, catchUpJob{fault: b.replacement, dueAt: d.cluster.fetchResumeTime(b), brokerFault: b})
+	for i := range sm.brokerFaults {
+		if b := &sm.brokerFaults[i]; b.needsCatchUp() && sm.cluster.clusterOf(b.brokers[0]) == clusterIndex {
+			jobs = append(jobs, catchUpJob{fault: b.replacement, dueAt: sm.cluster.fetchResumeTime(b), brokerFault: b})
 		}
 	}
 	slices.SortStableFunc(jobs, func(a, b catchUpJob) int { return cmp.Compare(a.dueAt, b.dueAt) })
 	for i := range jobs {
 		if jobs[i].fault != nil {
-			jobs[i].taskIndex, d.operations.Reassignments = len(d.operations.Reassignments), append(d.operations.Reassignments, tally.NewFaultTask(jobs[i].fault))
+			jobs[i].reassignmentIndex, sm.operations.Reassignments = len(sm.operations.Reassignments), append(sm.operations.Reassignments, tally.NewTaskForFault(jobs[i].fault))
 		}
 	}
 	return jobs
 }
 
 // reassignmentJobs returns the jobs that move partitions of a cluster to other brokers.
-func (d *simulation) reassignmentJobs(clusterIndex int) (jobs []catchUpJob) {
-	c, before := &d.cluster, kafka.BrokerID(d.cluster.brokerOffset[clusterIndex])
+func (sm *simulation) reassignmentJobs(clusterIndex int) (jobs []catchUpJob) {
+	c, idOffset := &sm.cluster, kafka.BrokerID(sm.cluster.brokerIDOffsets[clusterIndex])
 	renumbered := func(brokers []kafka.BrokerID, by kafka.BrokerID) (other []kafka.BrokerID) {
 		for _, b := range brokers {
 			other = append(other, b+by)
@@ -115,13 +115,13 @@ func (d *simulation) reassignmentJobs(clusterIndex int) (jobs []catchUpJob) {
 	placed, topics := make([][]kafka.BrokerID, len(c.replicas)), make([]int, len(c.replicas))
 	for p := range placed {
 		topics[p], _ = c.topicOf(int32(p))
-		placed[p] = renumbered(c.replicas[p], -before)
+		placed[p] = renumbered(c.replicas[p], -idOffset)
 	}
-	for _, r := range scenario.Reassignments(d.spec, clusterIndex, placed, topics) {
-		j := catchUpJob{fault: &d.spec.Faults[r.FaultIndex], dueAt: sim.Time(d.spec.Faults[r.FaultIndex].At)}
-		for p, to := range r.To {
+	for _, r := range scenario.Reassignments(sm.spec, clusterIndex, placed, topics) {
+		j := catchUpJob{fault: &sm.spec.Faults[r.FaultIndex], dueAt: sim.Time(sm.spec.Faults[r.FaultIndex].At)}
+		for p, to := range r.ReplicasAfter {
 			if to != nil {
-				j.moves = append(j.moves, partitionMove{reassignment: reassignment{partition: int32(p), from: renumbered(r.From[p], before), to: renumbered(to, before)}})
+				j.moves = append(j.moves, partitionMove{reassignment: reassignment{partition: int32(p), oldReplicas: renumbered(r.ReplicasBefore[p], idOffset), newReplicas: renumbered(to, idOffset)}})
 			}
 		}
 		jobs = append(jobs, j)
@@ -129,54 +129,55 @@ func (d *simulation) reassignmentJobs(clusterIndex int) (jobs []catchUpJob) {
 	return jobs
 }
 
-// run simulates all jobs. Each step extends to the next time at which a replica catches up, but
-// lasts at least a fixed fraction of the age of the youngest job.
-func (h *catchUpSimulator) run() {
+// run simulates all catch-up jobs of the cluster. Each step ends when the next replica catches up.
+// To limit the number of steps, a step lasts at least 1 % of the time since the most recent job
+// started.
+func (cs *catchUpSimulator) run() {
 	const steps, shortestStep = 100, 100 * time.Millisecond
-	loadEnd, _ := h.endTimes()
-	for len(h.jobs) > 0 && max(h.now, h.jobs[0].dueAt) < loadEnd {
-		if h.now < h.jobs[0].dueAt {
-			h.idleUntil(h.jobs[0].dueAt)
+	loadEnd, _ := cs.loadAndRunEnd()
+	for len(cs.jobs) > 0 && max(cs.now, cs.jobs[0].dueAt) < loadEnd {
+		if cs.now < cs.jobs[0].dueAt {
+			cs.idleUntil(cs.jobs[0].dueAt)
 		}
-		if h.now >= h.load.until {
-			h.measureLoad()
+		if cs.now >= cs.load.validUntil {
+			cs.measureLoad()
 		}
-		next, youngest := h.startDueJobs(h.load.until)
-		if h.jobs = slices.DeleteFunc(h.jobs, isFinished); slices.ContainsFunc(h.jobs, hasStarted) {
-			minStep := max(h.now.Sub(youngest)/steps, shortestStep)
-			soonest := h.allocateBandwidth(min(max(minStep, catchUpSampleInterval), next.Sub(h.now)))
-			h.runStep(min(max(soonest, minStep), next.Sub(h.now)))
-			h.jobs = slices.DeleteFunc(h.jobs, isFinished)
+		next, youngest := cs.startDueJobs(cs.load.validUntil)
+		if cs.jobs = slices.DeleteFunc(cs.jobs, isFinished); slices.ContainsFunc(cs.jobs, hasStarted) {
+			minStep := max(cs.now.Sub(youngest)/steps, shortestStep)
+			soonest := cs.allocateBandwidth(min(max(minStep, catchUpSampleInterval), next.Sub(cs.now)))
+			cs.runStep(min(max(soonest, minStep), next.Sub(cs.now)))
+			cs.jobs = slices.DeleteFunc(cs.jobs, isFinished)
 		}
 		// Traffic is reported as an average over periods that grow with the age of the job.
-		if !slices.ContainsFunc(h.jobs, hasStarted) || h.unflushedSpan.to.Sub(h.unflushedSpan.from) > max(catchUpSampleInterval, h.now.Sub(youngest)/4) {
-			h.flushTraffic()
+		if !slices.ContainsFunc(cs.jobs, hasStarted) || cs.unreportedPeriod.to.Sub(cs.unreportedPeriod.from) > max(catchUpSampleInterval, cs.now.Sub(youngest)/4) {
+			cs.recordCatchUpTraffic()
 		}
 	}
-	h.recordUnfinished()
-	h.flushTraffic()
+	cs.recordUnfinishedJobs()
+	cs.recordCatchUpTraffic()
 }
 
-// recordUnfinished records the jobs that are still running when the load ends.
-func (h *catchUpSimulator) recordUnfinished() {
-	for i := range h.jobs {
-		j := &h.jobs[i]
+// recordUnfinishedJobs records the jobs that are still running when the load ends.
+func (cs *catchUpSimulator) recordUnfinishedJobs() {
+	for i := range cs.jobs {
+		j := &cs.jobs[i]
 		for _, t := range j.moves {
 			if t.completedAt == sim.Never && j.brokerFault == nil {
-				h.cluster.reassignments = append(h.cluster.reassignments, t.reassignment)
+				cs.cluster.reassignments = append(cs.cluster.reassignments, t.reassignment)
 			}
 		}
 		if j.brokerFault != nil && j.isStarted {
-			h.recordCatchUp(j)
+			cs.recordCatchUp(j)
 		}
 	}
 }
 
 // idleUntil skips a period without any job, during which the disks flush their dirty pages.
-func (h *catchUpSimulator) idleUntil(at sim.Time) {
-	h.now = at
-	for _, b := range h.brokers {
-		h.bandwidth[b].dirtyBytes = 0
+func (cs *catchUpSimulator) idleUntil(at sim.Time) {
+	cs.now = at
+	for _, b := range cs.brokers {
+		cs.bandwidth[b].dirtyBytes = 0
 	}
 }
 
@@ -186,14 +187,14 @@ func isFinished(j catchUpJob) bool { return j.isStarted && j.pendingMoves == 0 }
 
 // startDueJobs starts the jobs that are due. It returns the due time of the next job (at most
 // limit) and the start time of the youngest running job.
-func (h *catchUpSimulator) startDueJobs(limit sim.Time) (next, youngest sim.Time) {
-	for i := range h.jobs {
-		j := &h.jobs[i]
-		if j.dueAt > h.now {
+func (cs *catchUpSimulator) startDueJobs(limit sim.Time) (next, youngest sim.Time) {
+	for i := range cs.jobs {
+		j := &cs.jobs[i]
+		if j.dueAt > cs.now {
 			return min(limit, j.dueAt), youngest
 		}
-		if !j.isStarted && !h.isBlockedByEarlierJob(i) {
-			h.startJob(j)
+		if !j.isStarted && !cs.isBlockedByEarlierJob(i) {
+			cs.startJob(j)
 		}
 		youngest = max(youngest, j.startedAt)
 	}
@@ -202,11 +203,11 @@ func (h *catchUpSimulator) startDueJobs(limit sim.Time) (next, youngest sim.Time
 
 // isBlockedByEarlierJob reports whether an earlier reassignment is still moving one of the job's
 // partitions.
-func (h *catchUpSimulator) isBlockedByEarlierJob(job int) bool {
-	for i := range h.jobs[:job] {
-		for _, t := range h.jobs[i].moves {
-			_, both := slices.BinarySearchFunc(h.jobs[job].moves, t.partition, func(x partitionMove, p int32) int { return cmp.Compare(x.partition, p) })
-			if both && h.jobs[i].brokerFault == nil && (!h.jobs[i].isStarted || t.completedAt == sim.Never) {
+func (cs *catchUpSimulator) isBlockedByEarlierJob(job int) bool {
+	for i := range cs.jobs[:job] {
+		for _, t := range cs.jobs[i].moves {
+			_, both := slices.BinarySearchFunc(cs.jobs[job].moves, t.partition, func(x partitionMove, p int32) int { return cmp.Compare(x.partition, p) })
+			if both && cs.jobs[i].brokerFault == nil && (!cs.jobs[i].isStarted || t.completedAt == sim.Never) {
 				return true
 			}
 		}
@@ -215,97 +216,99 @@ func (h *catchUpSimulator) isBlockedByEarlierJob(job int) bool {
 }
 
 // startJob starts a job. The new replicas of a reassignment must fetch the whole log.
-func (h *catchUpSimulator) startJob(j *catchUpJob) {
+func (cs *catchUpSimulator) startJob(j *catchUpJob) {
 	if j.brokerFault != nil {
-		j.moves, j.brokerFault.catchUpTime = h.partitionsToCatchUp(j), scenario.Forever
+		j.moves, j.brokerFault.catchUpTime = cs.partitionsToCatchUp(j), scenario.Forever
 	}
-	j.isStarted, j.startedAt, j.pendingMoves = true, h.now, len(j.moves)
+	j.isStarted, j.startedAt, j.pendingMoves = true, cs.now, len(j.moves)
 	for i := range j.moves {
 		t := &j.moves[i]
-		t.startedAt, t.completedAt = h.now, sim.Never
+		t.startedAt, t.completedAt = cs.now, sim.Never
 		if j.brokerFault == nil {
 			for _, b := range t.addedBrokers() {
-				t.replicas = append(t.replicas, laggingReplica{broker: b, missingBytes: h.logSize(t.partition)})
+				t.replicas = append(t.replicas, laggingReplica{broker: b, missingBytes: cs.logSize(t.partition)})
 			}
 		}
 		if j.isThrottled() {
-			for _, b := range slices.Concat(t.from, t.to) {
-				h.bandwidth[b].throttle = float64(j.fault.Move.Throttle)
+			for _, b := range slices.Concat(t.oldReplicas, t.newReplicas) {
+				cs.bandwidth[b].throttleBytesPerSecond = float64(j.fault.Move.Throttle)
 			}
 		}
-		h.updateReplicas(t.partition, func() {
+		cs.updateReplicas(t.partition, func() {
 			for k := range t.replicas {
-				h.lagging[t.partition] = append(h.lagging[t.partition], &t.replicas[k])
+				cs.laggingByPartition[t.partition] = append(cs.laggingByPartition[t.partition], &t.replicas[k])
 			}
 		})
 	}
-	h.finishIfComplete(j)
+	cs.finishIfComplete(j)
 }
 
 // finishIfComplete records the end of a job if all of its partitions have caught up.
-func (h *catchUpSimulator) finishIfComplete(j *catchUpJob) {
+func (cs *catchUpSimulator) finishIfComplete(j *catchUpJob) {
 	if j.pendingMoves > 0 {
 		return
 	}
 	if j.fault != nil {
-		h.operations.Reassignments[j.taskIndex].To = h.now.Sub(0)
+		cs.operations.Reassignments[j.reassignmentIndex].To = cs.now.Sub(0)
 	}
 	if j.brokerFault != nil {
-		h.recordCatchUp(j)
-		h.load.until = h.now // resample the load, because the brokers may lead again
+		cs.recordCatchUp(j)
+		cs.load.validUntil = cs.now // measure the load again, because the recovered brokers may become leaders
 	}
 }
 
 // forEachActiveMove calls visit for each partition move of the running jobs.
-func (h *catchUpSimulator) forEachActiveMove(visit func(j *catchUpJob, t *partitionMove)) {
-	for i := 0; i < len(h.jobs) && h.jobs[i].dueAt <= h.now; i++ {
-		for k := 0; h.jobs[i].isStarted && k < len(h.jobs[i].moves); k++ {
-			visit(&h.jobs[i], &h.jobs[i].moves[k])
+func (cs *catchUpSimulator) forEachActiveMove(visit func(j *catchUpJob, t *partitionMove)) {
+	for i := 0; i < len(cs.jobs) && cs.jobs[i].dueAt <= cs.now; i++ {
+		for k := 0; cs.jobs[i].isStarted && k < len(cs.jobs[i].moves); k++ {
+			visit(&cs.jobs[i], &cs.jobs[i].moves[k])
 		}
 	}
 }
 
 // runStep advances by one step at the rates computed by allocateBandwidth.
-func (h *catchUpSimulator) runStep(step time.Duration) {
-	during := span{h.now, h.now.Add(step)}
-	h.chargeBrokers(during)
-	h.recordContention(during)
-	h.now = during.to
-	h.forEachActiveMove(func(j *catchUpJob, t *partitionMove) {
+func (cs *catchUpSimulator) runStep(step time.Duration) {
+	during := timeSpan{cs.now, cs.now.Add(step)}
+	cs.applyCatchUpTraffic(during)
+	cs.recordContention(during)
+	cs.now = during.to
+	cs.forEachActiveMove(func(j *catchUpJob, t *partitionMove) {
 		if t.completedAt != sim.Never {
 			return
 		}
 		missing := 0.0
 		for i := range t.replicas {
 			if c := &t.replicas[i]; c.missingBytes > 0 {
-				h.advanceReplica(j, t.partition, c, step)
+				cs.advanceReplica(j, t.partition, c, step)
 				missing = max(missing, c.missingBytes)
 			}
 		}
-		if t.copiedFraction = max(0, 1-missing/h.logSize(t.partition)); missing > 0 {
+		if t.copiedFraction = max(0, 1-missing/cs.logSize(t.partition)); missing > 0 {
 			return
 		}
-		if t.completedAt, j.pendingMoves = h.now, j.pendingMoves-1; j.brokerFault == nil {
-			h.cluster.reassignments = append(h.cluster.reassignments, t.reassignment)
-			h.updateReplicas(t.partition, func() { h.replicas[t.partition] = t.to })
+		if t.completedAt, j.pendingMoves = cs.now, j.pendingMoves-1; j.brokerFault == nil {
+			cs.cluster.reassignments = append(cs.cluster.reassignments, t.reassignment)
+			cs.updateReplicas(t.partition, func() { cs.replicasByPartition[t.partition] = t.newReplicas })
 			for i := range t.replicas {
-				c := &h.bandwidth[t.replicas[i].broker]
-				c.partitions = append(c.partitions, t.partition)
+				c := &cs.bandwidth[t.replicas[i].broker]
+				c.hostedPartitions = append(c.hostedPartitions, t.partition)
 			}
 		}
-		h.finishIfComplete(j)
+		cs.finishIfComplete(j)
 	})
 }
 
 // advanceReplica simulates one step of fetching for a replica. A replica never lacks more data than
 // its leader retains.
-func (h *catchUpSimulator) advanceReplica(j *catchUpJob, p int32, c *laggingReplica, step time.Duration) {
-	c.missingBytes = min(c.missingBytes, h.logSize(p)) + (h.load.inflow[p]-c.fetchRate)*step.Seconds()
-	if c.source == kafka.NoBroker && j.brokerFault != nil && !h.awaitsReturningLeader(p) {
-		c.missingBytes = 0 // the batch model decides whether this replica is elected
+func (cs *catchUpSimulator) advanceReplica(j *catchUpJob, p int32, c *laggingReplica, step time.Duration) {
+	c.missingBytes = min(c.missingBytes, cs.logSize(p)) + (cs.load.bytesPerSecondByPartition[p]-c.fetchRate)*step.Seconds()
+	if c.sourceBroker == kafka.NoBroker && j.brokerFault != nil && !cs.awaitsReturningLeader(p) {
+		c.missingBytes = 0 // no leader to fetch from; the batch model decides whether this replica is elected
 	}
 	if c.missingBytes < 1 {
 		c.missingBytes = 0
-		h.updateReplicas(p, func() { h.lagging[p] = slices.DeleteFunc(h.lagging[p], func(x *laggingReplica) bool { return x == c }) })
+		cs.updateReplicas(p, func() {
+			cs.laggingByPartition[p] = slices.DeleteFunc(cs.laggingByPartition[p], func(x *laggingReplica) bool { return x == c })
+		})
 	}
 }

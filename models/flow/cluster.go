@@ -9,17 +9,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A cluster holds the replica placement of one replication. Brokers are numbered consecutively
+// A cluster holds the replica placement of one simulation run. Brokers are numbered consecutively
 // across all clusters of the scenario, so the second cluster's brokers follow the first one's.
 type cluster struct {
-	brokerOffset         []int              // by scenario cluster: number of brokers in earlier clusters
-	brokers              []*scenario.Broker // indexed by broker ID - 1
-	firstPartition       []int              // global index of each topic's first partition
-	replicas             [][]kafka.BrokerID // by partition, preferred leader first
-	hostedPartitions     [][]int32          // indexed by broker ID - 1; sorted
-	interimLeaders       leaderHistory      // periods with a non-preferred leader
-	reassignments        []reassignment     // sorted by completion time
-	appliedReassignments int                // number of reassignments reflected in replicas and hostedPartitions
+	brokerIDOffsets          []int              // for each cluster of the scenario, the number of brokers in earlier clusters
+	brokers                  []*scenario.Broker // indexed by broker ID - 1
+	firstPartitionByTopic    []int              // global index of each topic's first partition
+	replicas                 [][]kafka.BrokerID // by partition, preferred leader first
+	hostedPartitions         [][]int32          // sorted partitions of each broker, indexed by broker ID - 1
+	interimLeaders           leaderHistory      // periods with a non-preferred leader
+	reassignments            []reassignment     // sorted by completion time
+	appliedReassignmentCount int                // number of reassignments reflected in replicas and hostedPartitions
 }
 
 // placeReplicas assigns replicas to brokers exactly as the batch model does, using the same random
@@ -28,7 +28,7 @@ func placeReplicas(spec *scenario.Spec, seed uint64) cluster {
 	var c cluster
 	racks := make([][]string, len(spec.Clusters))
 	for i := range spec.Clusters {
-		c.brokerOffset = append(c.brokerOffset, len(c.brokers))
+		c.brokerIDOffsets = append(c.brokerIDOffsets, len(c.brokers))
 		for b := range spec.Clusters[i].Brokers {
 			broker := &spec.Clusters[i].Brokers[b]
 			c.brokers = append(c.brokers, broker)
@@ -38,8 +38,8 @@ func placeReplicas(spec *scenario.Spec, seed uint64) cluster {
 	}
 	for t := range spec.Topics {
 		topic := &spec.Topics[t]
-		c.firstPartition = append(c.firstPartition, len(c.replicas))
-		offset := kafka.BrokerID(c.brokerOffset[topic.Cluster])
+		c.firstPartitionByTopic = append(c.firstPartitionByTopic, len(c.replicas))
+		offset := kafka.BrokerID(c.brokerIDOffsets[topic.Cluster])
 		if topic.Assignment != nil {
 			c.replicas = append(c.replicas, explicitAssignment(topic.Assignment, offset)...)
 			continue
@@ -70,23 +70,23 @@ func explicitAssignment(assignment [][]int, offset kafka.BrokerID) [][]kafka.Bro
 
 // topicOf returns the topic of global partition p and the partition's number within that topic.
 func (c *cluster) topicOf(p int32) (topic, number int) {
-	topic = sort.SearchInts(c.firstPartition, int(p)+1) - 1
-	return topic, int(p) - c.firstPartition[topic]
+	topic = sort.SearchInts(c.firstPartitionByTopic, int(p)+1) - 1
+	return topic, int(p) - c.firstPartitionByTopic[topic]
 }
 
 // clusterOf returns the index of the scenario cluster that contains a broker.
 func (c *cluster) clusterOf(broker kafka.BrokerID) int {
-	return sort.SearchInts(c.brokerOffset, int(broker)) - 1
+	return sort.SearchInts(c.brokerIDOffsets, int(broker)) - 1
 }
 
 // brokersOf returns the brokers of one of the scenario's clusters.
 func (c *cluster) brokersOf(clusterIndex int) []kafka.BrokerID {
 	end := len(c.brokers)
-	if clusterIndex+1 < len(c.brokerOffset) {
-		end = c.brokerOffset[clusterIndex+1]
+	if clusterIndex+1 < len(c.brokerIDOffsets) {
+		end = c.brokerIDOffsets[clusterIndex+1]
 	}
-	brokers := make([]kafka.BrokerID, 0, end-c.brokerOffset[clusterIndex])
-	for b := c.brokerOffset[clusterIndex]; b < end; b++ {
+	brokers := make([]kafka.BrokerID, 0, end-c.brokerIDOffsets[clusterIndex])
+	for b := c.brokerIDOffsets[clusterIndex]; b < end; b++ {
 		brokers = append(brokers, kafka.BrokerID(b+1))
 	}
 	return brokers

@@ -13,27 +13,27 @@ import (
 // A clusterOutage is a period that starts when no broker of a cluster accepts connections and ends
 // when its partitions have leaders again.
 type clusterOutage struct {
-	span
-	cluster int
+	timeSpan
+	clusterIndex int
 }
 
 // recordClusterOutage records a cluster outage if the incident leaves a cluster without any broker.
-func (d *simulation) recordClusterOutage(x *incident, outcomes []impact.Outcome) {
+func (sm *simulation) recordClusterOutage(x *incident, outcomes []impact.Outcome) {
 	longest := time.Duration(0)
 	for i := range outcomes {
 		longest = max(longest, outcomes[i].Leaderless)
 	}
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
-		cluster := d.cluster.clusterOf(b.brokers[0])
-		if !x.allRefuseConnections(d.cluster.brokersOf(cluster), b.at) {
+		cluster := sm.cluster.clusterOf(b.brokers[0])
+		if !x.allRefuseConnections(sm.cluster.brokersOf(cluster), b.at) {
 			continue
 		}
-		if n := len(d.clusterOutages); n > 0 && d.clusterOutages[n-1].cluster == cluster && d.clusterOutages[n-1].to >= b.at { // already recorded for another topic
-			d.clusterOutages[n-1].to = max(d.clusterOutages[n-1].to, b.at.Add(longest))
+		if n := len(sm.clusterOutages); n > 0 && sm.clusterOutages[n-1].clusterIndex == cluster && sm.clusterOutages[n-1].to >= b.at { // the same outage was already recorded for another topic
+			sm.clusterOutages[n-1].to = max(sm.clusterOutages[n-1].to, b.at.Add(longest))
 			continue
 		}
-		d.clusterOutages = append(d.clusterOutages, clusterOutage{span{b.at, b.at.Add(longest)}, cluster})
+		sm.clusterOutages = append(sm.clusterOutages, clusterOutage{timeSpan{b.at, b.at.Add(longest)}, cluster})
 	}
 }
 

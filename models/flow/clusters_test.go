@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// sampleCache lets tests with similar scenarios reuse sampled incidents.
-var sampleCache impact.Cache //nolint:gochecknoglobals // tests have nothing else in common
+// incidentSampleCache lets tests with similar scenarios reuse sampled incidents.
+var incidentSampleCache impact.Cache //nolint:gochecknoglobals // tests have nothing else in common
 
 // runScenario parses a scenario and runs its first replication in the flow model.
 func runScenario(t *testing.T, text string, set ...scenario.Override) result.Replication {
@@ -28,7 +28,7 @@ func runScenario(t *testing.T, text string, set ...scenario.Override) result.Rep
 	if what, _ := FindUnsupported(spec); what != "" {
 		t.Fatal(what)
 	}
-	out, err := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SampleCount: 12, Workers: 2, Cache: &sampleCache})).Run(context.Background(), 0)
+	out, err := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2, Cache: &incidentSampleCache})).Run(context.Background(), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func metricValue(t *testing.T, r result.Replication, name string) float64 {
 	return 0
 }
 
-func assertWithin(t *testing.T, what string, got, want, tolerance float64) {
+func assertWithinRelativeTolerance(t *testing.T, what string, got, want, tolerance float64) {
 	t.Helper()
 	if math.Abs(got-want) > tolerance*math.Abs(want) {
 		t.Errorf("%s is %g, want %g within %g %%", what, got, want, 100*tolerance)
@@ -87,15 +87,15 @@ func TestBrokerCrashAffectsOnlyItsOwnCluster(t *testing.T) {
 	}
 	// An unresponsive broker is fenced 9 s after its last heartbeat (kafka.md A.8), give or take
 	// half a heartbeat interval. A sixth of the 12 partitions is leaderless for that long.
-	assertWithin(t, "time without a leader in the west", metricValue(t, run, "leaderless.time{cluster=west,topic=events}"), 2*9, 0.2)
+	assertWithinRelativeTolerance(t, "time without a leader in the west", metricValue(t, run, "leaderless.time{cluster=west,topic=events}"), 2*9, 0.2)
 	// Each of the three eastern brokers receives all eastern writes, and each of the six western
 	// brokers receives half of the western writes.
 	for name, want := range map[string]float64{"{cluster=east,broker=1}": 1.2e6, "{cluster=west,broker=1}": 1.2e6} {
-		assertWithin(t, "network.in"+name, metricValue(t, run, "network.in"+name), want, 0.05)
+		assertWithinRelativeTolerance(t, "network.in"+name, metricValue(t, run, "network.in"+name), want, 0.05)
 	}
 	// Outbound traffic is (consumers + RF - 1) × the produce rate, spread evenly because all
 	// brokers lead equally many partitions.
-	assertWithin(t, "network.out", metricValue(t, run, "network.out"), 3*(1.2e6+2.4e6)/9, 0.02)
+	assertWithinRelativeTolerance(t, "network.out", metricValue(t, run, "network.out"), 3*(1.2e6+2.4e6)/9, 0.02)
 }
 
 // metricMax returns the maximum of a distribution metric.

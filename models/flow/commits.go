@@ -12,59 +12,61 @@ import (
 // once. Each member commits at a fixed interval and has not committed the records that arrived
 // since its last commit.
 type commitTracker struct {
-	order      []int32      // member indexes, sorted by commit phase
-	sums       []commitSums // indexed by stream
-	stale      bool         // the assignment has changed since the last rebuild
-	lastPhase  sim.Time     // offset into the commit interval at the last query
-	firstLater int          // first index in order whose phase is after lastPhase
+	membersByCommitPhase []int32      // member indexes, sorted by when they commit within the commit interval
+	sumsByStream         []commitSums // indexed by record stream
+	needsRebuild         bool         // the partition assignment has changed since the sums were computed
+	lastQueryPhase       sim.Time     // offset into the commit interval at the last query
+	firstLaterPhaseIndex int          // position of the first member whose commit phase is after lastQueryPhase
 }
 
-// commitSums holds sums over the members' shares of one stream, in the order of their commit
-// phases.
+// commitSums holds precomputed sums from which the uncommitted records of one record stream are
+// calculated. The members are ordered by commit phase, which is the offset of their commits within
+// the commit interval.
 type commitSums struct {
-	suffixShares   []float64 // share of each member plus all later members
-	weightedPhases float64   // sum of each member's share times its commit phase in seconds
+	shareSuffixSums      []float64 // entry i is the fraction of the records that go to members i and later
+	weightedPhaseSeconds float64   // sum over members of record fraction × commit phase, in seconds
 }
 
 // rebuild recomputes the sums from the current assignment.
 func (c *commitTracker) rebuild(g *consumerGroup) {
-	if c.order == nil {
+	if c.membersByCommitPhase == nil {
 		for i := range g.members {
-			c.order = append(c.order, int32(i))
+			c.membersByCommitPhase = append(c.membersByCommitPhase, int32(i))
 		}
-		slices.SortFunc(c.order, func(a, b int32) int {
+		slices.SortFunc(c.membersByCommitPhase, func(a, b int32) int {
 			return cmp.Or(int(g.members[a].commitPhase-g.members[b].commitPhase), int(a-b))
 		})
-		c.sums, c.lastPhase = make([]commitSums, len(g.streams)), sim.Never
+		c.sumsByStream, c.lastQueryPhase = make([]commitSums, len(g.streams)), sim.Never
 	}
-	for k := range c.sums {
-		s := &c.sums[k]
-		s.suffixShares, s.weightedPhases = slices.Grow(s.suffixShares[:0], len(c.order)+1)[:len(c.order)+1], 0
-		s.suffixShares[len(c.order)] = 0
-		for at := len(c.order) - 1; at >= 0; at-- {
-			m := &g.members[c.order[at]]
-			s.suffixShares[at] = s.suffixShares[at+1] + m.weights[k]
-			s.weightedPhases += m.weights[k] * m.commitPhase.Sub(0).Seconds()
+	for k := range c.sumsByStream {
+		s := &c.sumsByStream[k]
+		s.shareSuffixSums, s.weightedPhaseSeconds = slices.Grow(s.shareSuffixSums[:0], len(c.membersByCommitPhase)+1)[:len(c.membersByCommitPhase)+1], 0
+		s.shareSuffixSums[len(c.membersByCommitPhase)] = 0
+		for at := len(c.membersByCommitPhase) - 1; at >= 0; at-- {
+			m := &g.members[c.membersByCommitPhase[at]]
+			s.shareSuffixSums[at] = s.shareSuffixSums[at+1] + m.shareByStream[k]
+			s.weightedPhaseSeconds += m.shareByStream[k] * m.commitPhase.Sub(0).Seconds()
 		}
 	}
-	c.stale = false
+	c.needsRebuild = false
 }
 
-// uncommitted returns how many records of a stream are uncommitted at the given time, assuming that
-// all members keep up.
-func (c *commitTracker) uncommitted(g *consumerGroup, stream int, at sim.Time) float64 {
-	if c.order == nil || c.stale {
+// uncommittedRecords returns how many records of one producer and topic are uncommitted at the
+// given time, assuming that all members keep up.
+func (c *commitTracker) uncommittedRecords(g *consumerGroup, stream int, at sim.Time) float64 {
+	if c.membersByCommitPhase == nil || c.needsRebuild {
 		c.rebuild(g)
 	}
 	interval := g.commitInterval()
 	since := at % sim.Time(interval)
-	if since != c.lastPhase { // queries at the same phase reuse the previous search
-		c.lastPhase = since
-		c.firstLater, _ = slices.BinarySearchFunc(c.order, since+1, func(i int32, at sim.Time) int { return int(g.members[i].commitPhase - at) })
+	if since != c.lastQueryPhase { // repeat the search only if the offset into the commit interval has changed
+		c.lastQueryPhase = since
+		c.firstLaterPhaseIndex, _ = slices.BinarySearchFunc(c.membersByCommitPhase, since+1, func(i int32, at sim.Time) int { return int(g.members[i].commitPhase - at) })
 	}
-	s := &c.sums[stream]
-	// A member whose phase is later in the interval last committed in the previous interval.
-	return (s.suffixShares[0]*since.Sub(0).Seconds() - s.weightedPhases + s.suffixShares[c.firstLater]*interval.Seconds()) * g.streams[stream].rate(at)
+	s := &c.sumsByStream[stream]
+	// A member whose commit time in the current interval is still ahead last committed in the
+	// previous interval.
+	return (s.shareSuffixSums[0]*since.Sub(0).Seconds() - s.weightedPhaseSeconds + s.shareSuffixSums[c.firstLaterPhaseIndex]*interval.Seconds()) * g.streams[stream].rateAt(at)
 }
 
 // observeTotalOffsets gives the autoscaler the offsets of a group that keeps up, summed over all
@@ -72,11 +74,11 @@ func (c *commitTracker) uncommitted(g *consumerGroup, stream int, at sim.Time) f
 func (g *consumerGroup) observeTotalOffsets() {
 	end, behind := 0.0, 0.0
 	for k := range g.streams {
-		behind += g.commits.uncommitted(g, k, g.now)
+		behind += g.commits.uncommittedRecords(g, k, g.now)
 		end += g.autoscaler.arrivedRecords[k]
 	}
-	g.autoscaler.totalOffsets[0] = autoscale.PartitionOffsets{End: int64(end), Committed: int64(max(0, end-behind)), MergedPartitions: len(g.partitions) - 1}
-	g.autoscaler.view.Partitions = g.autoscaler.totalOffsets[:]
+	g.autoscaler.totalOffsets[0] = autoscale.PartitionOffsets{LogEnd: int64(end), Committed: int64(max(0, end-behind)), MergedPartitionCount: len(g.partitions) - 1}
+	g.autoscaler.observedState.Partitions = g.autoscaler.totalOffsets[:]
 }
 
 // partitionBacklog returns the number of uncommitted records of a partition that is blocked or
@@ -90,19 +92,19 @@ func (g *consumerGroup) partitionBacklog(p int32, now sim.Time) (records float64
 	if !m.isLagging {
 		return 0, false
 	}
-	return (m.unprocessedRecords() + m.uncommitted) * g.partitionShare(p, m), true
+	return (m.unprocessedRecords() + m.uncommittedRecords) * g.partitionFractionOfMember(p, m), true
 }
 
 // appendCommittedLag appends the number of visible, uncommitted records at the given time, for each
 // partition or for each topic. backlog is the group's total number of unprocessed records.
 func (g *consumerGroup) appendCommittedLag(lags []float64, at sim.Time, backlog float64) []float64 {
-	if g.metrics.lagByPartition {
+	if g.metrics.tracksLagByPartition {
 		return g.appendCommittedLagByPartition(lags, at)
 	}
 	lags = append(lags, make([]float64, len(g.spec.Topics))...)
 	lag := lags[len(lags)-len(g.spec.Topics):]
 	for k := range g.streams {
-		lag[g.streams[k].topic] += g.commits.uncommitted(g, k, at)
+		lag[g.streams[k].groupTopicIndex] += g.commits.uncommittedRecords(g, k, at)
 	}
 	if len(lag) == 1 {
 		lag[0] += backlog
@@ -116,8 +118,8 @@ func (g *consumerGroup) appendCommittedLag(lags []float64, at sim.Time, backlog 
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
-		if lag[x.topic] += g.blockedBacklog(p, at); x.hiddenUntil > at {
-			lag[x.topic] -= g.arrivedWhileBlocked(p, at)
+		if lag[x.topicIndex] += g.blockedBacklog(p, at); x.hiddenUntil > at {
+			lag[x.topicIndex] -= g.arrivedWhileBlocked(p, at)
 		}
 	}
 	return lags
@@ -126,7 +128,7 @@ func (g *consumerGroup) appendCommittedLag(lags []float64, at sim.Time, backlog 
 func (g *consumerGroup) appendCommittedLagByPartition(lags []float64, at sim.Time) []float64 {
 	rates := make([]float64, len(g.streams))
 	for k := range rates {
-		rates[k] = g.streams[k].rate(at)
+		rates[k] = g.streams[k].rateAt(at)
 	}
 	for p := range g.partitions {
 		x := &g.partitions[p]
@@ -135,8 +137,8 @@ func (g *consumerGroup) appendCommittedLagByPartition(lags []float64, at sim.Tim
 			behind -= g.arrivedWhileBlocked(int32(p), at)
 		}
 		for k := 0; !hasBacklog && k < len(rates); k++ {
-			if s := &g.streams[k]; s.topic == x.topic {
-				behind += s.partitionShare(x.number) * rates[k] * at.Sub(g.members[x.owner].lastCommit(g, at)).Seconds()
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+				behind += s.partitionShare(x.number) * rates[k] * at.Sub(g.members[x.owner].lastCommitTime(g, at)).Seconds()
 			}
 		}
 		lags = append(lags, behind)

@@ -17,19 +17,20 @@ func TestTotalCommittedLagMatchesPerPartitionSum(t *testing.T) {
 			g.now = sim.Time(30*time.Minute + at)
 			lag := func(all []autoscale.PartitionOffsets) (sum int64) {
 				for _, p := range all {
-					sum += p.End - p.Committed
+					sum += p.LogEnd - p.Committed
 				}
 				return sum
 			}
 			g.observeTotalOffsets()
-			all := g.autoscaler.view.Partitions
+			all := g.autoscaler.observedState.Partitions
 			total := lag(all)
 			g.observeOffsets()
-			// Each of the 12 partitions is rounded separately.
-			if perPartition := lag(g.autoscaler.view.Partitions); total < perPartition-12 || total > perPartition+12 || perPartition < 100 {
+			// The offsets of the 12 partitions are rounded separately, so the totals may differ by
+			// 12.
+			if perPartition := lag(g.autoscaler.observedState.Partitions); total < perPartition-12 || total > perPartition+12 || perPartition < 100 {
 				t.Errorf("keys %s, %v: %d records have no commit, %d by partition", keyed, at, total, perPartition)
 			}
-			if n := all[0].MergedPartitions + 1; len(all) != 1 || n != 12 {
+			if n := all[0].MergedPartitionCount + 1; len(all) != 1 || n != 12 {
 				t.Errorf("it stands for %d partitions", n)
 			}
 		}

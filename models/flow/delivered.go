@@ -11,63 +11,65 @@ import (
 // records.delivered series. All counts are cumulative and per topic of the group. As in the batch
 // model, they exclude records forwarded by another group.
 type deliveryProgress struct {
-	points     []float64 // at each point of the series, one count for each topic
-	last       []float64 // counts at the latest point, by topic
-	lastAt     sim.Time
-	maxRunning int // maximum number of running consumers since the latest point
-	expired    []expiredSpan
+	countsByPointAndTopic []float64 // for each time series point, one cumulative record count per topic
+	latestCountsByTopic   []float64 // cumulative record counts at the latest time series point
+	latestPointAt         sim.Time
+	maxRunningMembers     int // maximum number of running consumers since the latest time series point
+	expiryPeriods         []expiryPeriod
 }
 
-// An expiredSpan is a period in which a share of each stream never reaches the log because the
-// records expire in the producer.
-type expiredSpan struct {
-	span
-	shares []float64 // expired share, by stream
+// An expiryPeriod is a period in which some of the produced records never reach the log, because
+// they expire in the producer.
+type expiryPeriod struct {
+	timeSpan
+	expiredFractionByStream []float64 // fraction of each record stream that expires
 }
 
-// recordExpired records that the records offered to a partition during a span never reach it.
-func (g *consumerGroup) recordExpired(x *groupPartition, during span) {
+// recordExpired notes that the records sent to a partition during the given period expire in the
+// producer and never reach the log.
+func (g *consumerGroup) recordExpired(x *groupPartition, during timeSpan) {
 	p := &g.metrics.progress
-	i := slices.IndexFunc(p.expired, func(e expiredSpan) bool { return e.span == during })
+	i := slices.IndexFunc(p.expiryPeriods, func(e expiryPeriod) bool { return e.timeSpan == during })
 	if i < 0 {
-		i, p.expired = len(p.expired), append(p.expired, expiredSpan{during, make([]float64, len(g.streams))})
+		i, p.expiryPeriods = len(p.expiryPeriods), append(p.expiryPeriods, expiryPeriod{during, make([]float64, len(g.streams))})
 	}
 	for k := range g.streams {
-		if s := &g.streams[k]; s.topic == x.topic {
-			p.expired[i].shares[k] += s.partitionShare(x.number)
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			p.expiryPeriods[i].expiredFractionByStream[k] += s.partitionShare(x.number)
 		}
 	}
 }
 
-// appendPoint appends the counts for one point of the series. The group's state is as of now, which
-// is at or after the point, so the counts are interpolated.
+// appendPoint appends the processed record counts for one point of the time series. The group has
+// already been simulated up to now, which may be later than the point, so the counts are
+// interpolated.
 func (p *deliveryProgress) appendPoint(g *consumerGroup, point, now sim.Time) {
-	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 { // without a backlog, the counts are exact at the point itself
+	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 { // without a backlog, the record counts need no interpolation
 		now = point
 	}
 	counts := g.processedByTopic(now)
-	if p.last == nil {
-		p.last = make([]float64, len(counts))
+	if p.latestCountsByTopic == nil {
+		p.latestCountsByTopic = make([]float64, len(counts))
 	}
 	part := 1.0
-	if now > p.lastAt {
-		part = point.Sub(p.lastAt).Seconds() / now.Sub(p.lastAt).Seconds()
+	if now > p.latestPointAt {
+		part = point.Sub(p.latestPointAt).Seconds() / now.Sub(p.latestPointAt).Seconds()
 	}
 	total := 0.0
 	for t := range counts {
-		counts[t] = part * max(0, counts[t]-p.last[t])
+		counts[t] = part * max(0, counts[t]-p.latestCountsByTopic[t])
 		total += counts[t]
 	}
 	// A member that loses its partitions completes its current poll at once. Spread those records
 	// over the time that the consumers would need to process them.
-	scale, work := 1.0, total*(g.cost.workSeconds/g.cost.threads+g.cost.clientSeconds)
-	if available := float64(min(p.maxRunning, len(g.partitions))) * point.Sub(p.lastAt).Seconds(); work > available {
+	scale, work := 1.0, total*(g.processingCost.workSecondsPerRecord/g.processingCost.threadCount+g.processingCost.clientSecondsPerRecord)
+	if available := float64(min(p.maxRunningMembers, len(g.partitions))) * point.Sub(p.latestPointAt).Seconds(); work > available {
 		scale = available / work
 	}
 	for t, n := range counts {
-		p.last[t] += scale * n
+		p.latestCountsByTopic[t] += scale * n
 	}
-	p.points, p.lastAt, p.maxRunning = append(p.points, p.last...), point, g.metrics.running
+	p.countsByPointAndTopic, p.latestPointAt, p.maxRunningMembers = append(p.countsByPointAndTopic, p.latestCountsByTopic...), point, g.metrics.runningMembers
 }
 
 // processedByTopic counts the records of each topic that the group has processed by now: all that
@@ -76,32 +78,33 @@ func (g *consumerGroup) processedByTopic(now sim.Time) []float64 {
 	done := make([]float64, len(g.streams))
 	for k := range g.streams {
 		s := &g.streams[k]
-		done[k] = s.records(0, now) - g.unprocessed[k].skipped - g.unprocessed[k].deleted
-		for _, e := range g.metrics.progress.expired {
-			if e.from < now && e.shares[k] > 0 {
-				done[k] -= e.shares[k] * s.records(e.from, min(e.to, now))
+		done[k] = s.recordsBetween(0, now) - g.unprocessedCountsByStream[k].skipped - g.unprocessedCountsByStream[k].deleted
+		for _, e := range g.metrics.progress.expiryPeriods {
+			if e.from < now && e.expiredFractionByStream[k] > 0 {
+				done[k] -= e.expiredFractionByStream[k] * s.recordsBetween(e.from, min(e.to, now))
 			}
 		}
 	}
 	g.subtractBacklog(done, now)
 	counts := make([]float64, len(g.spec.Topics))
 	for k, n := range done {
-		if s := &g.streams[k]; s.forwarder == noIndex {
-			counts[s.topic] += n
+		if s := &g.streams[k]; s.forwardingGroupIndex == noIndex {
+			counts[s.groupTopicIndex] += n
 		}
 	}
 	return counts
 }
 
-// subtractBacklog subtracts the records that have never been processed from each stream's count. A
-// backlog is divided among the streams in proportion to their arrivals while it built up.
-func (g *consumerGroup) subtractBacklog(done []float64, now sim.Time) {
+// subtractBacklog subtracts the group's backlog from the processed record count of each record
+// stream. The backlog is divided among the streams in proportion to their arrivals while it built
+// up.
+func (g *consumerGroup) subtractBacklog(processed []float64, now sim.Time) {
 	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 {
 		return
 	}
-	recent, weights := make([]float64, len(done)), make([]float64, len(done))
+	recent, weights := make([]float64, len(processed)), make([]float64, len(processed))
 	for k := range g.streams {
-		recent[k] = g.streams[k].records(max(0, g.now.Add(-g.lagAge())), now) + epsilon
+		recent[k] = g.streams[k].recordsBetween(max(0, g.now.Add(-g.lagAge())), now) + recordCountEpsilon
 	}
 	subtract := func(backlog float64, share func(k int) float64) {
 		sum := 0.0
@@ -109,20 +112,20 @@ func (g *consumerGroup) subtractBacklog(done []float64, now sim.Time) {
 			weights[k] = share(k) * recent[k]
 			sum += weights[k]
 		}
-		for k := 0; k < len(done) && sum > 0; k++ {
-			done[k] -= backlog * weights[k] / sum
+		for k := 0; k < len(processed) && sum > 0; k++ {
+			processed[k] -= backlog * weights[k] / sum
 		}
 	}
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		backlog := countUnprocessed(m.queue.ranges[m.queue.head:]) + countUnprocessed(m.buffer.ranges[m.buffer.head:]) +
-			countUnprocessed(m.pollRanges)*(1-m.pollProgress(now, g.membership.Members[i].Paused))
-		subtract(backlog, func(k int) float64 { return m.weights[k] + epsilon })
+		backlog := countUnprocessed(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]) + countUnprocessed(m.fetchBuffer.ranges[m.fetchBuffer.headIndex:]) +
+			countUnprocessed(m.pollRanges)*(1-m.pollFractionDone(now, g.membership.Members[i].Paused))
+		subtract(backlog, func(k int) float64 { return m.shareByStream[k] + recordCountEpsilon })
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
 		subtract(countUnprocessed(x.backlog)+g.arrivedWhileBlocked(p, now), func(k int) float64 {
-			if g.streams[k].topic != x.topic {
+			if g.streams[k].groupTopicIndex != x.topicIndex {
 				return 0
 			}
 			return g.streams[k].partitionShare(x.number)
@@ -140,8 +143,8 @@ func countUnprocessed(ranges []recordRange) (n float64) {
 	return n
 }
 
-// pollProgress returns the fraction of the current poll that the member has processed.
-func (m *consumer) pollProgress(now sim.Time, paused bool) float64 {
+// pollFractionDone returns the fraction of the current poll that the member has processed.
+func (m *consumer) pollFractionDone(now sim.Time, paused bool) float64 {
 	if paused {
 		now = m.pause.since
 	}
@@ -153,10 +156,10 @@ func (m *consumer) pollProgress(now sim.Time, paused bool) float64 {
 
 // fillDeliveredSeries fills in the rate at which records are processed by the slowest group that
 // consumes them. Records of a topic without a group are not counted.
-func (d *simulation) fillDeliveredSeries(values []float64) {
-	slowest := make([][]float64, len(d.spec.Topics)) // cumulative counts, by topic and point
-	for _, g := range d.groups {
-		points, topics := g.metrics.progress.points, len(g.spec.Topics)
+func (sm *simulation) fillDeliveredSeries(values []float64) {
+	slowest := make([][]float64, len(sm.spec.Topics)) // cumulative counts, by topic and point
+	for _, g := range sm.groups {
+		points, topics := g.metrics.progress.countsByPointAndTopic, len(g.spec.Topics)
 		for i, t := range g.spec.Topics {
 			if slowest[t] == nil {
 				slowest[t] = slices.Repeat([]float64{math.Inf(1)}, len(values))
@@ -168,7 +171,7 @@ func (d *simulation) fillDeliveredSeries(values []float64) {
 	}
 	for _, counts := range slowest {
 		for k := 1; k < len(counts); k++ {
-			values[k] += (counts[k] - counts[k-1]) / d.grid.Step.Seconds()
+			values[k] += (counts[k] - counts[k-1]) / sm.timeGrid.Step.Seconds()
 		}
 	}
 }

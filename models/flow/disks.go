@@ -17,33 +17,34 @@ const (
 	maxRetentionExcess  = 1
 )
 
-// bytesByPartition converts a number of records per stream to bytes per partition.
-func (d *simulation) bytesByPartition(records func(s *stream) float64) []float64 {
-	all := make([]float64, len(d.cluster.replicas))
-	for i := range d.streams {
-		s := &d.streams[i]
+// bytesByPartition returns the bytes per partition, given a function that returns the number of
+// records in each record stream.
+func (sm *simulation) bytesByPartition(records func(s *recordStream) float64) []float64 {
+	all := make([]float64, len(sm.cluster.replicas))
+	for i := range sm.streams {
+		s := &sm.streams[i]
 		bytes := records(s) * float64(s.recordBytes)
-		for n := range s.partitions {
-			all[d.cluster.firstPartition[s.topic]+n] += bytes * s.partitionShare(n)
+		for n := range s.partitionCount {
+			all[sm.cluster.firstPartitionByTopic[s.topicIndex]+n] += bytes * s.partitionShare(n)
 		}
 	}
 	return all
 }
 
-// inflow returns the bytes/s written to each partition at the given time.
-func (d *simulation) inflow(at sim.Time) []float64 {
-	return d.bytesByPartition(func(s *stream) float64 { return s.rate(at) })
+// partitionWriteRates returns the bytes/s written to each partition at the given time.
+func (sm *simulation) partitionWriteRates(at sim.Time) []float64 {
+	return sm.bytesByPartition(func(s *recordStream) float64 { return s.rateAt(at) })
 }
 
 // logSizes returns the size of each partition's log in bytes.
-func (d *simulation) logSizes(at sim.Time, excess float64) []float64 {
-	all := d.bytesByPartition(func(s *stream) float64 {
-		kept := max(time.Millisecond, min(at.Sub(0), d.spec.Topics[s.topic].Config.RetentionTime))
-		return s.records(max(0, at.Add(-kept)), at) / kept.Seconds()
+func (sm *simulation) logSizes(at sim.Time, excess float64) []float64 {
+	all := sm.bytesByPartition(func(s *recordStream) float64 {
+		kept := max(time.Millisecond, min(at.Sub(0), sm.spec.Topics[s.topicIndex].Config.RetentionTime))
+		return s.recordsBetween(max(0, at.Add(-kept)), at) / kept.Seconds()
 	})
-	for t := range d.spec.Topics {
-		for p := d.cluster.firstPartition[t]; p < d.cluster.firstPartition[t]+d.spec.Topics[t].Partitions; p++ {
-			all[p] = d.spec.RetainedBytes(t, all[p], at.Sub(0), excess)
+	for t := range sm.spec.Topics {
+		for p := sm.cluster.firstPartitionByTopic[t]; p < sm.cluster.firstPartitionByTopic[t]+sm.spec.Topics[t].Partitions; p++ {
+			all[p] = sm.spec.RetainedBytes(t, all[p], at.Sub(0), excess)
 		}
 	}
 	return all
@@ -52,59 +53,59 @@ func (d *simulation) logSizes(at sim.Time, excess float64) []float64 {
 // replicaDiskSizes returns the maximum bytes that a replica of each partition occupies. Deleted
 // segments stay on disk for file.delete.delay.ms, so the disk holds the log as it was that long ago
 // plus everything written since.
-func (d *simulation) replicaDiskSizes(at sim.Time) []float64 {
-	all := make([]float64, len(d.cluster.replicas))
+func (sm *simulation) replicaDiskSizes(at sim.Time) []float64 {
+	all := make([]float64, len(sm.cluster.replicas))
 	byDelay := make(map[time.Duration][]float64)
-	for t := range d.spec.Topics {
-		delay := min(at.Sub(0), d.spec.Topics[t].Config.FileDeleteDelay)
+	for t := range sm.spec.Topics {
+		delay := min(at.Sub(0), sm.spec.Topics[t].Config.FileDeleteDelay)
 		if byDelay[delay] == nil {
 			then := at.Add(-delay)
-			bytes := d.logSizes(then, maxRetentionExcess)
-			for p, written := range d.bytesByPartition(func(s *stream) float64 { return s.records(then, at) }) {
+			bytes := sm.logSizes(then, maxRetentionExcess)
+			for p, written := range sm.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(then, at) }) {
 				bytes[p] += written
 			}
 			byDelay[delay] = bytes
 		}
-		first := d.cluster.firstPartition[t]
-		copy(all[first:first+d.spec.Topics[t].Partitions], byDelay[delay][first:])
+		first := sm.cluster.firstPartitionByTopic[t]
+		copy(all[first:first+sm.spec.Topics[t].Partitions], byDelay[delay][first:])
 	}
 	return all
 }
 
 // simulateDiskUsage tracks disk usage through the run and returns the broker crashes caused by full
 // disks. Brokers whose disks fill up between the same two samples crash together.
-func (d *simulation) simulateDiskUsage() (diskFull []brokerFault) {
-	d.operations = tally.Operations{Reassignments: d.operations.Reassignments}
-	loadEnd, _ := d.endTimes()
-	step := max(d.spec.Duration/samplesPerRun, time.Millisecond)
-	before, logs := make([]float64, len(d.cluster.brokers)), make([]float64, len(d.cluster.replicas))
-	var moved []float64 // for each finished reassignment, the size of the partition at that time
+func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
+	sm.operations = tally.ClusterOperations{Reassignments: sm.operations.Reassignments}
+	loadEnd, _ := sm.loadAndRunEnd()
+	step := max(sm.spec.Duration/loadSamplesPerRun, time.Millisecond)
+	before, logs := make([]float64, len(sm.cluster.brokers)), make([]float64, len(sm.cluster.replicas))
+	var moved []float64 // size of the partition at the end of each finished reassignment
 	for from := sim.Time(0); from < loadEnd; from = from.Add(step) {
 		to := min(from.Add(step), loadEnd)
-		d.cluster.seekPlacement(to)
-		for p, bytes := range d.replicaDiskSizes(to) {
-			if len(diskFull) == 0 || d.isWritable(int32(p), diskFull, to) {
+		sm.cluster.setPlacementToTime(to)
+		for p, bytes := range sm.replicaDiskSizes(to) {
+			if len(diskFull) == 0 || sm.isWritable(int32(p), diskFull, to) {
 				logs[p] = bytes
 			}
 		}
 		crash := brokerFault{at: to, kind: scenario.BrokerCrash, downtime: scenario.Forever, fault: &scenario.Fault{Topic: -1}}
-		moved = d.cluster.appendMovedSizes(moved, logs)
-		undeleted := d.undeletedReplicas(to, moved)
-		for i, used := range d.diskUsage(to, logs) {
+		moved = sm.cluster.appendReassignedPartitionSizes(moved, logs)
+		undeleted := sm.pendingDeletionBytesByBroker(to, moved)
+		for i, used := range sm.diskUsage(to, logs) {
 			used += undeleted[i]
-			b, size := kafka.BrokerID(i+1), float64(d.cluster.brokers[i].Hardware.Disk)
-			if size == 0 || isDown(diskFull, b, to) || isDown(d.brokerFaults, b, to) {
+			b, size := kafka.BrokerID(i+1), float64(sm.cluster.brokers[i].Hardware.Disk)
+			if size == 0 || isDown(diskFull, b, to) || isDown(sm.brokerFaults, b, to) {
 				continue
 			}
 			if used >= size {
 				crash.at, crash.brokers = min(crash.at, from.Add(scaleDuration(to.Sub(from), (size-before[i])/(used-before[i])))), append(crash.brokers, b)
 			} else {
-				d.operations.RecordDiskUsage(to.Sub(0), used/size)
+				sm.operations.RecordDiskUsage(to.Sub(0), used/size)
 			}
 			before[i] = used
 		}
 		if len(crash.brokers) > 0 {
-			d.operations.RecordDiskUsage(crash.at.Sub(0), 1)
+			sm.operations.RecordDiskUsage(crash.at.Sub(0), 1)
 			diskFull = append(diskFull, crash)
 		}
 	}
@@ -113,16 +114,16 @@ func (d *simulation) simulateDiskUsage() (diskFull []brokerFault) {
 
 // diskUsage returns the disk usage of each broker in bytes, including partially copied incoming
 // replicas.
-func (d *simulation) diskUsage(at sim.Time, logs []float64) []float64 {
-	c := &d.cluster
+func (sm *simulation) diskUsage(at sim.Time, logs []float64) []float64 {
+	c := &sm.cluster
 	used := make([]float64, len(c.brokers))
 	for p, replicas := range c.replicas {
 		for _, b := range replicas {
 			used[b-1] += logs[p]
 		}
 	}
-	loadEnd, _ := d.endTimes()
-	for _, s := range c.reassignments[c.appliedReassignments:] {
+	loadEnd, _ := sm.loadAndRunEnd()
+	for _, s := range c.reassignments[c.appliedReassignmentCount:] {
 		for _, b := range s.addedBrokers() {
 			if s.startedAt < at {
 				used[b-1] += logs[s.partition] * s.copiedFraction * float64(at-s.startedAt) / float64(min(s.completedAt, loadEnd)-s.startedAt)
@@ -132,23 +133,23 @@ func (d *simulation) diskUsage(at sim.Time, logs []float64) []float64 {
 	return used
 }
 
-// appendMovedSizes appends the partition's size for each reassignment that has finished since the last call.
-func (c *cluster) appendMovedSizes(sizes, logs []float64) []float64 {
-	for _, s := range c.reassignments[len(sizes):c.appliedReassignments] {
+// appendReassignedPartitionSizes appends the partition's size for each reassignment that has finished since the last call.
+func (c *cluster) appendReassignedPartitionSizes(sizes, logs []float64) []float64 {
+	for _, s := range c.reassignments[len(sizes):c.appliedReassignmentCount] {
 		sizes = append(sizes, logs[s.partition])
 	}
 	return sizes
 }
 
-// undeletedReplicas returns the bytes that each broker holds in replicas that were reassigned away less than
+// pendingDeletionBytesByBroker returns the bytes that each broker holds in replicas that were reassigned away less than
 // log.segment.delete.delay.ms ago. sizes has an entry for each finished reassignment.
-func (d *simulation) undeletedReplicas(at sim.Time, sizes []float64) []float64 {
-	c := &d.cluster
+func (sm *simulation) pendingDeletionBytesByBroker(at sim.Time, sizes []float64) []float64 {
+	c := &sm.cluster
 	bytes := make([]float64, len(c.brokers))
 	for i, size := range sizes {
 		s := &c.reassignments[i]
-		for _, b := range s.from {
-			if at.Sub(s.completedAt) < d.spec.Clusters[c.clusterOf(b)].Config.ReplicaDeleteDelay && !slices.Contains(s.to, b) {
+		for _, b := range s.oldReplicas {
+			if at.Sub(s.completedAt) < sm.spec.Clusters[c.clusterOf(b)].Config.ReplicaDeleteDelay && !slices.Contains(s.newReplicas, b) {
 				bytes[b-1] += size
 			}
 		}
@@ -158,7 +159,7 @@ func (d *simulation) undeletedReplicas(at sim.Time, sizes []float64) []float64 {
 
 // isWritable reports whether a partition has enough replicas for at least one of its producers,
 // given the crashes in diskFull.
-func (d *simulation) isWritable(p int32, diskFull []brokerFault, at sim.Time) bool {
-	left := len(slices.DeleteFunc(slices.Clone(d.cluster.replicas[p]), func(b kafka.BrokerID) bool { return isDown(diskFull, b, at) }))
-	return d.acceptsWrites(p, left)
+func (sm *simulation) isWritable(p int32, diskFull []brokerFault, at sim.Time) bool {
+	left := len(slices.DeleteFunc(slices.Clone(sm.cluster.replicas[p]), func(b kafka.BrokerID) bool { return isDown(diskFull, b, at) }))
+	return sm.acceptsWrites(p, left)
 }

@@ -13,10 +13,10 @@ import (
 // topologicalGroupOrder returns the group indexes, ordered so that each group comes after the
 // groups that forward records to its topics.
 func topologicalGroupOrder(spec *scenario.Spec) []int {
-	feeders := make([][]int, len(spec.Topics))
+	forwardersByTopic := make([][]int, len(spec.Topics))
 	for g := range spec.Groups {
 		if to := spec.Groups[g].Forward; to != nil {
-			feeders[*to] = append(feeders[*to], g)
+			forwardersByTopic[*to] = append(forwardersByTopic[*to], g)
 		}
 	}
 	order, seen := make([]int, 0, len(spec.Groups)), make([]bool, len(spec.Groups))
@@ -27,7 +27,7 @@ func topologicalGroupOrder(spec *scenario.Spec) []int {
 		}
 		seen[g] = true
 		for _, t := range spec.Groups[g].Topics {
-			for _, f := range feeders[t] {
+			for _, f := range forwardersByTopic[t] {
 				visit(f)
 			}
 		}
@@ -39,8 +39,9 @@ func topologicalGroupOrder(spec *scenario.Spec) []int {
 	return order
 }
 
-// addForwardedStreams adds the streams that forwarding groups write to their destination topics.
-func (p *plan) addForwardedStreams() {
+// addForwardedStreams adds the record streams that forwarding groups write to their destination
+// topics.
+func (p *precomputedScenario) addForwardedStreams() {
 	for _, g := range p.groupOrder {
 		to := p.spec.Groups[g].Forward
 		if to == nil {
@@ -48,14 +49,14 @@ func (p *plan) addForwardedStreams() {
 		}
 		for _, t := range p.spec.Groups[g].Topics {
 			for i := range p.streams {
-				if p.streams[i].topic != t {
+				if p.streams[i].topicIndex != t {
 					continue
 				}
-				read := 1 - p.streams[i].shareSkippedBy(p.spec, &p.spec.Groups[g])
-				s := p.newStream(p.streams[i].producer, *to, read*p.streams[i].fraction, p.streams[i].curve)
-				s.client, s.forwarder, s.source, s.config = noIndex, g, i, &p.spec.Groups[g].Writer.Config
-				s.recordBytes = compressedSize(&p.spec.Producers[s.producer], s.config)
-				s.copyTimingFrom(&p.streams[i])
+				read := 1 - p.streams[i].abortedFractionSkippedBy(p.spec, &p.spec.Groups[g])
+				s := p.newStream(p.streams[i].producerIndex, *to, read*p.streams[i].fractionOfProducer, p.streams[i].rateCurve)
+				s.clientIndex, s.forwardingGroupIndex, s.sourceStreamIndex, s.config = noIndex, g, i, &p.spec.Groups[g].Writer.Config
+				s.recordBytes = compressedSize(&p.spec.Producers[s.producerIndex], s.config)
+				s.copyActiveAndDropPeriods(&p.streams[i])
 				p.streams = append(p.streams, s)
 			}
 		}
@@ -65,22 +66,23 @@ func (p *plan) addForwardedStreams() {
 // noIndex is the value of a producer or group index that refers to nothing.
 const noIndex = -1
 
-// copyTimingFrom gives a forwarded stream the same active periods and gaps as its source.
-func (s *stream) copyTimingFrom(original *stream) {
-	s.isRerouted, s.activeSpans, s.dropSpans = original.isRerouted, original.activeSpans, original.dropSpans
+// copyActiveAndDropPeriods gives a forwarded record stream the same active periods as its source
+// stream, and the same periods in which records are dropped.
+func (s *recordStream) copyActiveAndDropPeriods(original *recordStream) {
+	s.isRerouted, s.activePeriods, s.dropPeriods = original.isRerouted, original.activePeriods, original.dropPeriods
 }
 
-// A forwardBacklog tracks how many records of each stream a forwarding group has not yet forwarded,
-// from the time it falls behind until it has caught up.
+// A forwardBacklog tracks how many records of each record stream a forwarding group has not yet
+// forwarded, from the time it falls behind until it has caught up.
 type forwardBacklog struct {
 	samples   []backlogSample
 	isLagging bool
 }
 
 type backlogSample struct {
-	at          sim.Time
-	unforwarded []float64 // by stream; without lag, the records that will never be forwarded
-	isLagging   bool
+	at                  sim.Time
+	unforwardedByStream []float64 // by record stream; if the group has no lag, these records will never be forwarded
+	isLagging           bool
 }
 
 // backlogSampleInterval is the minimum time between samples of a forwardBacklog. Members process
@@ -99,60 +101,61 @@ func (t *forwardBacklog) recordStep(g *consumerGroup, from sim.Time) {
 	case !t.isLagging:
 		last := make([]float64, len(g.streams))
 		if n > 0 {
-			last = t.samples[n-1].unforwarded
+			last = t.samples[n-1].unforwardedByStream
 		}
-		t.samples = append(t.samples, backlogSample{at: from, unforwarded: last, isLagging: true})
+		t.samples = append(t.samples, backlogSample{at: from, unforwardedByStream: last, isLagging: true})
 	case behind && g.now.Sub(t.samples[n-1].at) < backlogSampleInterval:
 		return
 	}
-	t.samples, t.isLagging = append(t.samples, backlogSample{at: g.now, unforwarded: g.unprocessedByStream(), isLagging: behind}), behind
+	t.samples, t.isLagging = append(t.samples, backlogSample{at: g.now, unforwardedByStream: g.unprocessedByStream(), isLagging: behind}), behind
 }
 
-// unprocessedByStream returns how many records of each stream the group has not processed.
+// unprocessedByStream returns how many records of each record stream the group has not processed.
 func (g *consumerGroup) unprocessedByStream() []float64 {
-	ends := g.unprocessed
-	g.unprocessed = slices.Clone(ends)
+	ends := g.unprocessedCountsByStream
+	g.unprocessedCountsByStream = slices.Clone(ends)
 	g.countRemainingBacklog()
-	held := make([]float64, len(g.unprocessed))
-	for k := range g.unprocessed {
-		held[k] = g.unprocessed[k].pending + g.unprocessed[k].skipped + g.unprocessed[k].deleted
+	backlog := make([]float64, len(g.unprocessedCountsByStream))
+	for k := range g.unprocessedCountsByStream {
+		backlog[k] = g.unprocessedCountsByStream[k].pending + g.unprocessedCountsByStream[k].skipped + g.unprocessedCountsByStream[k].deleted
 	}
-	g.unprocessed = ends
-	return held
+	g.unprocessedCountsByStream = ends
+	return backlog
 }
 
-// updateForwardedStreams delays the streams that a group forwards according to the group's lag.
-func (d *simulation) updateForwardedStreams(group int) {
-	g := d.groups[group]
+// updateForwardedStreams delays the record streams that a group forwards according to the group's
+// lag.
+func (sm *simulation) updateForwardedStreams(group int) {
+	g := sm.groups[group]
 	if len(g.forwardBacklog.samples) == 0 {
 		return
 	}
-	for i := range d.streams {
-		s := &d.streams[i]
-		if s.forwarder != group {
+	for i := range sm.streams {
+		s := &sm.streams[i]
+		if s.forwardingGroupIndex != group {
 			continue
 		}
 		for k := range g.streams {
-			if g.streams[k].stream == &d.streams[s.source] {
-				s.curve, s.fraction = g.forwardBacklog.outputCurve(k, g.streams[k]), 1
-				s.copyTimingFrom(&stream{})
+			if g.streams[k].recordStream == &sm.streams[s.sourceStreamIndex] {
+				s.rateCurve, s.fractionOfProducer = g.forwardBacklog.forwardingRateCurve(k, g.streams[k]), 1
+				s.copyActiveAndDropPeriods(&recordStream{})
 			}
 		}
 	}
 }
 
-// outputCurve returns the rate at which the group forwards stream k: its input minus the growth of
-// its backlog. The rate is constant between two samples.
-func (t *forwardBacklog) outputCurve(k int, in consumedStream) *workload.Curve {
+// forwardingRateCurve returns the rate at which the group forwards record stream k: its input minus
+// the growth of its backlog. The rate is constant between two samples.
+func (t *forwardBacklog) forwardingRateCurve(k int, in consumedStream) *workload.Curve {
 	c := scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1}
-	at, passed, held := sim.Time(0), 0.0, 0.0
+	at, forwarded, backlog := sim.Time(0), 0.0, 0.0
 	advanceTo := func(next sim.Time) {
 		if next <= at {
 			return
 		}
-		out := max(passed, in.records(0, next)-held)
-		c.Points = append(c.Points, scenario.RatePoint{At: time.Duration(at), Rate: unit.Rate((out - passed) / next.Sub(at).Seconds())})
-		at, passed = next, out
+		out := max(forwarded, in.recordsBetween(0, next)-backlog)
+		c.Points = append(c.Points, scenario.RatePoint{At: time.Duration(at), Rate: unit.Rate((out - forwarded) / next.Sub(at).Seconds())})
+		at, forwarded = next, out
 	}
 	advanceWithoutLag := func(end sim.Time) {
 		for at < end {
@@ -164,11 +167,11 @@ func (t *forwardBacklog) outputCurve(k int, in consumedStream) *workload.Curve {
 		if !behind {
 			advanceWithoutLag(t.samples[i].at)
 		}
-		held, behind = t.samples[i].unforwarded[k], t.samples[i].isLagging
+		backlog, behind = t.samples[i].unforwardedByStream[k], t.samples[i].isLagging
 		advanceTo(t.samples[i].at)
 	}
 	if !behind {
-		advanceWithoutLag(in.curve.End())
+		advanceWithoutLag(in.rateCurve.End())
 	}
 	return workload.NewCurve(c, time.Duration(at))
 }

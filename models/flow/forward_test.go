@@ -34,7 +34,7 @@ func TestForwardingGroupTrafficInBothClusters(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	run := runScenario(t, forwardingScenario)
-	const written = 2.4e6 // bytes/s
+	const written = 2.4e6 // produce rate in bytes/s
 	for _, c := range []struct {
 		cluster       string
 		in, outFactor float64
@@ -45,8 +45,8 @@ func TestForwardingGroupTrafficInBothClusters(t *testing.T) {
 			in += metricValue(t, run, "network.in"+label)
 			out += metricValue(t, run, "network.out"+label)
 		}
-		assertWithin(t, "what goes into "+c.cluster, in, c.in*written, 0.02)
-		assertWithin(t, "what goes out of "+c.cluster, out, c.outFactor*written, 0.02)
+		assertWithinRelativeTolerance(t, "what goes into "+c.cluster, in, c.in*written, 0.02)
+		assertWithinRelativeTolerance(t, "what goes out of "+c.cluster, out, c.outFactor*written, 0.02)
 	}
 	if n, all := metricValue(t, run, "records.delivered"), metricValue(t, run, "records.generated"); n != all {
 		t.Errorf("%g of %g records are delivered", n, all)
@@ -67,10 +67,10 @@ func TestForwardingGroupDeliversBacklogAfterOutage(t *testing.T) {
 			}
 		}
 	}
-	capacity := 4 / (1e-3 + host.ClientCostOf(scenario.Java).PerConsumedRecord.Seconds())
-	assertWithin(t, "the most that comes to the back cluster", peak, capacity*1000, 0.05)
+	capacity := 4 / (1e-3 + host.ClientCPUCostOf(scenario.Java).PerConsumedRecord.Seconds())
+	assertWithinRelativeTolerance(t, "the most that comes to the back cluster", peak, capacity*1000, 0.05)
 	// The backlog is 10 min × 2,400 records/s, plus a few seconds for the rebalance.
-	assertWithin(t, "the lag of the router", metricMax(t, run, "lag.records{group=router}"), 600*2400, 0.05)
+	assertWithinRelativeTolerance(t, "the lag of the router", metricMax(t, run, "lag.records{group=router}"), 600*2400, 0.05)
 	if n := metricMax(t, run, "lag.records{group=search}"); n > 10_000 {
 		t.Errorf("the group behind it is %g records behind, and has members for 20 times the load", n)
 	}

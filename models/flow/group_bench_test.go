@@ -10,7 +10,7 @@ import (
 // BenchmarkConsumerGroup measures only the consumer group of the 24-hour scenario from the Netflix
 // talk, with about 200 rebalances: one when a member leaves and two when it returns.
 func BenchmarkConsumerGroup(b *testing.B) {
-	spec, problems := scenarios.Parse("day.yaml", []byte(large.NetflixDay(1, 1000, 67)), nil)
+	spec, problems := scenarios.Parse("day.yaml", []byte(large.NetflixDayScenario(1, 1000, 67)), nil)
 	if len(problems) > 0 {
 		b.Fatal(problems)
 	}

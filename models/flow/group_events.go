@@ -12,12 +12,12 @@ import (
 // A memberEvent is a scheduled event for one member of a group, or for all members that the group
 // has when it occurs.
 type memberEvent struct {
-	at         sim.Time
-	member     int32
-	kind       memberEventKind
-	factor     float64  // slowdown factor of a slow_downstream fault
-	faultIndex int      // index into Spec.Faults, for faultOnAllMembers and nodeFails
-	until      sim.Time // end of the outage, for clusterGoesDown
+	at             sim.Time
+	member         int32
+	kind           memberEventKind
+	slowdownFactor float64  // slowdown factor of a slow_downstream fault
+	faultIndex     int      // index into Spec.Faults, for faultOnAllMembers and nodeFails
+	outageEnd      sim.Time // end of the outage, for clusterGoesDown
 }
 
 type memberEventKind uint8
@@ -28,8 +28,8 @@ const (
 	memberStarts
 	memberPauses
 	memberResumes
-	memberSlows
-	memberRecovers
+	memberSlowdownStarts
+	memberSlowdownEnds
 	faultOnAllMembers
 	clusterGoesDown
 	serviceLatencyChanges
@@ -43,13 +43,13 @@ func (g *consumerGroup) scheduleFaults(spec *scenario.Spec, group int) {
 	g.faults = spec.Faults
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		switch begins, _ := memberEventsOf(f.Kind); {
+		switch begins, _ := memberEventKindsForFault(f.Kind); {
 		case f.Kind == scenario.NodeLoss && f.Target.Group == group:
 			g.scheduleEvent(memberEvent{at: sim.Time(f.At), kind: nodeFails, faultIndex: i})
 		case begins == 0:
-		case f.Target.IncludesAllClientsOf(g.spec.Cluster), f.Target.Kind == scenario.TargetMember && f.Target.Group == group && f.Target.Node == 0:
+		case f.Target.IncludesAllClientsOf(g.spec.Cluster), f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group && f.Target.Node == 0:
 			g.scheduleEvent(memberEvent{at: sim.Time(f.At), kind: faultOnAllMembers, faultIndex: i})
-		case f.Target.Kind == scenario.TargetMember && f.Target.Group == group:
+		case f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group:
 			g.scheduleFault(f, int32(f.Target.Node-1), sim.Time(f.At))
 		}
 	}
@@ -58,24 +58,24 @@ func (g *consumerGroup) scheduleFaults(spec *scenario.Spec, group int) {
 // scheduleFault schedules the start and the end of a fault for one member, and returns the end
 // time.
 func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.Time {
-	begins, ends := memberEventsOf(f.Kind)
-	g.scheduleEvent(memberEvent{at: at, member: member, kind: begins, factor: f.Factor})
-	moves := ends == memberStarts && g.spec.CanReassignConnectTasks()
-	if moves {
-		g.taskRestartTime = g.spec.TaskRestartTime(f, at.Sub(0), g.taskRestartTime)
+	begins, ends := memberEventKindsForFault(f.Kind)
+	g.scheduleEvent(memberEvent{at: at, member: member, kind: begins, slowdownFactor: f.Factor})
+	reassignsTasks := ends == memberStarts && g.spec.CanReassignConnectTasks()
+	if reassignsTasks {
+		g.taskRestartTime = g.spec.ConnectTaskRestartTime(f, at.Sub(0), g.taskRestartTime)
 		g.scheduleEvent(memberEvent{at: sim.Time(g.taskRestartTime), member: member, kind: ends})
 	}
 	if f.Duration == scenario.Forever {
 		return at
 	}
-	back := at.Add(f.Duration)
+	endsAt := at.Add(f.Duration)
 	if ends == memberStarts {
-		back = back.Add(g.spec.Startup)
+		endsAt = endsAt.Add(g.spec.Startup)
 	}
-	if !moves {
-		g.scheduleEvent(memberEvent{at: back, member: member, kind: ends, factor: f.Factor})
+	if !reassignsTasks {
+		g.scheduleEvent(memberEvent{at: endsAt, member: member, kind: ends, slowdownFactor: f.Factor})
 	}
-	return back
+	return endsAt
 }
 
 // scheduleFaultOnAllMembers schedules a fault for all current members. A rolling restart affects
@@ -83,9 +83,9 @@ func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Ti
 func (g *consumerGroup) scheduleFaultOnAllMembers(f *scenario.Fault) {
 	at := g.now
 	for i := range g.desiredMembers() {
-		back := g.scheduleFault(f, int32(i), at)
+		endsAt := g.scheduleFault(f, int32(i), at)
 		if f.Kind == scenario.RollingRestart && g.spec.PodOf(i+1) != g.spec.PodOf(i) {
-			at = back.Add(f.Pause)
+			at = endsAt.Add(f.Pause)
 		}
 	}
 }
@@ -96,9 +96,9 @@ func (g *consumerGroup) scheduleEvent(f memberEvent) {
 	g.pendingEvents = slices.Insert(g.pendingEvents, at, f)
 }
 
-// memberEventsOf returns the events with which a kind of fault starts and ends for a member. Both
+// memberEventKindsForFault returns the events with which a kind of fault starts and ends for a member. Both
 // are 0 if the fault does not affect members.
-func memberEventsOf(kind scenario.FaultKind) (begins, ends memberEventKind) {
+func memberEventKindsForFault(kind scenario.FaultKind) (begins, ends memberEventKind) {
 	switch kind { //nolint:exhaustive // the others do not happen to members
 	case scenario.ConsumerCrash:
 		return memberCrashes, memberStarts
@@ -107,7 +107,7 @@ func memberEventsOf(kind scenario.FaultKind) (begins, ends memberEventKind) {
 	case scenario.ConsumerPause:
 		return memberPauses, memberResumes
 	case scenario.SlowDownstream:
-		return memberSlows, memberRecovers
+		return memberSlowdownStarts, memberSlowdownEnds
 	}
 	return 0, 0
 }
@@ -135,7 +135,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	switch f.kind {
 	case faultOnAllMembers, serviceLatencyChanges, nodeFails, memberRescheduled: // already handled above or by the caller
 	case clusterGoesDown:
-		g.handleClusterOutage(f.until)
+		g.handleClusterOutage(f.outageEnd)
 	case memberCrashes:
 		g.markLagging(f.member)
 		// The flow model tracks the size of polls but not their start times, so the crash comes at
@@ -143,9 +143,9 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		work := m.pollEnd.Sub(m.pollStart)
 		m.pollStart = g.now.Add(-time.Duration(g.random.Float64() * float64(work)))
 		m.pollEnd = m.pollStart.Add(work)
-		g.membership.Crash(f.member, g.now.Sub(m.lastCommit(g, g.now)))
+		g.membership.Crash(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
 		g.applyOwnershipChanges()
-		m.pollRanges, m.pollRecords, g.hasDiverged = m.pollRanges[:0], 0, true
+		m.pollRanges, m.pollRecordCount, g.identicalSetsStale = m.pollRanges[:0], 0, true
 	case memberLeaves:
 		g.membership.Leave(f.member, m.remainingPollTime(g.now))
 	case memberStarts:
@@ -153,26 +153,26 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	case memberPauses:
 		if c.Up && !c.Paused {
 			g.markLagging(f.member)
-			g.membership.Pause(f.member, g.now.Sub(m.lastCommit(g, g.now)))
+			g.membership.Pause(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
 			g.pauseMember(f.member)
 		}
 	case memberResumes:
 		if c.Paused {
 			g.resumeMember(f.member)
 		}
-	case memberSlows:
-		m.slowdown *= f.factor
-		g.slowedCount++
-	case memberRecovers:
-		m.slowdown /= f.factor
-		g.slowedCount--
+	case memberSlowdownStarts:
+		m.slowdownFactor *= f.slowdownFactor
+		g.slowedMemberCount++
+	case memberSlowdownEnds:
+		m.slowdownFactor /= f.slowdownFactor
+		g.slowedMemberCount--
 	}
 	g.metrics.recordMemberCount(g)
 }
 
 // remainingPollTime returns how long the member needs to finish its current poll.
 func (m *consumer) remainingPollTime(now sim.Time) time.Duration {
-	if m.pollRecords == 0 {
+	if m.pollRecordCount == 0 {
 		return 0
 	}
 	return max(0, m.pollEnd.Sub(now))
@@ -203,7 +203,7 @@ func runGroups(groups ...*consumerGroup) {
 	}
 	for _, g := range groups {
 		g.metrics.recordMemberCount(g)
-		g.metrics.progress.appendPoint(g, g.now, g.now) // the final counts hold for all later points
+		g.metrics.progress.appendPoint(g, g.now, g.now) // the final record counts also apply to all later time series points
 		g.countRemainingBacklog()
 	}
 }
@@ -224,7 +224,7 @@ func (g *consumerGroup) nextEventTime() sim.Time {
 	if len(g.pendingEvents) > 0 {
 		next = min(next, g.pendingEvents[0].at)
 	}
-	return min(next, g.autoscaler.nextEvaluation(), g.state.nextProbe(g.now))
+	return min(next, g.autoscaler.nextEvaluation(), g.state.nextProbingRebalanceTime(g.now))
 }
 
 // advanceAndApplyEvents advances the group to the given time and applies all events that are due.
@@ -250,19 +250,19 @@ func (g *consumerGroup) advanceAndApplyEvents(next sim.Time) {
 
 // A readOutage is a period in which a group cannot consume a partition because of a broker problem.
 type readOutage struct {
-	from         sim.Time
-	partition    int32    // index into the group's partitions
-	hiddenUntil  sim.Time // new records are not visible before this time
-	isForwarded  bool     // the records are forwarded, so their age counts from their arrival
-	expiredUntil sim.Time // records offered before this time expire in their producers
-	priorBacklog float64  // records that were unread when the outage began
-	resumes      []readResume
-	resumeOffset int  // index into resumes for the first member
-	failsOwner   bool // blocks all partitions of this partition's owner
+	from                     sim.Time
+	partition                int32    // index into the group's partitions
+	hiddenUntil              sim.Time // new records are not visible before this time
+	isForwarded              bool     // another group forwards these records, so their age counts from their arrival
+	expiredUntil             sim.Time // records produced before this time expire in their producers
+	recordsUnreadAtStart     float64  // records that were unread when the outage began
+	memberResumeTimes        []consumerResumeTime
+	firstResumeIndex         int  // index into memberResumeTimes that the first member uses
+	blocksAllOwnerPartitions bool // the outage blocks all partitions of the member that owns this partition
 }
 
-// A readResume is the time at which a consumer can read again after an outage.
-type readResume struct {
+// A consumerResumeTime is the time at which a consumer can read again after an outage.
+type consumerResumeTime struct {
 	at           sim.Time
 	lagVisibleAt sim.Time // when waiting records start to count as lag; 0 means readOutage.hiddenUntil
 }

@@ -15,152 +15,155 @@ type groupMetrics struct {
 	baselineLoad loadHistogram
 	baselines    []weightedBaseline // set only if the group never lagged
 	groupDistributions
-	backlogByShare [5]stats.Sketch // backlog sizes while 0, 1/4, ... or all of the load was read without lag
-	peak           tally.LagPeak
-	duplicates     []float64 // records processed twice, by topic
-	multiplicity   float64   // number of identical members that the current member represents
-	longestPause   time.Duration
-	hadPause       bool
+	backlogByLagFreeQuartile [5]stats.Sketch // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
+	lagPeak                  tally.LagPeakTracker
+	duplicatesByTopic        []float64 // records processed twice, by topic
+	identicalMemberCount     float64   // number of identical members that the member being simulated stands for
+	longestRebalancePause    time.Duration
+	hadRebalancePause        bool
 
 	random  rng.Stream
 	scraper *groupScraper // nil if metrics are not scraped
 
-	initialRebalances int
+	initialRebalanceCount int
 
-	step           time.Duration // interval between points
-	points         []lagPoint    // time series, starting at time 0
-	committedLags  []float64     // uncommitted records at each point, by partition or by topic
-	lagByPartition bool          // committedLags has one value per partition
-	worst          lagPoint      // maximum since the previous point
-	last           lagPoint      // lag at the end of the previous step
+	pointInterval        time.Duration // interval between time series points
+	lagSeries            []lagPoint    // time series, starting at time 0
+	committedLags        []float64     // uncommitted records at each time series point, by partition or by topic
+	tracksLagByPartition bool          // committedLags has one value per partition
+	maxLagSinceLastPoint lagPoint      // highest lag since the previous time series point
+	previousStepLag      lagPoint      // lag at the end of the previous step
 
 	progress deliveryProgress
 
-	members      stats.Sketch
-	memberTime   time.Duration
-	running      int // number of running members
-	runningSince sim.Time
+	memberCounts         stats.Sketch
+	totalMemberUptime    time.Duration
+	runningMembers       int // number of running members
+	memberCountChangedAt sim.Time
 }
 
 // groupDistributions holds a group's lag distributions, weighted by time, and its latency
 // distributions, weighted by records.
 type groupDistributions struct {
-	lagRecords, lagTime, committed stats.Sketch
-	delivery                       []stats.Sketch // delivery latency by topic
+	lagRecords, lagTime, committedLag stats.Sketch
+	deliveryLatencyByTopic            []stats.Sketch // delivery latency by topic
 }
 
-// A lagPoint holds a group's maximum lag since the previous point, and its number of members.
+// A lagPoint is one point of a consumer group's time series. It holds the maximum lag since the
+// previous point, and the number of members.
 type lagPoint struct {
-	lag     float64
-	age     time.Duration
-	members int
+	lagRecords      float64
+	oldestRecordAge time.Duration
+	memberCount     int
 }
 
 // appendPoints appends all time series points that are due by until.
-func (v *groupMetrics) appendPoints(g *consumerGroup, until sim.Time, lag float64, age time.Duration) {
-	v.worst.lag, v.worst.age = max(v.worst.lag, lag), max(v.worst.age, age)
-	for v.step > 0 {
-		at := sim.Time(time.Duration(len(v.points)) * v.step)
+func (gm *groupMetrics) appendPoints(g *consumerGroup, until sim.Time, lag float64, age time.Duration) {
+	gm.maxLagSinceLastPoint.lagRecords, gm.maxLagSinceLastPoint.oldestRecordAge = max(gm.maxLagSinceLastPoint.lagRecords, lag), max(gm.maxLagSinceLastPoint.oldestRecordAge, age)
+	for gm.pointInterval > 0 {
+		at := sim.Time(time.Duration(len(gm.lagSeries)) * gm.pointInterval)
 		if at > until {
 			break
 		}
-		v.worst.members = v.running
-		v.points = append(v.points, v.worst)
-		v.progress.appendPoint(g, at, until)
-		v.committedLags = g.appendCommittedLag(v.committedLags, at, lag)
-		v.worst = lagPoint{lag: lag, age: age}
+		gm.maxLagSinceLastPoint.memberCount = gm.runningMembers
+		gm.lagSeries = append(gm.lagSeries, gm.maxLagSinceLastPoint)
+		gm.progress.appendPoint(g, at, until)
+		gm.committedLags = g.appendCommittedLag(gm.committedLags, at, lag)
+		gm.maxLagSinceLastPoint = lagPoint{lagRecords: lag, oldestRecordAge: age}
 	}
-	v.last = lagPoint{lag: lag, age: age}
-	v.scraper.scrapeUntil(g, until, age)
+	gm.previousStepLag = lagPoint{lagRecords: lag, oldestRecordAge: age}
+	gm.scraper.scrapeUntil(g, until, age)
 }
 
 // recordMemberCount records the number of members that are running from now on.
-func (v *groupMetrics) recordMemberCount(g *consumerGroup) {
-	v.memberTime += time.Duration(v.running) * g.now.Sub(v.runningSince)
-	if from := max(v.runningSince, v.warmupEnd); g.now > from {
-		v.members.Add(int64(v.running), uint64(g.now.Sub(from)))
+func (gm *groupMetrics) recordMemberCount(g *consumerGroup) {
+	gm.totalMemberUptime += time.Duration(gm.runningMembers) * g.now.Sub(gm.memberCountChangedAt)
+	if from := max(gm.memberCountChangedAt, gm.warmupEnd); g.now > from {
+		gm.memberCounts.Add(int64(gm.runningMembers), uint64(g.now.Sub(from)))
 	}
-	v.running, v.runningSince = 0, g.now
+	gm.runningMembers, gm.memberCountChangedAt = 0, g.now
 	for i := range g.membership.Members {
 		if m := &g.membership.Members[i]; m.Up && (!m.Leaving || m.RestartPending) {
-			v.running++
+			gm.runningMembers++
 		}
 	}
-	v.progress.maxRunning = max(v.progress.maxRunning, v.running)
+	gm.progress.maxRunningMembers = max(gm.progress.maxRunningMembers, gm.runningMembers)
 	g.updateServiceWait()
 }
 
-// recordLagFree records that all members keep up from now until the given time.
-func (v *groupMetrics) recordLagFree(g *consumerGroup, until sim.Time) {
-	for at := max(g.now, v.warmupEnd); at < until; {
+// recordLagFreePeriod records that all members keep up from now until the given time.
+func (gm *groupMetrics) recordLagFreePeriod(g *consumerGroup, until sim.Time) {
+	for at := max(g.now, gm.warmupEnd); at < until; {
 		next := min(at.Add(baselineSampleInterval), until)
 		records := 0.0
 		for k := range g.streams {
-			records += g.streams[k].records(at, next)
+			records += g.streams[k].recordsBetween(at, next)
 		}
-		v.baselineLoad.add(records/next.Sub(at).Seconds(), next.Sub(at), records)
+		gm.baselineLoad.add(records/next.Sub(at).Seconds(), next.Sub(at), records)
 		at = next
 	}
-	v.peak.Observe(time.Duration(until), 0, until <= v.warmupEnd)
-	v.appendPoints(g, until, 0, 0)
+	gm.lagPeak.Observe(time.Duration(until), 0, until <= gm.warmupEnd)
+	gm.appendPoints(g, until, 0, 0)
 }
 
 // recordStep records the lag at the end of a step in which lagging members received laggingArrivals
 // records.
-func (v *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArrivals float64) {
+func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArrivals float64) {
 	_, lag := g.totalLag(next)
-	v.peak.Observe(time.Duration(next), int64(lag+0.5), next <= v.warmupEnd)
-	before, age := v.last, g.lagAge()
-	v.appendPoints(g, next, lag, age)
-	if next <= v.warmupEnd {
+	gm.lagPeak.Observe(time.Duration(next), int64(lag+0.5), next <= gm.warmupEnd)
+	before, age := gm.previousStepLag, g.lagAge()
+	gm.appendPoints(g, next, lag, age)
+	if next <= gm.warmupEnd {
 		return
 	}
 	usual, all := -laggingArrivals, 0.0
-	for k, n := range g.arrivals {
-		usual += g.readableShare[k] * n
+	for k, n := range g.arrivalsByStream {
+		usual += g.readableFractionByStream[k] * n
 		all += n
 	}
 	d := next.Sub(g.now)
-	v.baselineLoad.add(all/d.Seconds(), 0, max(usual, 0))
-	part := min(1, max(usual, 0)/max(all, epsilon))
-	addUniform(&v.backlogByShare[int(part*float64(len(v.backlogByShare)-1)+0.5)], time.Duration(before.lag+0.5), time.Duration(lag+0.5), float64(d))
-	addUniform(&v.lagTime, before.age, age, float64(d))
+	gm.baselineLoad.add(all/d.Seconds(), 0, max(usual, 0))
+	part := min(1, max(usual, 0)/max(all, recordCountEpsilon))
+	addUniformDistribution(&gm.backlogByLagFreeQuartile[int(part*float64(len(gm.backlogByLagFreeQuartile)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
+	addUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
 }
 
-// minVisibleBurst is the number of released records from which a backlog is visible in the batch
-// model's samples. Producers flush their buffers batch by batch at about one record per
-// millisecond, so fewer records can pass between two samples.
-const minVisibleBurst = float64(shortestStep / time.Millisecond)
+// minObservableBacklog is the smallest backlog that the batch model's periodic lag measurement
+// would observe after a partition is unblocked. Producers flush their buffers batch by batch at
+// about one record per millisecond, so a smaller backlog can be written and consumed between two
+// measurements.
+const minObservableBacklog = float64(shortestGroupStep / time.Millisecond)
 
-// recordUnblocked records the lag that the batch model's next sample would show for members whose
-// partitions have just been unblocked. It allows for the round trip of the fetch.
-func (v *groupMetrics) recordUnblocked(g *consumerGroup) {
-	workSeconds := max(0, time.Duration(v.random.Float64()*float64(shortestStep))-2*g.oneWayDelay).Seconds()
+// recordLagAfterUnblock records the lag of members whose partitions have just been unblocked, as
+// the batch model's next periodic lag measurement would observe it. It allows for the round trip of
+// the fetch.
+func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup) {
+	workSeconds := max(0, time.Duration(gm.random.Float64()*float64(shortestGroupStep))-2*g.oneWayDelay).Seconds()
 	backlog, lag := 0.0, 0.0
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		backlog += m.unprocessedRecords()
 		lag += max(0, m.unprocessedRecords()-workSeconds*g.maxThroughput(m))
 	}
-	if lag < 1 && backlog < minVisibleBurst {
+	if lag < 1 && backlog < minObservableBacklog {
 		return
 	}
-	v.last.lag, v.last.age = max(v.last.lag, lag), max(v.last.age, g.lagAge())
-	v.peak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= v.warmupEnd)
+	gm.previousStepLag.lagRecords, gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.lagRecords, lag), max(gm.previousStepLag.oldestRecordAge, g.lagAge())
+	gm.lagPeak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= gm.warmupEnd)
 }
 
-// recordResume ends a partition's rebalance pause, if the partition had no owner.
-func (v *groupMetrics) recordResume(x *groupPartition, at sim.Time) {
+// endRebalancePause ends a partition's rebalance pause, if the partition had no owner.
+func (gm *groupMetrics) endRebalancePause(x *groupPartition, at sim.Time) {
 	if x.unownedSince != sim.Never {
-		v.longestPause, v.hadPause = max(v.longestPause, at.Sub(x.unownedSince)), true
+		gm.longestRebalancePause, gm.hadRebalancePause = max(gm.longestRebalancePause, at.Sub(x.unownedSince)), true
 		x.unownedSince = sim.Never
 	}
 }
 
 // recordPoll records the delivery latency and the duplicates of the poll that a member starts to
 // process.
-func (v *groupMetrics) recordPoll(g *consumerGroup, m *consumer, at sim.Time) {
-	if m.pollRecords <= 0 {
+func (gm *groupMetrics) recordPoll(g *consumerGroup, m *consumer, at sim.Time) {
+	if m.pollRecordCount <= 0 {
 		return
 	}
 	took := m.pollEnd.Sub(at)
@@ -168,23 +171,23 @@ func (v *groupMetrics) recordPoll(g *consumerGroup, m *consumer, at sim.Time) {
 		l := &m.pollRanges[k]
 		topic := g.topicOf(l)
 		if l.redelivered {
-			v.duplicates[topic] += l.count * v.multiplicity
+			gm.duplicatesByTopic[topic] += l.count * gm.identicalMemberCount
 			continue
 		}
-		if l.from < v.warmupEnd {
+		if l.from < gm.warmupEnd {
 			continue
 		}
-		end := at.Add(time.Duration(float64(took) * l.count / m.pollRecords))
-		addUniform(&v.delivery[topic], at.Sub(l.from), end.Sub(l.to), l.count*v.multiplicity)
+		end := at.Add(time.Duration(float64(took) * l.count / m.pollRecordCount))
+		addUniformDistribution(&gm.deliveryLatencyByTopic[topic], at.Sub(l.from), end.Sub(l.to), l.count*gm.identicalMemberCount)
 		at = end
 	}
 }
 
-// topicOf returns the topic of a range. For an allPartitions range it returns the group's first
-// topic.
+// topicOf returns the topic of a range of records. If the range covers all of a member's
+// partitions, it returns the group's first topic.
 func (g *consumerGroup) topicOf(l *recordRange) int {
 	if l.partition == allPartitions {
 		return 0
 	}
-	return g.partitions[l.partition].topic
+	return g.partitions[l.partition].topicIndex
 }

@@ -45,12 +45,12 @@ func simulateGroup(spec *scenario.Spec) *consumerGroup { return simulateGroupWit
 // simulateGroupWithSeed is like simulateGroup but uses the given seed.
 func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *consumerGroup {
 	p := New(spec)
-	g := newConsumerGroup(spec, 0, p.plan.streams, p.plan.oneWayDelays[0], seed)
-	g.metrics.initialize(&p.plan, 0)
+	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.oneWayDelays[0], seed)
+	g.metrics.initialize(&p.precomputed, 0)
 	g.formGroup()
-	loadEnds, last := p.plan.endTimes()
+	loadEnd, last := p.precomputed.loadAndRunEnd()
 	g.scheduleFaults(spec, 0)
-	g.timeline = groupTimeline{nil, loadEnds, last}
+	g.timeline = groupTimeline{nil, loadEnd, last}
 	runGroups(g)
 	g.metrics.addInFlightLag(nil)
 	return g
@@ -64,8 +64,8 @@ func parseAndSimulateGroup(t *testing.T, text string, settings ...string) *consu
 // isNear reports whether got differs from want by less than within.
 func isNear(got, want, within time.Duration) bool { return got > want-within && got < want+within }
 
-// TestRollingRestartRebalancesAndLag restarts four members one at a time. Each takes 20 s to start.
-func TestRollingRestartRebalancesAndLag(t *testing.T) {
+// TestRollingRestartCausesExpectedRebalancesAndLag restarts four members one at a time. Each takes 20 s to start.
+func TestRollingRestartCausesExpectedRebalancesAndLag(t *testing.T) {
 	t.Parallel()
 	const deploy = "faults: [{at: 10 min, kind: rolling_restart, target: members of g, pause: 30 s}]\n"
 	const startup = 20 * time.Second
@@ -78,33 +78,34 @@ func TestRollingRestartRebalancesAndLag(t *testing.T) {
 		// partitions in the first, and it receives them in the second. Members learn of each
 		// rebalance from their heartbeats, every 3 s.
 		{"members", "{}", 4 * 3, 0, 7 * time.Second},
-		// A static member keeps its assignment, so its three partitions wait for the restart. They
-		// then wait for each other, because each fetched batch takes a second to process.
+		// A static member keeps its assignment, so its three partitions wait for the restart. The
+		// member then works through them one at a time, and each fetched batch takes a second to
+		// process.
 		{"static members", "{group.instance.id: worker}", 0, startup, startup + 6*time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			g := parseAndSimulateGroup(t, oneHourScenario+deploy, "consumers.g.startup", startup.String(), "consumers.g.config", c.config)
-			if got := g.membership.Rebalances() - g.metrics.initialRebalances; got != c.rebalances {
+			if got := g.membership.Rebalances() - g.metrics.initialRebalanceCount; got != c.rebalances {
 				t.Errorf("%d rebalances, want %d", got, c.rebalances)
 			}
 			if got := time.Duration(g.metrics.lagTime.Max()); got < c.minLag || got > c.maxLag {
 				t.Errorf("the oldest record waited for %v, want %v to %v", got, c.minLag, c.maxLag)
 			}
-			if downtime := 4*g.now.Sub(0) - g.metrics.memberTime; !isNear(downtime, 4*startup, time.Second) {
+			if downtime := 4*g.now.Sub(0) - g.metrics.totalMemberUptime; !isNear(downtime, 4*startup, time.Second) {
 				t.Errorf("members were away for %v in all, want four times %v", downtime, startup)
 			}
-			// A leaving member commits everything. A member that gives up partitions to a new
-			// member commits before it learns which ones, so four restarts duplicate only a few ms
-			// of 300 records/s each.
-			if duplicates := g.metrics.duplicates[0]; duplicates > 10 {
+			// A leaving member commits all its offsets. A member that gives up partitions to a new
+			// member commits shortly before it learns which ones. The four restarts therefore
+			// duplicate only a few milliseconds' worth of records, at 300 records/s per member.
+			if duplicates := g.metrics.duplicatesByTopic[0]; duplicates > 10 {
 				t.Errorf("%g records were processed twice", duplicates)
 			}
 		})
 	}
 }
 
-// TestMemberStoppedWhilePausedLeavesOnResume checks that such a member closes when it resumes, so
-// that its partitions wait only for the pause and one rebalance.
+// TestMemberStoppedWhilePausedLeavesOnResume stops a member while it is paused. The member must
+// close when it resumes, so that its partitions wait only for the pause and one rebalance.
 func TestMemberStoppedWhilePausedLeavesOnResume(t *testing.T) {
 	t.Parallel()
 	g := parseAndSimulateGroup(t, oneHourScenario+`faults:
@@ -116,29 +117,29 @@ func TestMemberStoppedWhilePausedLeavesOnResume(t *testing.T) {
 	}
 }
 
-// TestLongBrokerOutageTakesFewSteps checks that a group needs only a few steps per retention check
+// TestLongBrokerOutageNeedsFewSimulationSteps checks that a group needs only a few steps per retention check
 // while brokers are down for hours, and resumes promptly when they return.
-func TestLongBrokerOutageTakesFewSteps(t *testing.T) {
+func TestLongBrokerOutageNeedsFewSimulationSteps(t *testing.T) {
 	t.Parallel()
 	p := New(parseSpec(t, oneHourScenario, "duration", "6 h"))
-	g := newConsumerGroup(p.plan.spec, 0, p.plan.streams, p.plan.oneWayDelays[0], 1)
-	g.metrics.initialize(&p.plan, 0)
+	g := newConsumerGroup(p.precomputed.spec, 0, p.precomputed.streams, p.precomputed.oneWayDelays[0], 1)
+	g.metrics.initialize(&p.precomputed, 0)
 	g.formGroup()
 	const downtime = 4*time.Hour + 123*time.Millisecond
 	g.advanceTo(sim.Time(10 * time.Minute))
-	back := g.now.Add(downtime)
+	resumeAt := g.now.Add(downtime)
 	for i := range g.partitions {
-		g.blockPartition(&readOutage{partition: int32(i), hiddenUntil: back, resumes: []readResume{{at: back}}})
+		g.blockPartition(&readOutage{partition: int32(i), hiddenUntil: resumeAt, memberResumeTimes: []consumerResumeTime{{at: resumeAt}}})
 	}
 	steps := 0
 	for ; len(g.blockedPartitions) > 0; steps++ {
 		step, slice := g.nextStepLength()
 		g.runStep(g.now.Add(step), slice)
 	}
-	if checks := int(downtime / g.logStarts[0].checkInterval); steps > 4*checks {
+	if checks := int(downtime / g.retentionByTopic[0].checkInterval); steps > 4*checks {
 		t.Errorf("%d steps for %d looks", steps, checks)
 	}
-	if late := g.now.Sub(back); late < 0 || late > shortestStep {
+	if late := g.now.Sub(resumeAt); late < 0 || late > shortestGroupStep {
 		t.Errorf("it reads on %v after brokers are back", late)
 	}
 	if age := g.lagAge(); !isNear(age, downtime, time.Second) {
@@ -159,20 +160,20 @@ producers: [{name: small, topic: t, rate: 100k/s, record_size: 100 B}, {name: la
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 0 s}, client: franz-go, commit: after_each_poll}]
 `)
 	p := New(spec)
-	g := newConsumerGroup(spec, 0, p.plan.streams, p.plan.oneWayDelays[0], 1)
-	g.metrics.initialize(&p.plan, 0)
+	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.oneWayDelays[0], 1)
+	g.metrics.initialize(&p.precomputed, 0)
 	g.formGroup()
-	loadEnds, last := p.plan.endTimes()
-	back := sim.Time(time.Minute + 10*time.Second)
-	g.timeline = groupTimeline{[]readOutage{{from: sim.Time(time.Minute), hiddenUntil: back, resumes: []readResume{{at: back}}}}, loadEnds, last}
+	loadEnd, last := p.precomputed.loadAndRunEnd()
+	resumeAt := sim.Time(time.Minute + 10*time.Second)
+	g.timeline = groupTimeline{[]readOutage{{from: sim.Time(time.Minute), hiddenUntil: resumeAt, memberResumeTimes: []consumerResumeTime{{at: resumeAt}}}}, loadEnd, last}
 	runGroups(g)
 	if longest := time.Duration(g.metrics.lagTime.Max()); !isNear(longest, 10*time.Second, time.Second) || len(g.laggingMembers) > 0 {
 		t.Errorf("the oldest record waits for %v, want 10 s, and %d members are behind at the end", longest, len(g.laggingMembers))
 	}
 }
 
-// TestLossOfControllerOnlyRackAffectsNoBroker checks that losing such a rack causes neither a
-// broker fault nor a warning about a skipped fault.
+// TestLossOfControllerOnlyRackAffectsNoBroker checks that losing a rack that holds only a
+// controller causes neither a broker fault nor a warning about a skipped fault.
 func TestLossOfControllerOnlyRackAffectsNoBroker(t *testing.T) {
 	t.Parallel()
 	spec, problems := scenarios.Parse("hour.yaml", []byte(oneHourScenario+"faults: [{at: 10 min, kind: rack_loss, target: rack w, duration: 4 min}]\n"),
@@ -180,9 +181,9 @@ func TestLossOfControllerOnlyRackAffectsNoBroker(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	d, random := simulation{plan: &plan{spec: spec}, cluster: placeReplicas(spec, 1)}, rng.New(1, "faults", "targets")
-	if hit, warnings := d.resolveBrokerFaults(nil, &random); len(hit) > 0 || len(warnings) > 0 {
-		t.Errorf("%+v, %v", hit, warnings)
+	d, random := simulation{precomputedScenario: &precomputedScenario{spec: spec}, cluster: placeReplicas(spec, 1)}, rng.New(1, "faults", "targets")
+	if brokerFaults, warnings := d.resolveBrokerFaults(nil, &random); len(brokerFaults) > 0 || len(warnings) > 0 {
+		t.Errorf("%+v, %v", brokerFaults, warnings)
 	}
 }
 
@@ -195,12 +196,12 @@ func TestRollingRestartStopsMembersSequentially(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	d, random := simulation{plan: &plan{spec: spec}, cluster: placeReplicas(spec, 1)}, rng.New(1, "faults", "targets")
-	if hit, _ := d.resolveBrokerFaults(nil, &random); len(hit) > 0 {
-		t.Errorf("brokers restart too: %+v", hit)
+	d, random := simulation{precomputedScenario: &precomputedScenario{spec: spec}, cluster: placeReplicas(spec, 1)}, rng.New(1, "faults", "targets")
+	if brokerFaults, _ := d.resolveBrokerFaults(nil, &random); len(brokerFaults) > 0 {
+		t.Errorf("brokers restart too: %+v", brokerFaults)
 	}
 	p := New(spec)
-	g := newConsumerGroup(spec, 0, p.plan.streams, p.plan.oneWayDelays[0], 1)
+	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.oneWayDelays[0], 1)
 	g.scheduleFaults(spec, 0)
 	g.now = sim.Time(10 * time.Minute)
 	g.applyEvent(&g.pendingEvents[0])

@@ -1,34 +1,34 @@
 package flow
 
-// unprocessedRecords counts the records of a stream that a group has not processed: those still
-// pending, those skipped, and those deleted by retention before the group read them.
+// unprocessedRecords counts the records of a record stream that a group has not processed: those
+// still pending, those skipped, and those deleted by retention before the group read them.
 type unprocessedRecords struct{ pending, skipped, deleted float64 }
 
 // unprocessedByProducer sums the unprocessed records of each producer. Pending and deleted records
 // are those of the slowest group. Skipped records are summed over the groups, because each group
 // skips different records.
-func (d *simulation) unprocessedByProducer() []unprocessedRecords {
-	totals := make([]unprocessedRecords, len(d.producers))
-	for i := range d.streams {
+func (sm *simulation) unprocessedByProducer() []unprocessedRecords {
+	totals := make([]unprocessedRecords, len(sm.producers))
+	for i := range sm.streams {
 		var all unprocessedRecords
-		for _, g := range d.groups {
+		for _, g := range sm.groups {
 			for k := range g.streams {
-				if g.streams[k].stream != &d.streams[i] {
+				if g.streams[k].recordStream != &sm.streams[i] {
 					continue
 				}
-				e := &g.unprocessed[k]
+				e := &g.unprocessedCountsByStream[k]
 				all.pending, all.deleted = max(all.pending, e.pending), max(all.deleted, e.deleted)
 				all.skipped += e.skipped
 			}
 		}
-		e := &totals[d.streams[i].producer]
+		e := &totals[sm.streams[i].producerIndex]
 		e.pending, e.deleted, e.skipped = e.pending+all.pending, e.deleted+all.deleted, e.skipped+all.skipped
 	}
 	return totals
 }
 
-// countAsPending, countAsSkipped and countAsDeleted are the possible outcomes to pass to
-// attributeRange.
+// countAsPending, countAsSkipped and countAsDeleted each add records to one counter of
+// unprocessedRecords. They are callbacks for attributeRecordsToStreams.
 func countAsPending(e *unprocessedRecords, amount float64) { e.pending += amount }
 func countAsSkipped(e *unprocessedRecords, amount float64) { e.skipped += amount }
 func countAsDeleted(e *unprocessedRecords, amount float64) { e.deleted += amount }
@@ -37,37 +37,38 @@ func countAsDeleted(e *unprocessedRecords, amount float64) { e.deleted += amount
 func (g *consumerGroup) countRemainingBacklog() {
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		for _, layers := range [][]recordRange{m.pollRanges, m.buffer.ranges[m.buffer.head:], m.queue.ranges[m.queue.head:]} {
-			for k := range layers {
-				g.attributeRange(&layers[k], m, anyTopic, countAsPending)
+		for _, ranges := range [][]recordRange{m.pollRanges, m.fetchBuffer.ranges[m.fetchBuffer.headIndex:], m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]} {
+			for k := range ranges {
+				g.attributeRecordsToStreams(&ranges[k], m, anyTopic, countAsPending)
 			}
 		}
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
 		for k := range x.backlog {
-			g.attributeRange(&x.backlog[k], nil, anyTopic, countAsPending)
+			g.attributeRecordsToStreams(&x.backlog[k], nil, anyTopic, countAsPending)
 		}
-		g.attributeRange(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, anyTopic, countAsPending)
+		g.attributeRecordsToStreams(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, anyTopic, countAsPending)
 	}
 }
 
 const anyTopic = -1
 
-// attributeRange divides the records of a range among the streams of a topic, or of anyTopic, and
-// counts them with add. An allPartitions range belongs to member m. Redelivered records are ignored
-// because they have already been processed.
-func (g *consumerGroup) attributeRange(l *recordRange, m *consumer, topic int, add func(e *unprocessedRecords, amount float64)) {
+// attributeRecordsToStreams divides the records of a backlog range among the record streams of a
+// topic (or of all topics, for anyTopic) and counts them with add. If the range covers
+// allPartitions, m is the member that owns them. Redelivered records are ignored because they have
+// already been processed.
+func (g *consumerGroup) attributeRecordsToStreams(l *recordRange, m *consumer, topic int, add func(e *unprocessedRecords, amount float64)) {
 	if l.redelivered || l.count <= 0 {
 		return
 	}
-	total := g.topicWeight(l, m, topic)
+	total := g.topicWeightInRange(l, m, topic)
 	if total == 0 { // the records belong to another topic
 		return
 	}
 	for k := range g.streams {
-		if topic == anyTopic || g.streams[k].topic == topic {
-			add(&g.unprocessed[k], l.count*g.streamWeight(l, m, k)/total)
+		if topic == anyTopic || g.streams[k].groupTopicIndex == topic {
+			add(&g.unprocessedCountsByStream[k], l.count*g.streamWeightInRange(l, m, k)/total)
 		}
 	}
 }
@@ -75,33 +76,33 @@ func (g *consumerGroup) attributeRange(l *recordRange, m *consumer, topic int, a
 // topicFraction returns the fraction of a range's records that belong to a topic.
 func (g *consumerGroup) topicFraction(l *recordRange, m *consumer, topic int) float64 {
 	if l.partition != allPartitions {
-		if g.partitions[l.partition].topic == topic {
+		if g.partitions[l.partition].topicIndex == topic {
 			return 1
 		}
 		return 0
 	}
-	return g.topicWeight(l, m, topic) / g.topicWeight(l, m, anyTopic)
+	return g.topicWeightInRange(l, m, topic) / g.topicWeightInRange(l, m, anyTopic)
 }
 
-func (g *consumerGroup) topicWeight(l *recordRange, m *consumer, topic int) float64 {
+func (g *consumerGroup) topicWeightInRange(l *recordRange, m *consumer, topic int) float64 {
 	sum := 0.0
 	for k := range g.streams {
-		if topic == anyTopic || g.streams[k].topic == topic {
-			sum += g.streamWeight(l, m, k)
+		if topic == anyTopic || g.streams[k].groupTopicIndex == topic {
+			sum += g.streamWeightInRange(l, m, k)
 		}
 	}
 	return sum
 }
 
-// streamWeight returns a value proportional to the number of records that stream k contributed to a
-// range.
-func (g *consumerGroup) streamWeight(l *recordRange, m *consumer, k int) float64 {
+// streamWeightInRange returns a value proportional to the number of records that record stream k
+// contributed to a range.
+func (g *consumerGroup) streamWeightInRange(l *recordRange, m *consumer, k int) float64 {
 	s := &g.streams[k]
-	rate := s.records(l.from, l.to) + epsilon
+	rate := s.recordsBetween(l.from, l.to) + recordCountEpsilon
 	switch {
 	case l.partition == allPartitions:
-		return (m.weights[k] + epsilon) * rate // the member may have no readable partition at the moment
-	case s.topic == g.partitions[l.partition].topic:
+		return (m.shareByStream[k] + recordCountEpsilon) * rate // the member may have no readable partition at the moment
+	case s.groupTopicIndex == g.partitions[l.partition].topicIndex:
 		return s.partitionShare(g.partitions[l.partition].number) * rate
 	}
 	return 0

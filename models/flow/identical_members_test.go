@@ -12,11 +12,11 @@ func TestBacklogMatchesClosedFormSolution(t *testing.T) {
 	t.Parallel()
 	const burst = "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 10 min, rate: 6000/s}, {at: 20 min, rate: 1200/s}]}"
 	g := parseAndSimulateGroup(t, oneHourScenario, "producers.p.rate", burst)
-	throughput := 4 * g.maxThroughput(&consumer{slowdown: 1})
+	throughput := 4 * g.maxThroughput(&consumer{slowdownFactor: 1})
 	burstSeconds := 10 * time.Minute.Seconds()
 	peakLag := (6000 - throughput) * burstSeconds
-	drain, _ := g.metrics.peak.DrainTime()
-	records := float64(g.metrics.delivery[0].Count())
+	drain, _ := g.metrics.lagPeak.DrainTime()
+	records := float64(g.metrics.deliveryLatencyByTopic[0].Count())
 	for _, l := range g.metrics.baselineLoad.buckets {
 		records += l.records
 	}

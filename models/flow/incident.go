@@ -11,20 +11,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An incident is a set of overlapping broker faults: each one starts before the replicas affected
-// by an earlier one are back in sync.
+// An incident is a set of overlapping broker faults. Each fault starts before the replicas affected
+// by an earlier fault are back in sync.
 type incident struct{ brokerFaults []brokerFault }
 
 // minRejoinTime is the minimum time from a broker's return until its replicas are in sync. It
 // covers startup and rejoining the ISR.
 const minRejoinTime = 20 * time.Second
 
-// groupIntoIncidents groups the broker faults that must be sampled together, because they affect a
-// common partition before the earlier fault is over.
+// groupIntoIncidents groups the broker faults that the batch model must simulate together. Two
+// faults belong together if the later one affects one of the same partitions before the earlier one
+// is over.
 func groupIntoIncidents(all []brokerFault, c *cluster) []incident {
 	var list []incident
 	for _, b := range all {
-		c.seekPlacement(b.at)
+		c.setPlacementToTime(b.at)
 		i := slices.IndexFunc(list, func(x incident) bool { return x.overlaps(&b, c) })
 		if i < 0 {
 			list = append(list, incident{[]brokerFault{b}})
@@ -56,26 +57,28 @@ func (x *incident) overlaps(b *brokerFault, c *cluster) bool {
 	return false
 }
 
-// A partitionClass holds the partitions of a topic that an incident affects in the same way.
-type partitionClass struct {
-	topic      int
-	class      impact.PlacementClass
-	partitions []int32
-	ackedSafe  []bool          // by stream: the incident cannot lose its acknowledged records
-	syncLead   []time.Duration // by partition: time in sync before the topic's slowest partition; may be nil
+// An affectedPartitionSet holds the partitions of a topic that an incident affects in the same way,
+// because their replicas are placed alike on the failed brokers.
+type affectedPartitionSet struct {
+	topicIndex         int
+	placement          impact.PlacementClass
+	partitions         []int32
+	keepsAckedByStream []bool          // by record stream: true if the incident cannot lose its acknowledged records
+	earlierInSyncBy    []time.Duration // how much sooner each partition is in sync than the topic's slowest; may be nil
 }
 
-// classifyPartitions divides the affected partitions into classes. The brokers of one fault are
-// interchangeable, so only the number of a partition's replicas on them matters. For each fault,
-// replicaCounts holds the largest number of replicas that one partition has on its brokers.
-func (x *incident) classifyPartitions(c *cluster) (classes []partitionClass, replicaCounts []int) {
+// classifyPartitions groups the affected partitions by how their replicas are placed on the failed
+// brokers. The brokers of one fault are interchangeable, so only the number of a partition's
+// replicas on them matters. For each fault, replicaCounts holds the largest number of replicas that
+// one partition has on its brokers.
+func (x *incident) classifyPartitions(c *cluster) (classes []affectedPartitionSet, replicaCounts []int) {
 	replicaCounts = make([]int, len(x.brokerFaults))
-	hit := x.affectedPartitions(c)
-	faultNumbers := make([][]int, len(hit)) // by partition and replica: the fault's number, from 1
-	for i, p := range hit {
-		faultNumbers[i] = x.faultNumbers(c.replicasLeaderFirst(p, x.brokerFaults[0].at))
+	affected := x.affectedPartitions(c)
+	faultNumbers := make([][]int, len(affected)) // by partition and replica: number (from 1) of the fault that hits the replica
+	for i, p := range affected {
+		faultNumbers[i] = x.faultNumberByReplica(c.replicasLeaderFirst(p, x.brokerFaults[0].at))
 		for b := range x.brokerFaults {
-			replicaCounts[b] = max(replicaCounts[b], countEqual(faultNumbers[i], b+1))
+			replicaCounts[b] = max(replicaCounts[b], countOccurrences(faultNumbers[i], b+1))
 		}
 	}
 	first := make([]int, len(replicaCounts)) // offset of each fault's brokers among the incident's brokers
@@ -83,13 +86,13 @@ func (x *incident) classifyPartitions(c *cluster) (classes []partitionClass, rep
 		first[b] = first[b-1] + replicaCounts[b-1]
 	}
 	staggered := slices.ContainsFunc(x.brokerFaults, func(b brokerFault) bool { return b.at != x.brokerFaults[0].at })
-	for i, p := range hit {
+	for i, p := range affected {
 		topic, _ := c.topicOf(p)
-		class := classOf(faultNumbers[i], first, staggered)
-		at := slices.IndexFunc(classes, func(k partitionClass) bool { return k.topic == topic && k.class == class })
+		class := placementClassOf(faultNumbers[i], first, staggered)
+		at := slices.IndexFunc(classes, func(k affectedPartitionSet) bool { return k.topicIndex == topic && k.placement == class })
 		if at < 0 {
 			at = len(classes)
-			classes = append(classes, partitionClass{topic: topic, class: class})
+			classes = append(classes, affectedPartitionSet{topicIndex: topic, placement: class})
 		}
 		classes[at].partitions = append(classes[at].partitions, p)
 	}
@@ -99,19 +102,19 @@ func (x *incident) classifyPartitions(c *cluster) (classes []partitionClass, rep
 // affectedPartitions returns the partitions that have a replica on a failed broker, in ascending
 // order.
 func (x *incident) affectedPartitions(c *cluster) []int32 {
-	var hit []int32
+	var affected []int32
 	for i := range x.brokerFaults {
 		for _, b := range x.brokerFaults[i].brokers {
-			hit = append(hit, c.hostedPartitions[b-1]...)
+			affected = append(affected, c.hostedPartitions[b-1]...)
 		}
 	}
-	slices.Sort(hit)
-	return slices.Compact(hit)
+	slices.Sort(affected)
+	return slices.Compact(affected)
 }
 
-// faultNumbers returns, for each replica, the number (from 1) of the first fault that hits its
+// faultNumberByReplica returns, for each replica, the number (from 1) of the first fault that hits its
 // broker, or 0 if none does.
-func (x *incident) faultNumbers(replicas []kafka.BrokerID) []int {
+func (x *incident) faultNumberByReplica(replicas []kafka.BrokerID) []int {
 	faultNumbers := make([]int, len(replicas))
 	for i, r := range replicas {
 		faultNumbers[i] = 1 + slices.IndexFunc(x.brokerFaults, func(b brokerFault) bool { return slices.Contains(b.brokers, r) })
@@ -119,7 +122,7 @@ func (x *incident) faultNumbers(replicas []kafka.BrokerID) []int {
 	return faultNumbers
 }
 
-func countEqual(faultNumbers []int, of int) int {
+func countOccurrences(faultNumbers []int, of int) int {
 	n := 0
 	for _, m := range faultNumbers {
 		if m == of {
@@ -129,10 +132,11 @@ func countEqual(faultNumbers []int, of int) int {
 	return n
 }
 
-// classOf builds a partition's class by numbering the brokers of its replicas within the incident.
-// If the brokers fail at different times, the order of the followers is kept, because it determines
-// whether the new leader fails too.
-func classOf(faultNumbers, first []int, staggered bool) impact.PlacementClass {
+// placementClassOf encodes which replicas of a partition fail. Each failed replica gets the number
+// of its broker within the incident, and each other replica gets 0. If the brokers fail at
+// different times, the order of the followers is kept, because it determines whether the new leader
+// fails too.
+func placementClassOf(faultNumbers, first []int, staggered bool) impact.PlacementClass {
 	class := make([]byte, len(faultNumbers))
 	used := make([]int, len(first))
 	for i, m := range faultNumbers {
@@ -150,26 +154,26 @@ func classOf(faultNumbers, first []int, staggered bool) impact.PlacementClass {
 	return impact.PlacementClass(class)
 }
 
-// batchFaults returns the faults with which the batch model simulates the incident for partitions
+// batchModelFaults returns the faults with which the batch model simulates the incident for partitions
 // first to end-1. A broker that recovers its logs or catches up is not in sync, so it counts as
 // down until then.
-func (x *incident) batchFaults(replicaCounts []int, first, end int32) (faults []scenario.Fault, brokers int) {
-	latest := make([][]int, len(x.brokerFaults)) // by broker fault: index of the latest fault on each of its brokers
+func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faults []scenario.Fault, brokers int) {
+	latest := make([][]int, len(x.brokerFaults)) // for each broker fault: index into faults of the latest fault on each of its brokers
 	add := func(i, n int) {
 		for range n {
 			brokers++
 			latest[i] = append(latest[i], len(faults))
-			faults = append(faults, x.batchFault(i, x.brokerFaults[i].kind, scenario.Target{Kind: scenario.TargetBroker, Node: brokers}, first, end))
+			faults = append(faults, x.batchModelFault(i, x.brokerFaults[i].kind, scenario.Target{Kind: scenario.TargetBroker, Node: brokers}, first, end))
 		}
 	}
 	for i := range x.brokerFaults {
 		add(i, replicaCounts[i])
-		for _, v := range x.brokerFaults[i].voters {
-			faults = append(faults, x.batchFault(i, scenario.ControllerCrash, scenario.Target{Kind: scenario.TargetController, Node: v}, 0, 0))
+		for _, v := range x.brokerFaults[i].failedControllerIDs {
+			faults = append(faults, x.batchModelFault(i, scenario.ControllerCrash, scenario.Target{Kind: scenario.TargetController, Node: v}, 0, 0))
 		}
 	}
-	// Add the remaining brokers of each fault. They matter to clients that contact an arbitrary
-	// broker and find it down.
+	// Add the failed brokers that host no replica of the simulated partitions. They matter to
+	// clients that contact an arbitrary broker and find it down.
 	for i := range x.brokerFaults {
 		if x.firstFaultOnSameBrokers(i) == i {
 			add(i, len(x.brokerFaults[i].brokers)-replicaCounts[i])
@@ -179,7 +183,7 @@ func (x *incident) batchFaults(replicaCounts []int, first, end int32) (faults []
 		same := x.firstFaultOnSameBrokers(i)
 		for k := 0; same != i && k < len(latest[same]); k++ {
 			before := &faults[latest[same][k]]
-			if again := x.batchFault(i, x.brokerFaults[i].kind, before.Target, first, end); !mergeFaults(before, &again) {
+			if again := x.batchModelFault(i, x.brokerFaults[i].kind, before.Target, first, end); !mergeFaults(before, &again) {
 				latest[same][k], faults = len(faults), append(faults, again)
 			}
 		}
@@ -221,11 +225,11 @@ func mergeFaults(first, second *scenario.Fault) bool {
 	return true
 }
 
-// syncLeadTimes returns how much sooner each given partition is back in sync than the slowest of
+// timesInSyncBeforeSlowest returns how much sooner each given partition is back in sync than the slowest of
 // partitions first to end-1. It returns nil if no replica has to catch up.
-func (x *incident) syncLeadTimes(c *cluster, partitions []int32, first, end int32) []time.Duration {
+func (x *incident) timesInSyncBeforeSlowest(c *cluster, partitions []int32, first, end int32) []time.Duration {
 	var early []time.Duration
-	if !slices.ContainsFunc(x.brokerFaults, func(b brokerFault) bool { return len(b.catchUps) > 0 }) {
+	if !slices.ContainsFunc(x.brokerFaults, func(b brokerFault) bool { return len(b.partitionCatchUps) > 0 }) {
 		return nil
 	}
 	for _, p := range partitions {
@@ -237,8 +241,8 @@ func (x *incident) syncLeadTimes(c *cluster, partitions []int32, first, end int3
 // inSyncAt returns the time at which the given brokers have caught up in partitions first to end-1.
 func (x *incident) inSyncAt(brokers []kafka.BrokerID, first, end int32) (at sim.Time) {
 	for i := range x.brokerFaults {
-		if b := &x.brokerFaults[i]; b.hitsAnyOf(brokers) {
-			at = max(at, b.at.Add(b.outOfSyncTimeFor(first, end)))
+		if b := &x.brokerFaults[i]; b.affectsAnyBroker(brokers) {
+			at = max(at, b.at.Add(b.outOfSyncTimeOfPartitions(first, end)))
 		}
 	}
 	return at
@@ -251,54 +255,55 @@ func (x *incident) slowestPartition(c *cluster, partitions []int32) int32 {
 	})
 }
 
-// resampleOffline replaces the outcomes of the classes that lost all replicas. The brokers of a sampled
-// incident are down until the topic's slowest partition has caught up, but these partitions have a
-// leader as soon as their own replicas are back.
-func (d *simulation) resampleOffline(x *incident, topic *impact.Incident, replicaCounts []int, classes []partitionClass, outcomes []impact.Outcome, draw int) error {
+// resampleOfflinePartitions simulates the incident again for the partitions that lost all replicas,
+// and replaces their outcomes. In the first simulation, the brokers stay down until the topic's
+// slowest partition has caught up. An offline partition, however, has a leader as soon as its own
+// replicas are back.
+func (sm *simulation) resampleOfflinePartitions(x *incident, topic *impact.Incident, replicaCounts []int, classes []affectedPartitionSet, outcomes []impact.Outcome, draw int) error {
 	var offline []int
 	var partitions []int32
-	own := *topic
-	own.Classes = nil
+	offlineIncident := *topic
+	offlineIncident.PlacementClasses = nil
 	for i := range classes {
-		if c := &classes[i]; c.syncLead != nil && !c.class.HasUnaffectedReplica() {
-			offline, partitions, own.Classes = append(offline, i), append(partitions, c.partitions...), append(own.Classes, c.class)
+		if c := &classes[i]; c.earlierInSyncBy != nil && !c.placement.HasUnaffectedReplica() {
+			offline, partitions, offlineIncident.PlacementClasses = append(offline, i), append(partitions, c.partitions...), append(offlineIncident.PlacementClasses, c.placement)
 		}
 	}
 	if len(offline) == 0 {
 		return nil
 	}
-	p := x.slowestPartition(&d.cluster, partitions)
-	if own.Faults, _ = x.batchFaults(replicaCounts, p, p+1); slices.EqualFunc(own.Faults, topic.Faults, func(a, b scenario.Fault) bool { return a.Duration == b.Duration }) {
+	p := x.slowestPartition(&sm.cluster, partitions)
+	if offlineIncident.Faults, _ = x.batchModelFaults(replicaCounts, p, p+1); slices.EqualFunc(offlineIncident.Faults, topic.Faults, func(a, b scenario.Fault) bool { return a.Duration == b.Duration }) {
 		return nil
 	}
-	sooner, err := d.sampler.Outcomes(d.ctx, own, draw)
+	sooner, err := sm.sampler.Outcomes(sm.ctx, offlineIncident, draw)
 	if err != nil {
 		return err
 	}
 	for k, i := range offline {
-		outcomes[i], classes[i].syncLead = sooner[k], x.syncLeadTimes(&d.cluster, classes[i].partitions, p, p+1)
+		outcomes[i], classes[i].earlierInSyncBy = sooner[k], x.timesInSyncBeforeSlowest(&sm.cluster, classes[i].partitions, p, p+1)
 	}
 	return nil
 }
 
-// firstRack returns the rack of the first broker that fails.
-func (x *incident) firstRack(c *cluster) string {
-	if hit := x.brokerFaults[0].brokers; len(hit) > 0 {
-		return c.brokers[hit[0]-1].Rack
+// firstFailedRack returns the rack of the first broker that fails.
+func (x *incident) firstFailedRack(c *cluster) string {
+	if affected := x.brokerFaults[0].brokers; len(affected) > 0 {
+		return c.brokers[affected[0]-1].Rack
 	}
 	return ""
 }
 
-// batchFault returns the batch model's fault for one node of broker fault i. A rack loss becomes a
+// batchModelFault returns the batch model's fault for one node of broker fault i. A rack loss becomes a
 // machine loss.
-func (x *incident) batchFault(i int, kind scenario.FaultKind, target scenario.Target, first, end int32) scenario.Fault {
+func (x *incident) batchModelFault(i int, kind scenario.FaultKind, target scenario.Target, first, end int32) scenario.Fault {
 	if kind == scenario.RackLoss {
 		kind = scenario.MachineLoss
 	}
 	b := &x.brokerFaults[i]
 	f := *b.fault
 	f.IsSampled, f.Move = false, nil // these fields do not affect the impact
-	f.Kind, f.At, f.Duration, f.Pause, f.Target = kind, b.at.Sub(x.brokerFaults[0].at), b.outOfSyncTimeFor(first, end), 0, target
+	f.Kind, f.At, f.Duration, f.Pause, f.Target = kind, b.at.Sub(x.brokerFaults[0].at), b.outOfSyncTimeOfPartitions(first, end), 0, target
 	if kind == scenario.ControllerCrash { // a controller does not wait for the logs of its broker
 		f.Duration = b.downtime
 	}

@@ -8,15 +8,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// BenchmarkKeystone measures one run of a 24-hour scenario with 36 clusters, with all incidents
+// BenchmarkKeystoneDayScenario measures one run of a 24-hour scenario with 36 clusters, with all incidents
 // already sampled.
-func BenchmarkKeystone(b *testing.B) {
+func BenchmarkKeystoneDayScenario(b *testing.B) {
 	e, _ := scenarios.ByName("keystone-day")
 	spec, problems := scenarios.Parse(e.Name, e.Source, nil)
 	if len(problems) > 0 {
 		b.Fatal(problems)
 	}
-	r := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SampleCount: 12, Workers: 2}))
+	r := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2}))
 	if _, err := r.Run(context.Background(), 0); err != nil {
 		b.Fatal(err)
 	}

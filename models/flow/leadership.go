@@ -11,42 +11,43 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// An interimLeader is a period in which a partition is led by a broker other than its preferred
+// An interimLeaderPeriod is a period in which a partition is led by a broker other than its preferred
 // leader.
-type interimLeader struct {
-	span
+type interimLeaderPeriod struct {
+	timeSpan
 	partition                 int32
 	leader                    kafka.BrokerID
 	endsWithPreferredElection bool // false if another election ends the period
 }
 
-// A leaderHistory holds the interim leaders of a replication, in order of their start times.
+// A leaderHistory holds the periods of one run in which partitions are not led by their preferred
+// leaders, in order of their start times.
 type leaderHistory struct {
-	periods []interimLeader
-	latest  []int32 // by partition: 1 + index of its latest period, or 0
-	next    int     // during a replay, index of the first period that has not started
+	periods                 []interimLeaderPeriod
+	latestPeriodByPartition []int32 // 1 + index into periods of each partition's latest period; 0 if it has none
+	nextPeriodIndex         int     // index of the first period that advanceTo has not reached yet
 }
 
 // add records a period of interim leadership and ends the partition's previous one.
-func (r *leaderHistory) add(x *interimLeader, partitions int) {
-	if r.latest == nil {
-		r.latest = make([]int32, partitions)
+func (h *leaderHistory) add(x *interimLeaderPeriod, partitions int) {
+	if h.latestPeriodByPartition == nil {
+		h.latestPeriodByPartition = make([]int32, partitions)
 	}
-	if i := r.latest[x.partition]; i > 0 && r.periods[i-1].to > x.from {
-		r.periods[i-1].to, r.periods[i-1].endsWithPreferredElection = x.from, false
+	if i := h.latestPeriodByPartition[x.partition]; i > 0 && h.periods[i-1].to > x.from {
+		h.periods[i-1].to, h.periods[i-1].endsWithPreferredElection = x.from, false
 	}
-	r.periods = append(r.periods, *x)
-	r.latest[x.partition] = int32(len(r.periods))
+	h.periods = append(h.periods, *x)
+	h.latestPeriodByPartition[x.partition] = int32(len(h.periods))
 }
 
 // rewind prepares the history for a replay from the start, and returns the times of the preferred
 // leader elections.
-func (r *leaderHistory) rewind() (elections []sim.Time) {
-	clear(r.latest)
-	r.next = 0
-	slices.SortStableFunc(r.periods, func(a, b interimLeader) int { return cmp.Compare(a.from, b.from) })
-	for i := range r.periods {
-		if x := &r.periods[i]; x.endsWithPreferredElection && !slices.Contains(elections, x.to) {
+func (h *leaderHistory) rewind() (elections []sim.Time) {
+	clear(h.latestPeriodByPartition)
+	h.nextPeriodIndex = 0
+	slices.SortStableFunc(h.periods, func(a, b interimLeaderPeriod) int { return cmp.Compare(a.from, b.from) })
+	for i := range h.periods {
+		if x := &h.periods[i]; x.endsWithPreferredElection && !slices.Contains(elections, x.to) {
 			elections = append(elections, x.to)
 		}
 	}
@@ -54,17 +55,17 @@ func (r *leaderHistory) rewind() (elections []sim.Time) {
 }
 
 // advanceTo activates all periods that have started by the given time.
-func (r *leaderHistory) advanceTo(at sim.Time) {
-	for ; r.next < len(r.periods) && r.periods[r.next].from <= at; r.next++ {
-		r.latest[r.periods[r.next].partition] = int32(r.next + 1)
+func (h *leaderHistory) advanceTo(at sim.Time) {
+	for ; h.nextPeriodIndex < len(h.periods) && h.periods[h.nextPeriodIndex].from <= at; h.nextPeriodIndex++ {
+		h.latestPeriodByPartition[h.periods[h.nextPeriodIndex].partition] = int32(h.nextPeriodIndex + 1)
 	}
 }
 
 // leaderAt returns a partition's leader at the given time: its latest active interim leader, or
 // else its preferred leader.
 func (c *cluster) leaderAt(p int32, at sim.Time) kafka.BrokerID {
-	if c.interimLeaders.latest != nil {
-		if i := c.interimLeaders.latest[p]; i > 0 && at < c.interimLeaders.periods[i-1].to && slices.Contains(c.replicas[p], c.interimLeaders.periods[i-1].leader) {
+	if c.interimLeaders.latestPeriodByPartition != nil {
+		if i := c.interimLeaders.latestPeriodByPartition[p]; i > 0 && at < c.interimLeaders.periods[i-1].to && slices.Contains(c.replicas[p], c.interimLeaders.periods[i-1].leader) {
 			return c.interimLeaders.periods[i-1].leader
 		}
 	}
@@ -83,16 +84,16 @@ func (c *cluster) replicasLeaderFirst(p int32, at sim.Time) []kafka.BrokerID {
 
 // electInterimLeaders records the new leaders of the partitions in which an incident causes a clean
 // election.
-func (d *simulation) electInterimLeaders(x *incident, classes []partitionClass, outcomes []impact.Outcome) {
+func (sm *simulation) electInterimLeaders(x *incident, classes []affectedPartitionSet, outcomes []impact.Outcome) {
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
-		states, restoredAt := d.brokerStatesAt(b.at), make([]sim.Time, len(d.cluster.hostedPartitions)+1)
+		states, restoredAt := sm.brokerStatesAt(b.at), make([]sim.Time, len(sm.cluster.hostedPartitions)+1)
 		for k := range classes {
-			if classes[k].class[0] == 0 || outcomes[k].CleanElections == 0 {
+			if classes[k].placement[0] == 0 || outcomes[k].CleanElections == 0 {
 				continue
 			}
 			for _, p := range classes[k].partitions {
-				d.electLeader(p, b, states, restoredAt)
+				sm.electLeader(p, b, states, restoredAt)
 			}
 		}
 	}
@@ -100,54 +101,54 @@ func (d *simulation) electInterimLeaders(x *incident, classes []partitionClass, 
 
 // electLeader makes the first in-sync replica the leader of a partition if the fault hits its
 // current leader. restoredAt caches the time at which each broker regains its preferred leadership.
-func (d *simulation) electLeader(p int32, b *brokerFault, states []brokerState, restoredAt []sim.Time) {
-	replicas := d.cluster.replicas[p]
+func (sm *simulation) electLeader(p int32, b *brokerFault, states []brokerState, restoredAt []sim.Time) {
+	replicas := sm.cluster.replicas[p]
 	next := slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return states[r] == brokerInSync })
-	if next < 0 || !slices.Contains(b.brokers, d.cluster.leaderAt(p, b.at)) {
+	if next < 0 || !slices.Contains(b.brokers, sm.cluster.leaderAt(p, b.at)) {
 		return
 	}
 	first, until := replicas[0], b.at
 	if next > 0 {
 		if restoredAt[first] == 0 {
-			restoredAt[first] = d.preferredElectionTime(first, b.at)
+			restoredAt[first] = sm.preferredElectionTime(first, b.at)
 		}
 		until = restoredAt[first]
 	}
-	d.cluster.interimLeaders.add(&interimLeader{span{b.at, until}, p, replicas[next], next > 0}, len(d.cluster.replicas))
+	sm.cluster.interimLeaders.add(&interimLeaderPeriod{timeSpan{b.at, until}, p, replicas[next], next > 0}, len(sm.cluster.replicas))
 }
 
 // preferredElectionTime returns when a failed broker regains leadership of its partitions. This
 // happens at the controller's first periodic check (leader.imbalance.check.interval.seconds) at
 // which the broker is in sync.
-func (d *simulation) preferredElectionTime(broker kafka.BrokerID, at sim.Time) sim.Time {
-	clusterIndex := d.cluster.clusterOf(broker)
-	config := &d.spec.Clusters[clusterIndex].Config
+func (sm *simulation) preferredElectionTime(broker kafka.BrokerID, at sim.Time) sim.Time {
+	clusterIndex := sm.cluster.clusterOf(broker)
+	config := &sm.spec.Clusters[clusterIndex].Config
 	if !config.AutoLeaderRebalance {
 		return sim.Never
 	}
-	random := rng.New(d.seed, fmt.Sprint("cluster/", clusterIndex+1), "looks at leaders")
+	random := rng.New(sm.seed, fmt.Sprint("cluster/", clusterIndex+1), "looks at leaders")
 	phase, interval := sim.Time(random.UniformDuration(0, config.LeaderImbalanceInterval)), sim.Time(config.LeaderImbalanceInterval)
 	for at != sim.Never {
 		at += interval - (at+interval-phase)%interval
-		i := slices.IndexFunc(d.brokerFaults, func(b brokerFault) bool {
+		i := slices.IndexFunc(sm.brokerFaults, func(b brokerFault) bool {
 			return b.at <= at && at < b.inSyncAt() && slices.Contains(b.brokers, broker)
 		})
 		if i < 0 {
 			return at
 		}
-		at = d.brokerFaults[i].inSyncAt()
+		at = sm.brokerFaults[i].inSyncAt()
 	}
 	return sim.Never
 }
 
 // countPreferredElections counts the preferred leader elections before the end of the load as clean
 // elections.
-func (d *simulation) countPreferredElections() {
-	ends, _ := d.endTimes()
-	for i := range d.cluster.interimLeaders.periods {
-		if r := &d.cluster.interimLeaders.periods[i]; r.endsWithPreferredElection && r.to < ends {
-			topic, _ := d.cluster.topicOf(r.partition)
-			d.topics[topic].CleanElections++
+func (sm *simulation) countPreferredElections() {
+	ends, _ := sm.loadAndRunEnd()
+	for i := range sm.cluster.interimLeaders.periods {
+		if r := &sm.cluster.interimLeaders.periods[i]; r.endsWithPreferredElection && r.to < ends {
+			topic, _ := sm.cluster.topicOf(r.partition)
+			sm.topics[topic].CleanElections++
 		}
 	}
 }

@@ -12,11 +12,13 @@ import (
 // groupNodes connects a group to the node pools on which its pods run.
 type groupNodes struct {
 	pools      *nodes.Pools // nil if capacity is unlimited
-	group      int
+	groupIndex int
 	simulation *simulation
 }
 
-func (l *groupNodes) pod(number int) nodes.Member { return nodes.Member{Group: l.group, Index: number} }
+func (n *groupNodes) pod(number int) nodes.PodID {
+	return nodes.PodID{GroupIndex: n.groupIndex, PodIndex: number}
+}
 
 // schedulePod starts a pod as soon as a node has capacity for it.
 func (g *consumerGroup) schedulePod(pod int) {
@@ -29,31 +31,31 @@ func (g *consumerGroup) startPodAt(scheduledAt sim.Time, pod int) {
 	}
 }
 
-// cancelStart cancels the pending start of a pod.
-func (g *consumerGroup) cancelStart(pod int) {
+// cancelPodStart cancels the pending start of a pod.
+func (g *consumerGroup) cancelPodStart(pod int) {
 	g.pendingEvents = slices.DeleteFunc(g.pendingEvents, func(f memberEvent) bool { return f.kind == memberStarts && g.spec.PodOf(int(f.member)) == pod })
 }
 
 // releasePod gives the node capacity of a removed pod to a pending pod of any group.
 func (g *consumerGroup) releasePod(pod int) {
 	if next, moved := g.nodes.pools.Release(g.now, g.nodes.pod(pod)); moved {
-		other := g.nodes.simulation.groups[next.Group]
-		other.cancelStart(next.Index)
-		other.startPodAt(next.At, next.Index)
+		other := g.nodes.simulation.groups[next.GroupIndex]
+		other.cancelPodStart(next.PodIndex)
+		other.startPodAt(next.At, next.PodIndex)
 	}
 }
 
-// loseNode crashes the members of all groups on a failed node and reschedules their pods.
-func (g *consumerGroup) loseNode(fault int) {
+// failNode crashes the members of all groups on a failed node and reschedules their pods.
+func (g *consumerGroup) failNode(fault int) {
 	d, f := g.nodes.simulation, &g.faults[fault]
 	lost, rescheduleAt := g.nodes.pools.LoseNode(g.now, f)
 	if len(lost) == 0 {
-		d.warnings = append(d.warnings, fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", fault+1, f.Line, f.At, nodes.NoNodeReason))
+		d.warnings = append(d.warnings, fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", fault+1, f.Line, f.At, nodes.NodeFaultSkipReason))
 	}
 	for _, m := range lost {
-		other := d.groups[m.Group]
-		other.cancelStart(m.Index)
-		for i := range other.spec.ConsumersOf(m.Index) {
+		other := d.groups[m.GroupIndex]
+		other.cancelPodStart(m.PodIndex)
+		for i := range other.spec.ConsumersOf(m.PodIndex) {
 			if other.membership.Members[i].Up {
 				other.scheduleEvent(memberEvent{at: g.now, member: int32(i), kind: memberCrashes})
 			}
@@ -68,23 +70,23 @@ func (g *consumerGroup) applyNodeEvent(f *memberEvent) bool {
 	l, pod := &g.nodes, g.spec.PodOf(int(f.member))
 	switch f.kind { //nolint:exhaustive // the others happen wherever a member runs
 	case nodeFails:
-		g.loseNode(f.faultIndex)
+		g.failNode(f.faultIndex)
 		return true
 	case memberRescheduled:
 		if int(f.member) < g.desiredMembers() && l.pools.ReadyAt(l.pod(pod)) == sim.Never {
 			g.schedulePod(pod)
 		}
 		return true
-	case memberStarts: // the end of another fault does not end the wait for a node
+	case memberStarts: // a member that restarts after another fault must still wait for its pod's node
 		return l.pools.ReadyAt(l.pod(pod)) > g.now
 	}
 	return false
 }
 
-// groupBatches returns the batches in which groups are simulated, in order. Groups that share a
-// node pool compete for capacity, so they form one batch. These batches come last, because no other
-// group consumes their output.
-func groupBatches(spec *scenario.Spec, order []int) (all [][]int) {
+// groupsToSimulateTogether returns the sets of consumer groups that are simulated together, in
+// simulation order. Groups that share a node pool compete for capacity, so they form one set. These
+// sets come last, because no other group consumes their output.
+func groupsToSimulateTogether(spec *scenario.Spec, order []int) (all [][]int) {
 	var pools [][]int
 	for _, g := range order {
 		if !spec.SharesNodePool(g) {

@@ -6,14 +6,15 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// countedUntil holds, for each partition, the time up to which a state such as "leaderless" has
+// countedUntilByPartition holds, for each partition, the time up to which a state such as "leaderless" has
 // been counted. Separately sampled incidents can affect a partition at the same time, and that time
 // must count only once.
-type countedUntil []sim.Time
+type countedUntilByPartition []sim.Time
 
-// overlap records that partitions are in the state for some time, and returns how much of that time, summed over
-// the partitions, was already counted. Calls come in the order in which incidents begin.
-func (c *countedUntil) overlap(partitions []int32, from sim.Time, length time.Duration) (sum time.Duration) {
+// addAndReturnOverlap records that the partitions are in a state, such as leaderless, for the given
+// period. It returns the part of that period that was already counted, summed over the partitions.
+// Calls must come in the order in which incidents begin.
+func (c *countedUntilByPartition) addAndReturnOverlap(partitions []int32, from sim.Time, length time.Duration) (sum time.Duration) {
 	if length == 0 {
 		return 0
 	}

@@ -15,7 +15,7 @@ func (g *consumerGroup) applyOwnershipChanges() {
 		v := &g.membership.OwnershipChanges[k]
 		x := &g.partitions[v.Partition]
 		if v.Assigned && x.owner != noOwner && g.membership.Members[x.owner].Paused { // a paused owner does not notice that it has lost the partition
-			g.revokePartition(&rebalance.OwnershipChange{At: v.At, Partition: v.Partition, Member: x.owner, Commit: sim.Never})
+			g.revokePartition(&rebalance.OwnershipChange{At: v.At, Partition: v.Partition, Member: x.owner, CommitAt: sim.Never})
 		}
 		switch {
 		case v.Assigned && x.owner == noOwner:
@@ -35,36 +35,36 @@ func (g *consumerGroup) applyOwnershipChanges() {
 func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 	x, m := &g.partitions[v.Partition], &g.members[v.Member]
 	if x.blockedSince == sim.Never { // the partition was being consumed until now
-		g.hasDiverged = true
-		share := g.partitionShare(v.Partition, m)
+		g.identicalSetsStale = true
+		share := g.partitionFractionOfMember(v.Partition, m)
 		done, since := g.processedSinceCommit(m, v)
-		if again := done * share; again > epsilon {
-			x.backlog = append(x.backlog, recordRange{count: again, from: since, to: v.At, partition: v.Partition, redelivered: true})
+		if redelivered := done * share; redelivered > recordCountEpsilon {
+			x.backlog = append(x.backlog, recordRange{count: redelivered, from: since, to: v.At, partition: v.Partition, redelivered: true})
 		}
-		m.uncommitted = done * (1 - share)
+		m.uncommittedRecords = done * (1 - share)
 		x.backlog = g.returnInFlightRecords(v, m, share, x.backlog)
-		x.backlog = m.buffer.removePartition(v.Partition, share, x.backlog)
-		x.backlog = m.queue.removePartition(v.Partition, share, x.backlog)
-		g.adjustWeights(v.Partition, v.Member, -1)
+		x.backlog = m.fetchBuffer.removePartition(v.Partition, share, x.backlog)
+		x.backlog = m.brokerBacklog.removePartition(v.Partition, share, x.backlog)
+		g.adjustMemberShares(v.Partition, v.Member, -1)
 		x.blockedSince = g.now
 		g.blockedPartitions = append(g.blockedPartitions, v.Partition)
 	}
 	x.owner, x.unownedSince = noOwner, min(x.unownedSince, v.At)
 }
 
-// returnInFlightRecords appends to left the records of a revoked partition that are in the owner's
-// current poll and must be read again. A live Java member gives up partitions only between polls,
-// so it has no such records (ConsumerCoordinator.onJoinPrepare, called from poll). A franz-go
-// member, or one that was paused, continues to process them. A crashed member never processes the
-// rest of its poll.
-func (g *consumerGroup) returnInFlightRecords(v *rebalance.OwnershipChange, m *consumer, share float64, left []recordRange) []recordRange {
+// returnInFlightRecords appends to backlog the records of a revoked partition that are in the
+// owner's current poll and must be read again. A live Java member gives up partitions only between
+// polls, so it has no such records (ConsumerCoordinator.onJoinPrepare, called from poll). A
+// franz-go member, or one that was paused, continues to process them. A crashed member never
+// processes the rest of its poll.
+func (g *consumerGroup) returnInFlightRecords(v *rebalance.OwnershipChange, m *consumer, share float64, backlog []recordRange) []recordRange {
 	alive := g.membership.Members[v.Member].Up
 	done := 1.0
 	if !alive && m.pollEnd > m.pollStart {
 		done = min(1, v.At.Sub(m.pollStart).Seconds()/m.pollEnd.Sub(m.pollStart).Seconds())
 	}
-	committed := g.spec.Commit == scenario.CommitBeforeProcessing || alive && v.Commit != sim.Never && g.spec.Client == scenario.Java
-	committed = committed && (g.state == nil || alive && g.spec.HasWarmups())
+	committed := g.spec.Commit == scenario.CommitBeforeProcessing || alive && v.CommitAt != sim.Never && g.spec.Client == scenario.Java
+	committed = committed && (g.state == nil || alive && g.spec.UsesWarmupReplicas())
 	for i := range m.pollRanges {
 		l := &m.pollRanges[i]
 		part := *l
@@ -80,31 +80,31 @@ func (g *consumerGroup) returnInFlightRecords(v *rebalance.OwnershipChange, m *c
 		if committed {
 			part.count *= 1 - done
 			if !alive {
-				g.attributeRange(&part, m, anyTopic, countAsSkipped)
+				g.attributeRecordsToStreams(&part, m, anyTopic, countAsSkipped)
 			}
 			continue
 		}
 		if redelivered := part; done > 0 {
 			redelivered.count *= done
 			redelivered.redelivered = true
-			left = append(left, redelivered)
+			backlog = append(backlog, redelivered)
 		}
 		if part.count *= 1 - done; part.count > 0 {
-			left = append(left, part)
+			backlog = append(backlog, part)
 		}
 	}
-	return left
+	return backlog
 }
 
-// partitionShare returns the fraction of a member's records that come from partition p.
-func (g *consumerGroup) partitionShare(p int32, m *consumer) float64 {
+// partitionFractionOfMember returns the fraction of a member's records that come from partition p.
+func (g *consumerGroup) partitionFractionOfMember(p int32, m *consumer) float64 {
 	x := &g.partitions[p]
 	part, total := 0.0, 0.0
 	for k := range g.streams {
 		s := &g.streams[k]
-		rate := max(s.rate(g.now), epsilon) // keeps the shares defined after the load has ended
-		total += m.weights[k] * rate
-		if s.topic == x.topic {
+		rate := max(s.rateAt(g.now), recordCountEpsilon) // a nonzero rate avoids dividing zero by zero after the load has ended
+		total += m.shareByStream[k] * rate
+		if s.groupTopicIndex == x.topicIndex {
 			part += s.partitionShare(x.number) * rate
 		}
 	}
@@ -114,36 +114,36 @@ func (g *consumerGroup) partitionShare(p int32, m *consumer) float64 {
 	return min(part/total, 1)
 }
 
-// processedSinceCommit returns how many records a member that gives up a partition has processed
-// since its last commit, excluding the current poll, and the time of that commit. A cooperative
-// Java member commits before it rejoins and keeps processing until it receives its new assignment.
-// Commits are rejected in the meantime.
+// processedSinceCommit is called when a member gives up a partition. It returns how many records
+// the member has processed since its last commit, excluding the current poll, and the time of that
+// commit. A cooperative Java member commits before it rejoins and keeps processing until it
+// receives its new assignment. Commits are rejected in the meantime.
 func (g *consumerGroup) processedSinceCommit(m *consumer, v *rebalance.OwnershipChange) (done float64, since sim.Time) {
-	since = m.lastCommit(g, v.At)
+	since = m.lastCommitTime(g, v.At)
 	switch {
-	case v.Commit != sim.Never && g.spec.HasWarmups(): // Kafka Streams commits a task when it revokes it
+	case v.CommitAt != sim.Never && g.spec.UsesWarmupReplicas(): // Kafka Streams commits a task when it revokes it
 		return 0, v.At
-	case g.state != nil && m.isLagging: // with state, only checkpoints count as commits
-		return m.uncommitted, since
+	case g.state != nil && m.isLagging: // in a stateful group, only checkpoints count as commits
+		return m.uncommittedRecords, since
 	case g.state != nil:
-	case v.Commit != sim.Never && m.isLagging:
-		if m.rebalanceCommit != v.Commit {
-			m.rebalanceCommit, m.uncommitted = v.Commit, v.At.Sub(v.Commit).Seconds()/g.secondsPerRecord(m)
+	case v.CommitAt != sim.Never && m.isLagging:
+		if m.rebalanceCommitAt != v.CommitAt {
+			m.rebalanceCommitAt, m.uncommittedRecords = v.CommitAt, v.At.Sub(v.CommitAt).Seconds()/g.secondsPerRecord(m)
 		}
-		return m.uncommitted, v.Commit
-	case v.Commit != sim.Never:
-		return g.arrivalsBetween(m, v.Commit, v.At), v.Commit
+		return m.uncommittedRecords, v.CommitAt
+	case v.CommitAt != sim.Never:
+		return g.arrivalsBetween(m, v.CommitAt, v.At), v.CommitAt
 	case g.spec.Commit != scenario.CommitAfterProcessing:
 		return 0, since // each poll is committed separately
 	case m.isLagging:
-		return m.uncommitted, since
+		return m.uncommittedRecords, since
 	}
 	return g.arrivalsBetween(m, since, v.At), since
 }
 
-// lastCommit returns the time of the member's latest periodic commit, assuming that the member
+// lastCommitTime returns the time of the member's latest periodic commit, assuming that the member
 // keeps up.
-func (m *consumer) lastCommit(g *consumerGroup, at sim.Time) sim.Time {
+func (m *consumer) lastCommitTime(g *consumerGroup, at sim.Time) sim.Time {
 	interval := g.commitInterval()
 	elapsed := at.Sub(m.commitPhase) % interval
 	if elapsed < 0 {
@@ -157,39 +157,39 @@ func (m *consumer) lastCommit(g *consumerGroup, at sim.Time) sim.Time {
 // together.
 func (g *consumerGroup) blockPartition(t *readOutage) {
 	x := &g.partitions[t.partition]
-	if t.failsOwner && x.owner != noOwner {
+	if t.blocksAllOwnerPartitions && x.owner != noOwner {
 		for p := range g.partitions {
 			if g.partitions[p].owner == x.owner {
-				g.blockPartition(&readOutage{partition: int32(p), resumes: t.resumes})
+				g.blockPartition(&readOutage{partition: int32(p), memberResumeTimes: t.memberResumeTimes})
 			}
 		}
 		return
 	}
 	hidden := t.hiddenUntil
 	if t.isForwarded {
-		x.earliestArrival = max(x.hiddenUntil, hidden)
+		x.earliestAppendTime = max(x.hiddenUntil, hidden)
 	}
-	if x.owner != noOwner && len(t.resumes) > 0 {
-		back := t.resumes[(int(x.owner)+t.resumeOffset)%len(t.resumes)]
-		if x.readyAt = max(x.readyAt, back.at); back.lagVisibleAt > 0 {
-			hidden = back.lagVisibleAt
+	if x.owner != noOwner && len(t.memberResumeTimes) > 0 {
+		resume := t.memberResumeTimes[(int(x.owner)+t.firstResumeIndex)%len(t.memberResumeTimes)]
+		if x.consumableAt = max(x.consumableAt, resume.at); resume.lagVisibleAt > 0 {
+			hidden = resume.lagVisibleAt
 		}
 	}
 	x.hiddenUntil = max(x.hiddenUntil, hidden)
 	if x.blockedSince == sim.Never {
-		g.adjustWeights(t.partition, x.owner, -1)
+		g.adjustMemberShares(t.partition, x.owner, -1)
 		x.blockedSince = g.now
 		g.blockedPartitions = append(g.blockedPartitions, t.partition)
 	}
-	if t.priorBacklog > 0 {
-		x.backlog = append(x.backlog, recordRange{count: t.priorBacklog, from: g.now, to: g.now, partition: t.partition})
-		x.normalInFlight += t.priorBacklog
+	if t.recordsUnreadAtStart > 0 {
+		x.backlog = append(x.backlog, recordRange{count: t.recordsUnreadAtStart, from: g.now, to: g.now, partition: t.partition})
+		x.baselineInFlightRecords += t.recordsUnreadAtStart
 	}
 	if t.expiredUntil > x.blockedSince {
-		if n := g.arrivedWhileBlocked(t.partition, g.now); n > epsilon {
+		if n := g.arrivedWhileBlocked(t.partition, g.now); n > recordCountEpsilon {
 			x.backlog = append(x.backlog, recordRange{count: n, from: x.blockedSince, to: g.now, partition: t.partition})
 		}
-		g.recordExpired(x, span{max(x.blockedSince, g.now), max(t.expiredUntil, g.now)})
+		g.recordExpired(x, timeSpan{max(x.blockedSince, g.now), max(t.expiredUntil, g.now)})
 		x.blockedSince = t.expiredUntil
 	}
 }
@@ -199,8 +199,8 @@ func (g *consumerGroup) blockPartition(t *readOutage) {
 func (g *consumerGroup) unblockPartitions() {
 	before := len(g.blockedPartitions)
 	defer func() {
-		if g.justUnblocked = len(g.blockedPartitions) < before; g.justUnblocked {
-			g.metrics.recordUnblocked(g)
+		if g.hasJustUnblockedPartition = len(g.blockedPartitions) < before; g.hasJustUnblockedPartition {
+			g.metrics.recordLagAfterUnblock(g)
 		}
 	}()
 	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, func(p int32) bool {
@@ -210,25 +210,25 @@ func (g *consumerGroup) unblockPartitions() {
 		}
 		if x.resetsToLatest { // the offset is reset to the end of the log
 			for k := range x.backlog {
-				g.attributeRange(&x.backlog[k], nil, x.topic, countAsSkipped)
+				g.attributeRecordsToStreams(&x.backlog[k], nil, x.topicIndex, countAsSkipped)
 			}
-			g.attributeRange(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, x.topic, countAsSkipped)
+			g.attributeRecordsToStreams(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, x.topicIndex, countAsSkipped)
 			x.resetsToLatest, x.backlog, x.blockedSince = false, x.backlog[:0], g.now
 		}
 		g.markLagging(x.owner)
-		g.hasDiverged = true
+		g.identicalSetsStale = true
 		m := &g.members[x.owner]
 		for _, l := range x.backlog {
-			m.queue.add(l)
+			m.brokerBacklog.add(l)
 		}
 		arrived := g.arrivedWhileBlocked(p, g.now)
-		if len(x.backlog) == 0 && arrived <= epsilon {
-			g.metrics.recordResume(x, g.now)
+		if len(x.backlog) == 0 && arrived <= recordCountEpsilon {
+			g.metrics.endRebalancePause(x, g.now)
 		}
-		x.backlog, x.normalInFlight = x.backlog[:0], 0
-		m.queue.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestArrival), to: g.now, partition: p})
+		x.backlog, x.baselineInFlightRecords = x.backlog[:0], 0
+		m.brokerBacklog.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestAppendTime), to: g.now, partition: p})
 		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
-		g.adjustWeights(p, x.owner, 1)
+		g.adjustMemberShares(p, x.owner, 1)
 		return true
 	})
 }
@@ -236,25 +236,25 @@ func (g *consumerGroup) unblockPartitions() {
 // isReadableAt reports whether a blocked partition has an owner that can read it at the given time.
 func (g *consumerGroup) isReadableAt(p int32, now sim.Time) bool {
 	x := &g.partitions[p]
-	return x.owner != noOwner && max(x.readyAt, x.hiddenUntil) <= now
+	return x.owner != noOwner && max(x.consumableAt, x.hiddenUntil) <= now
 }
 
 // arrivedWhileBlocked returns how many records have arrived in a partition since it became blocked.
 func (g *consumerGroup) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 	x := &g.partitions[p]
-	if now <= x.blockedSince { // all records offered so far will expire
+	if now <= x.blockedSince { // all records produced so far will expire in their producers
 		return 0
 	}
-	if x.blockedSince != g.missedSpan.from || now != g.missedSpan.to { // cached, because many partitions are blocked at the same time
-		g.missedSpan = span{x.blockedSince, now}
+	if x.blockedSince != g.blockedArrivalsPeriod.from || now != g.blockedArrivalsPeriod.to { // cached, because many partitions are blocked at the same time
+		g.blockedArrivalsPeriod = timeSpan{x.blockedSince, now}
 		for k := range g.streams {
-			g.missedRecords[k] = g.streams[k].records(x.blockedSince, now)
+			g.blockedArrivalsByStream[k] = g.streams[k].recordsBetween(x.blockedSince, now)
 		}
 	}
 	sum := 0.0
 	for k := range g.streams {
-		if s := &g.streams[k]; s.topic == x.topic {
-			sum += s.partitionShare(x.number) * g.missedRecords[k]
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			sum += s.partitionShare(x.number) * g.blockedArrivalsByStream[k]
 		}
 	}
 	return sum
@@ -270,15 +270,15 @@ func (g *consumerGroup) blockedBacklog(p int32, now sim.Time) float64 {
 }
 
 // totalLag returns the number of records that the group has not processed, and how many of them are
-// visible as lag. Records that a waiting consumer receives as soon as they become readable are not
-// visible as lag.
+// visible as lag. Records that are not readable yet do not count as visible lag if a waiting
+// consumer receives them as soon as they become readable.
 func (g *consumerGroup) totalLag(now sim.Time) (all, visible float64) {
 	for _, i := range g.laggingMembers {
 		all += g.members[i].unprocessedRecords()
 	}
 	visible = all
 	for _, p := range g.blockedPartitions {
-		n := max(0, g.blockedBacklog(p, now)-g.partitions[p].normalInFlight)
+		n := max(0, g.blockedBacklog(p, now)-g.partitions[p].baselineInFlightRecords)
 		if all += n; g.partitions[p].hiddenUntil > now || g.isReadableAt(p, now) {
 			n -= g.arrivedWhileBlocked(p, now)
 		}

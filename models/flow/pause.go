@@ -17,7 +17,7 @@ type pauseState struct {
 // pauseMember records that a member stops consuming its partitions now.
 func (g *consumerGroup) pauseMember(member int32) {
 	m := &g.members[member]
-	m.pause, g.hasDiverged = pauseState{since: g.now, wasWaitingForFetch: g.idleProbability > 0 && m.pollRecords == 0 && g.random.Float64() < g.idleProbability}, true
+	m.pause, g.identicalSetsStale = pauseState{since: g.now, wasWaitingForFetch: g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 && g.random.Float64() < g.idleWhenPausedProbability}, true
 	for p := range g.partitions {
 		if x := &g.partitions[p]; x.owner == member {
 			x.unownedSince = min(x.unownedSince, g.now)
@@ -31,7 +31,7 @@ func (g *consumerGroup) pauseMember(member int32) {
 func (g *consumerGroup) resumeMember(member int32) {
 	m := &g.members[member]
 	pausedFor := g.now.Sub(m.pause.since)
-	m.pollStart, m.pollEnd, g.hasDiverged = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
+	m.pollStart, m.pollEnd, g.identicalSetsStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
 	var waiting []recordRange
 	for p := range g.partitions {
 		x := &g.partitions[p]
@@ -39,9 +39,9 @@ func (g *consumerGroup) resumeMember(member int32) {
 			continue
 		}
 		x.fetchesToSkip = 0
-		g.metrics.recordResume(x, g.now)
-		share := g.partitionShare(int32(p), m)
-		for _, l := range m.queue.ranges[m.queue.head:] {
+		g.metrics.endRebalancePause(x, g.now)
+		share := g.partitionFractionOfMember(int32(p), m)
+		for _, l := range m.brokerBacklog.ranges[m.brokerBacklog.headIndex:] {
 			if l.partition == allPartitions {
 				l.partition, l.count = int32(p), l.count*share
 				waiting = append(waiting, l)
@@ -49,44 +49,44 @@ func (g *consumerGroup) resumeMember(member int32) {
 		}
 	}
 	if len(waiting) > 0 {
-		waiting = append(waiting, slices.DeleteFunc(m.queue.ranges[m.queue.head:], func(l recordRange) bool { return l.partition == allPartitions })...)
-		m.queue.setRanges(waiting)
+		waiting = append(waiting, slices.DeleteFunc(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:], func(l recordRange) bool { return l.partition == allPartitions })...)
+		m.brokerBacklog.setRanges(waiting)
 	}
 	g.membership.Resume(member, g.processStaleFetch(member))
 }
 
-// processStaleFetch returns how long a resumed member processes records of partitions that it has
-// lost, and counts them as duplicates. A member with a pending fetch receives the response before
-// it learns that it was removed from the group, and a Java client reacts to that only between
-// polls.
+// processStaleFetch handles a resumed member that still processes records of partitions that it
+// lost while paused. It counts these records as duplicates and returns their processing time. A
+// member with a pending fetch receives the response before it learns of its removal from the group,
+// and a Java client handles the removal only between polls.
 func (g *consumerGroup) processStaleFetch(member int32) time.Duration {
-	m, owned := &g.members[member], g.membership.Owned(member)
+	m, owned := &g.members[member], g.membership.OwnedPartitions(member)
 	if !m.pause.wasWaitingForFetch || len(owned) == 0 || g.partitions[owned[0]].owner == member {
 		return 0
 	}
 	x := &g.partitions[owned[0]]
 	records, size := 0.0, 1.0
 	for k := range g.streams {
-		if s := &g.streams[k]; s.topic == x.topic {
-			records, size = records+s.partitionShare(x.number)*s.records(m.pause.since, g.now), max(size, float64(s.recordBytes))
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			records, size = records+s.partitionShare(x.number)*s.recordsBetween(m.pause.since, g.now), max(size, float64(s.recordBytes))
 		}
 	}
 	records = min(records, float64(g.spec.Config.PartitionFetchMax)/size, g.maxPollRecords())
-	g.metrics.duplicates[x.topic] += records
+	g.metrics.duplicatesByTopic[x.topicIndex] += records
 	return time.Duration(records * g.secondsPerRecord(m) * float64(time.Second))
 }
 
-// idleProbability returns the probability that a member of a group is waiting for a fetch when it
+// idleWhenPausedProbability returns the probability that a member of a group is waiting for a fetch when it
 // is paused. It returns 0 if this cannot affect the results.
-func (d *simulation) idleProbability(group int) (float64, error) {
-	g := &d.spec.Groups[group]
-	i := slices.IndexFunc(d.spec.Faults, func(f scenario.Fault) bool {
-		hits := f.Target.Kind == scenario.TargetClients || f.Target.Kind == scenario.TargetMember && f.Target.Group == group
+func (sm *simulation) idleWhenPausedProbability(group int) (float64, error) {
+	g := &sm.spec.Groups[group]
+	i := slices.IndexFunc(sm.spec.Faults, func(f scenario.Fault) bool {
+		hits := f.Target.Kind == scenario.TargetClients || f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group
 		return f.Kind == scenario.ConsumerPause && hits && f.Duration > g.Config.SessionTimeout
 	})
 	if i < 0 || g.Client != scenario.Java {
 		return 0, nil
 	}
 	topic := g.Topics[0]
-	return d.sampler.IdleProbability(d.ctx, topic, group, d.meanPartitionRate(topic, sim.Time(d.spec.Faults[i].At)), d.peakPartitionRate(topic))
+	return sm.sampler.IdleProbability(sm.ctx, topic, group, sm.meanPartitionRate(topic, sim.Time(sm.spec.Faults[i].At)), sm.peakPartitionRate(topic))
 }

@@ -16,21 +16,21 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 	rate, arrivedUntil := g.arrivalsFor(m)/float64(next.Sub(g.now)), g.now
 	addArrivals := func(until sim.Time) {
 		amount := rate * float64(until.Sub(arrivedUntil))
-		m.queue.add(recordRange{count: amount, from: arrivedUntil, to: until, partition: allPartitions})
+		m.brokerBacklog.add(recordRange{count: amount, from: arrivedUntil, to: until, partition: allPartitions})
 		arrived, arrivedUntil = arrived+amount, until
 	}
-	if !c.Up || c.Paused || m.pollRecords > 0 && m.pollEnd > next {
+	if !c.Up || c.Paused || m.pollRecordCount > 0 && m.pollEnd > next {
 		addArrivals(next)
 		return arrived
 	}
 	for at := g.now; at < next; {
 		if at >= arrivedUntil {
-			if at == arrivedUntil && at > g.now && m.pollRecords == 0 && m.queuedRecords() <= epsilon {
+			if at == arrivedUntil && at > g.now && m.pollRecordCount == 0 && m.queuedRecords() <= recordCountEpsilon {
 				return arrived
 			}
 			addArrivals(min(next, at.Add(slice-at.Sub(g.now)%slice)))
 		}
-		if m.pollRecords == 0 && (c.Leaving || !g.startPoll(m, at, g.pollsToCombine(m, next.Sub(at)))) {
+		if m.pollRecordCount == 0 && (c.Leaving || !g.startPoll(m, at, g.pollsToCombine(m, next.Sub(at)))) {
 			at = arrivedUntil
 			continue
 		}
@@ -43,26 +43,27 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 	if arrivedUntil < next {
 		addArrivals(next)
 	}
-	throttle := m.throttleSeconds
-	m.throttleSeconds = 0 // throttling happens inside poll, where the member still responds to its group
+	throttle := m.throttleSecondsPerRecord
+	m.throttleSecondsPerRecord = 0 // ignore the quota: a throttled member waits inside poll and still responds to its group
 	work := time.Duration(min(g.maxPollRecords(), m.queuedRecords()) / g.maxThroughput(m) * float64(time.Second))
-	if len(g.cost.serviceLatencies) > 1 { // service outages are temporary, so account for their end
+	if len(g.processingCost.serviceLatencies) > 1 { // the service latency will change later, so the current speed does not apply throughout
 		work = g.processingTime(m, next, min(g.maxPollRecords(), m.queuedRecords()))
 	}
-	m.throttleSeconds = throttle
-	if work < shortestStep {
+	m.throttleSecondsPerRecord = throttle
+	if work < shortestGroupStep {
 		work = 0
 	}
 	g.membership.SetPollTime(i, work)
 	return arrived
 }
 
-// minPollsToCombine is the number of polls from which they are simulated as one, even if they
-// alternate between the backlogs of individual partitions.
+// minPollsToCombine is the smallest number of consecutive polls that are simulated as one large
+// poll even if they alternate between the backlogs of individual partitions.
 const minPollsToCombine = 8
 
-// pollsToCombine returns how many polls to simulate as one. This is about the number that the
-// member completes in the time left if the polls are similar or numerous, and 1 otherwise.
+// pollsToCombine returns how many consecutive polls to simulate as one large poll. If the polls are
+// similar or numerous, the result is about the number of polls that the member completes in the
+// time left. Otherwise it is 1.
 func (g *consumerGroup) pollsToCombine(m *consumer, left time.Duration) float64 {
 	n := math.Floor(min(g.maxThroughput(m)*left.Seconds(), m.queuedRecords()) / g.maxPollRecords())
 	switch {
@@ -77,47 +78,49 @@ func (g *consumerGroup) pollsToCombine(m *consumer, left time.Duration) float64 
 // hasUniformBacklog reports whether the member's backlog is spread over all of its partitions, with
 // no separate backlog for any one partition.
 func (m *consumer) hasUniformBacklog() bool {
-	return isUniform(m.pollRanges) && isUniform(m.buffer.ranges[m.buffer.head:]) && isUniform(m.queue.ranges[m.queue.head:])
+	return coversAllPartitions(m.pollRanges) && coversAllPartitions(m.fetchBuffer.ranges[m.fetchBuffer.headIndex:]) && coversAllPartitions(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:])
 }
 
 // queuedRecords returns the number of records that wait for the member, excluding its current poll.
-func (m *consumer) queuedRecords() float64 { return m.queue.total + m.buffer.total }
+func (m *consumer) queuedRecords() float64 {
+	return m.brokerBacklog.recordCount + m.fetchBuffer.recordCount
+}
 
 // unprocessedRecords returns the number of records that wait for the member, including its current
 // poll.
-func (m *consumer) unprocessedRecords() float64 { return m.queuedRecords() + m.pollRecords }
+func (m *consumer) unprocessedRecords() float64 { return m.queuedRecords() + m.pollRecordCount }
 
 // startPoll gives a member the records in its client's buffer and reports whether there were any.
 // It also refills the buffer, because both the Java and the franz-go client fetch again as soon as
 // the application has taken a broker's records.
 func (g *consumerGroup) startPoll(m *consumer, at sim.Time, polls float64) bool {
 	limit := polls * g.maxPollRecords()
-	if m.buffer.total <= epsilon {
-		if m.queue.total <= epsilon {
+	if m.fetchBuffer.recordCount <= recordCountEpsilon {
+		if m.brokerBacklog.recordCount <= recordCountEpsilon {
 			return false
 		}
 		// The first fetch response ends the wait and is processed immediately.
-		others := m.queue.keepFirstPartition()
-		if p := m.queue.ranges[0].partition; p != allPartitions {
+		others := m.brokerBacklog.keepFirstPartition()
+		if p := m.brokerBacklog.ranges[0].partition; p != allPartitions {
 			g.partitions[p].fetchesToSkip = 0
 		}
 		g.refillBuffer(m, at, 0)
 		for _, l := range others {
-			m.queue.append(l)
+			m.brokerBacklog.append(l)
 		}
 	}
-	if polls > 1 && m.buffer.total < limit {
-		g.refillBuffer(m, at, limit-m.buffer.total)
+	if polls > 1 && m.fetchBuffer.recordCount < limit {
+		g.refillBuffer(m, at, limit-m.fetchBuffer.recordCount)
 	}
-	m.pollRanges = m.buffer.take(limit, m.pollRanges[:0])
+	m.pollRanges = m.fetchBuffer.take(limit, m.pollRanges[:0])
 	for k := range m.pollRanges {
-		m.pollRecords += m.pollRanges[k].count
+		m.pollRecordCount += m.pollRanges[k].count
 	}
-	if m.buffer.total <= epsilon {
+	if m.fetchBuffer.recordCount <= recordCountEpsilon {
 		g.refillBuffer(m, at, 0)
 	}
 	m.pollStart = at
-	m.pollEnd = at.Add(g.processingTime(m, at, m.pollRecords) + time.Duration(polls)*g.commitLatency())
+	m.pollEnd = at.Add(g.processingTime(m, at, m.pollRecordCount) + time.Duration(polls)*g.commitLatency())
 	g.metrics.recordPoll(g, m, at)
 	return true
 }
@@ -144,29 +147,29 @@ func (g *consumerGroup) includeInFetch(p int32) bool {
 func (g *consumerGroup) refillBuffer(m *consumer, at sim.Time, records float64) {
 	partitions := 0.0
 	for k := range g.streams {
-		partitions += m.weights[k] * float64(g.streams[k].partitions)
+		partitions += m.shareByStream[k] * float64(g.streams[k].partitionCount)
 	}
 	partitions = max(1, partitions)
-	m.queue.fetch(max(1, float64(g.spec.Config.PartitionFetchMax)/g.recordBytes, records/partitions), partitions, &m.buffer, g.includeInFetch)
-	for _, l := range m.buffer.ranges[m.buffer.head:] {
+	m.brokerBacklog.fetchInto(max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch)
+	for _, l := range m.fetchBuffer.ranges[m.fetchBuffer.headIndex:] {
 		if l.partition == allPartitions {
 			continue
 		}
-		g.metrics.recordResume(&g.partitions[l.partition], at)
+		g.metrics.endRebalancePause(&g.partitions[l.partition], at)
 	}
 }
 
 // finishPoll completes the member's current poll and commits if a commit is due.
 func (g *consumerGroup) finishPoll(m *consumer) {
-	m.uncommitted += m.pollRecords
-	combined := m.pollRecords > g.maxPollRecords()
-	m.pollRecords, m.pollRanges = 0, m.pollRanges[:0]
-	if m.pollEnd >= m.nextCommit {
-		m.uncommitted = 0
+	m.uncommittedRecords += m.pollRecordCount
+	combined := m.pollRecordCount > g.maxPollRecords()
+	m.pollRecordCount, m.pollRanges = 0, m.pollRanges[:0]
+	if m.pollEnd >= m.nextCommitAt {
+		m.uncommittedRecords = 0
 		interval := g.commitInterval()
-		m.nextCommit = m.nextCommit.Add((m.pollEnd.Sub(m.nextCommit)/interval + 1) * interval) //nolint:durationcheck // the quotient is a count
-		if combined {                                                                          // the commit happened partway through the combined polls
-			m.uncommitted = m.pollEnd.Sub(m.nextCommit.Add(-interval)).Seconds() / g.secondsPerRecord(m)
+		m.nextCommitAt = m.nextCommitAt.Add((m.pollEnd.Sub(m.nextCommitAt)/interval + 1) * interval) //nolint:durationcheck // the quotient is a count
+		if combined {                                                                                // the commit happened partway through the combined polls
+			m.uncommittedRecords = m.pollEnd.Sub(m.nextCommitAt.Add(-interval)).Seconds() / g.secondsPerRecord(m)
 		}
 	}
 }

@@ -12,67 +12,67 @@ import (
 // processingCost holds the time that a group's members spend per record. It is precomputed because
 // every step of every member needs it.
 type processingCost struct {
-	workSeconds    float64 // processing time per record on one thread
-	threads        float64
-	clientSeconds  float64 // client library overhead per record
-	maxPollRecords float64 // max.poll.records
-	commitLatency  time.Duration
-	commitSeconds  float64 // commit latency, amortized per record
+	workSecondsPerRecord   float64 // processing time per record on one thread
+	threadCount            float64
+	clientSecondsPerRecord float64 // client library overhead per record
+	maxPollRecords         float64 // value of the consumer setting max.poll.records
+	commitLatency          time.Duration
+	commitSecondsPerRecord float64 // commit latency, amortized per record
 
-	serviceSeconds   float64                    // current wait for downstream services per record
-	serviceLatencies []timelapse.ProcessingTime // current and future latencies; nil if the group calls no service
-	maxCallers       float64                    // number of members that can call at the same time
+	serviceSecondsPerRecord     float64                    // current wait for downstream services per record
+	serviceLatencies            []timelapse.ProcessingTime // current and future latencies; nil if the group calls no service
+	maxConcurrentServiceCallers float64                    // number of members that can call downstream services at the same time
 }
 
 func newProcessingCost(group *scenario.Group, oneWayDelay time.Duration) processingCost {
 	p := processingCost{
-		workSeconds: group.Processing.Time.Seconds(), threads: float64(max(1, group.Processing.Threads)),
-		clientSeconds: host.ClientCostOf(group.Client).PerConsumedRecord.Seconds(), maxPollRecords: float64(max(1, group.Config.MaxPollRecords)),
+		workSecondsPerRecord: group.Processing.Time.Seconds(), threadCount: float64(max(1, group.Processing.Threads)),
+		clientSecondsPerRecord: host.ClientCPUCostOf(group.Client).PerConsumedRecord.Seconds(), maxPollRecords: float64(max(1, group.Config.MaxPollRecords)),
 	}
 	if group.Commit == scenario.CommitAfterEachPoll {
 		p.commitLatency = 4 * oneWayDelay // a round trip to the coordinator plus one for replicating the commit
 	}
-	p.commitSeconds = p.commitLatency.Seconds() / p.maxPollRecords
+	p.commitSecondsPerRecord = p.commitLatency.Seconds() / p.maxPollRecords
 	return p
 }
 
 // secondsPerRecord returns the time that a member currently needs for one record.
 func (g *consumerGroup) secondsPerRecord(m *consumer) float64 {
-	return g.secondsPerRecordWith(m, g.cost.serviceSeconds)
+	return g.secondsPerRecordWithServiceWait(m, g.processingCost.serviceSecondsPerRecord)
 }
 
-func (g *consumerGroup) secondsPerRecordWith(m *consumer, calls float64) float64 {
-	return max(g.cost.workSeconds*m.slowdown/g.cost.threads+g.cost.clientSeconds+calls, m.diskFetchSeconds, m.throttleSeconds)
+func (g *consumerGroup) secondsPerRecordWithServiceWait(m *consumer, serviceWaitSeconds float64) float64 {
+	return max(g.processingCost.workSecondsPerRecord*m.slowdownFactor/g.processingCost.threadCount+g.processingCost.clientSecondsPerRecord+serviceWaitSeconds, m.diskSecondsPerRecord, m.throttleSecondsPerRecord)
 }
 
 // maxThroughput returns how many records per second a member can process.
 func (g *consumerGroup) maxThroughput(m *consumer) float64 {
-	return 1 / (g.secondsPerRecord(m) + g.cost.commitSeconds)
+	return 1 / (g.secondsPerRecord(m) + g.processingCost.commitSecondsPerRecord)
 }
 
 // maxPollRecords returns the maximum number of records in one poll.
-func (g *consumerGroup) maxPollRecords() float64 { return g.cost.maxPollRecords }
+func (g *consumerGroup) maxPollRecords() float64 { return g.processingCost.maxPollRecords }
 
 // commitLatency returns how long a member waits to commit a poll.
-func (g *consumerGroup) commitLatency() time.Duration { return g.cost.commitLatency }
+func (g *consumerGroup) commitLatency() time.Duration { return g.processingCost.commitLatency }
 
 // serviceWaitSeconds returns how long a member waits for downstream services per record, beyond its
 // own processing time. The running members share the capacity of the services.
 func (g *consumerGroup) serviceWaitSeconds(x *timelapse.ProcessingTime) float64 {
-	return max(0, max(x.SecondsAlone, x.SecondsWithAll*min(1, float64(g.metrics.running)/g.cost.maxCallers))-g.cost.workSeconds/g.cost.threads)
+	return max(0, max(x.SecondsPerRecordAlone, x.SecondsPerRecordAllBacklogged*min(1, float64(g.metrics.runningMembers)/g.processingCost.maxConcurrentServiceCallers))-g.processingCost.workSecondsPerRecord/g.processingCost.threadCount)
 }
 
 // updateServiceWait recomputes the service wait after the service latency or the number of running
 // members has changed.
 func (g *consumerGroup) updateServiceWait() {
-	if len(g.cost.serviceLatencies) == 0 {
+	if len(g.processingCost.serviceLatencies) == 0 {
 		return
 	}
-	for len(g.cost.serviceLatencies) > 1 && g.cost.serviceLatencies[1].From <= g.now {
-		g.cost.serviceLatencies = g.cost.serviceLatencies[1:]
+	for len(g.processingCost.serviceLatencies) > 1 && g.processingCost.serviceLatencies[1].From <= g.now {
+		g.processingCost.serviceLatencies = g.processingCost.serviceLatencies[1:]
 	}
-	if waits := g.serviceWaitSeconds(&g.cost.serviceLatencies[0]); waits != g.cost.serviceSeconds {
-		g.cost.serviceSeconds, g.keepsUpUntil = waits, 0
+	if waits := g.serviceWaitSeconds(&g.processingCost.serviceLatencies[0]); waits != g.processingCost.serviceSecondsPerRecord {
+		g.processingCost.serviceSecondsPerRecord, g.keepsUpUntil = waits, 0
 	}
 }
 
@@ -80,17 +80,17 @@ func (g *consumerGroup) updateServiceWait() {
 // given time. A slow_downstream fault that starts or ends in the meantime changes the speed of the
 // remaining work.
 func (g *consumerGroup) processingTime(m *consumer, at sim.Time, records float64) time.Duration {
-	took, worker := g.processingTimeAtCurrentSpeed(m, at, records), consumer{slowdown: m.slowdown, diskFetchSeconds: m.diskFetchSeconds, throttleSeconds: m.throttleSeconds}
+	took, worker := g.processingTimeAtCurrentSpeed(m, at, records), consumer{slowdownFactor: m.slowdownFactor, diskSecondsPerRecord: m.diskSecondsPerRecord, throttleSecondsPerRecord: m.throttleSecondsPerRecord}
 	for i := 0; i < len(g.pendingEvents) && g.pendingEvents[i].at < at.Add(took); i++ {
 		f := &g.pendingEvents[i]
-		if f.kind != memberSlows && f.kind != memberRecovers || &g.members[f.member] != m {
+		if f.kind != memberSlowdownStarts && f.kind != memberSlowdownEnds || &g.members[f.member] != m {
 			continue
 		}
 		before, done := g.secondsPerRecord(&worker), max(0, f.at.Sub(at))
-		if f.kind == memberSlows {
-			worker.slowdown *= f.factor
+		if f.kind == memberSlowdownStarts {
+			worker.slowdownFactor *= f.slowdownFactor
 		} else {
-			worker.slowdown /= f.factor
+			worker.slowdownFactor /= f.slowdownFactor
 		}
 		took = done + scaleDuration(took-done, g.secondsPerRecord(&worker)/before)
 	}
@@ -101,14 +101,14 @@ func (g *consumerGroup) processingTime(m *consumer, at sim.Time, records float64
 // does account for changes in service latency.
 func (g *consumerGroup) processingTimeAtCurrentSpeed(m *consumer, at sim.Time, records float64) time.Duration {
 	perRecord, from := g.secondsPerRecord(m), at
-	for i := 1; i < len(g.cost.serviceLatencies); i++ {
-		next := &g.cost.serviceLatencies[i]
+	for i := 1; i < len(g.processingCost.serviceLatencies); i++ {
+		next := &g.processingCost.serviceLatencies[i]
 		done := max(0, next.From.Sub(from).Seconds()) / perRecord
 		if done >= records {
 			break
 		}
 		records, from = records-done, max(from, next.From)
-		perRecord = g.secondsPerRecordWith(m, g.serviceWaitSeconds(next))
+		perRecord = g.secondsPerRecordWithServiceWait(m, g.serviceWaitSeconds(next))
 	}
 	return from.Sub(at) + time.Duration(records*perRecord*float64(time.Second))
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A recordRange is a part of a backlog whose records were created at a constant rate between two
-// times.
+// A recordRange is a contiguous part of a consumer's backlog. Its records were created at a
+// constant rate between two times.
 type recordRange struct {
 	count       float64
 	from, to    sim.Time
@@ -21,21 +21,21 @@ const allPartitions int32 = -1
 
 // A recordQueue is a FIFO queue of the records that wait for a member.
 type recordQueue struct {
-	ranges []recordRange
-	head   int
-	total  float64
+	ranges      []recordRange
+	headIndex   int
+	recordCount float64
 }
 
-// epsilon is the record count below which a backlog counts as empty. Sums of fractions leave
+// recordCountEpsilon is the record count below which a backlog counts as empty. Sums of fractions leave
 // rounding errors of this size.
-const epsilon = 1e-6
+const recordCountEpsilon = 1e-6
 
 func (q *recordQueue) add(l recordRange) {
 	if l.count <= 0 {
 		return
 	}
-	q.total += l.count
-	if n := len(q.ranges); n > q.head {
+	q.recordCount += l.count
+	if n := len(q.ranges); n > q.headIndex {
 		// Merge the arrivals of consecutive steps into one range.
 		if last := &q.ranges[n-1]; last.partition == l.partition && last.redelivered == l.redelivered && last.to == l.from && haveSimilarRate(last, &l) {
 			last.count += l.count
@@ -54,19 +54,19 @@ func haveSimilarRate(a, b *recordRange) bool {
 
 // take removes up to count records from the front of the queue and appends them to out.
 func (q *recordQueue) take(count float64, out []recordRange) []recordRange {
-	for count > epsilon && q.head < len(q.ranges) {
-		l := &q.ranges[q.head]
+	for count > recordCountEpsilon && q.headIndex < len(q.ranges) {
+		l := &q.ranges[q.headIndex]
 		if l.count <= count {
 			count -= l.count
-			q.total -= l.count
+			q.recordCount -= l.count
 			out = append(out, *l)
-			q.head++
+			q.headIndex++
 			continue
 		}
 		first, rest := l.split(count)
 		out = append(out, first)
 		*l = rest
-		q.total -= count
+		q.recordCount -= count
 		count = 0
 	}
 	q.compact()
@@ -76,29 +76,29 @@ func (q *recordQueue) take(count float64, out []recordRange) []recordRange {
 // keepFirstPartition keeps only the ranges of the partition at the front of the queue, and returns
 // the other ranges.
 func (q *recordQueue) keepFirstPartition() (others []recordRange) {
-	first := q.ranges[q.head].partition
+	first := q.ranges[q.headIndex].partition
 	kept := q.ranges[:0]
-	q.total = 0
-	for _, l := range q.ranges[q.head:] {
+	q.recordCount = 0
+	for _, l := range q.ranges[q.headIndex:] {
 		if l.partition != first {
 			others = append(others, l)
 			continue
 		}
 		kept = append(kept, l)
-		q.total += l.count
+		q.recordCount += l.count
 	}
-	q.ranges, q.head = kept, 0
+	q.ranges, q.headIndex = kept, 0
 	return others
 }
 
-// fetch moves up to limit records per partition to the client's buffer. n is the number of the
-// member's partitions, which an allPartitions range covers. isRequested reports whether the fetch
-// includes a partition.
-func (q *recordQueue) fetch(limit float64, n float64, buffer *recordQueue, isRequested func(partition int32) bool) {
-	ranges := q.ranges[q.head:]
+// fetchInto moves up to limit records per partition from the queue to the client's buffer. n is the
+// number of partitions that the member owns. isRequested reports whether the fetch includes a
+// partition.
+func (q *recordQueue) fetchInto(limit float64, n float64, buffer *recordQueue, isRequested func(partition int32) bool) {
+	ranges := q.ranges[q.headIndex:]
 	others := max(0, n-countPartitionBacklogs(ranges)) // new records of a partition wait behind its backlog
 	kept := q.ranges[:0]
-	q.total, q.head = 0, 0
+	q.recordCount, q.headIndex = 0, 0
 	var few [8]fetchAllowance
 	allowances := few[:0]
 	for _, l := range ranges {
@@ -108,20 +108,20 @@ func (q *recordQueue) fetch(limit float64, n float64, buffer *recordQueue, isReq
 			allowances = append(allowances, fetchAllowance{partition: l.partition})
 			switch {
 			case l.partition == allPartitions:
-				allowances[k].remaining = limit * others
+				allowances[k].remainingRecords = limit * others
 			case isRequested(l.partition):
-				allowances[k].remaining = limit
+				allowances[k].remainingRecords = limit
 			}
 		}
-		if part := min(l.count, allowances[k].remaining); part > 0 {
+		if part := min(l.count, allowances[k].remainingRecords); part > 0 {
 			first, rest := l.split(part)
 			buffer.append(first)
-			allowances[k].remaining -= part
+			allowances[k].remainingRecords -= part
 			l = rest
 		}
-		if l.count > epsilon {
+		if l.count > recordCountEpsilon {
 			kept = append(kept, l)
-			q.total += l.count
+			q.recordCount += l.count
 		}
 	}
 	q.ranges = kept
@@ -129,11 +129,12 @@ func (q *recordQueue) fetch(limit float64, n float64, buffer *recordQueue, isReq
 
 // A fetchAllowance is the number of records of a partition that still fit into a fetch response.
 type fetchAllowance struct {
-	partition int32
-	remaining float64
+	partition        int32
+	remainingRecords float64
 }
 
-// countPartitionBacklogs returns the number of distinct partitions that have a range of their own.
+// countPartitionBacklogs returns the number of distinct partitions that have a separate backlog,
+// that is, a range that is not marked allPartitions.
 func countPartitionBacklogs(ranges []recordRange) float64 {
 	n := 0.0
 	for i := range ranges {
@@ -145,48 +146,48 @@ func countPartitionBacklogs(ranges []recordRange) float64 {
 }
 
 // split divides a range into its first count records and the rest.
-func (l recordRange) split(count float64) (first, rest recordRange) {
-	at := l.from.Add(time.Duration(float64(l.to.Sub(l.from)) * min(1, count/l.count)))
-	first, rest = l, l
+func (r recordRange) split(count float64) (first, rest recordRange) {
+	at := r.from.Add(time.Duration(float64(r.to.Sub(r.from)) * min(1, count/r.count)))
+	first, rest = r, r
 	first.count, first.to = count, at
-	rest.count, rest.from = l.count-count, at
+	rest.count, rest.from = r.count-count, at
 	return first, rest
 }
 
-// isUniform reports whether every range covers all partitions of the member rather than a single
+// coversAllPartitions reports whether every range covers all partitions of the member rather than a single
 // partition.
-func isUniform(ranges []recordRange) bool {
+func coversAllPartitions(ranges []recordRange) bool {
 	return !slices.ContainsFunc(ranges, func(l recordRange) bool { return l.partition != allPartitions })
 }
 
 // setRanges replaces the contents of the queue.
 func (q *recordQueue) setRanges(ranges []recordRange) {
-	q.ranges, q.head, q.total = ranges, 0, 0
+	q.ranges, q.headIndex, q.recordCount = ranges, 0, 0
 	for k := range ranges {
-		q.total += ranges[k].count
+		q.recordCount += ranges[k].count
 	}
 }
 
 // copyFrom replaces the contents of the queue with a copy of other.
 func (q *recordQueue) copyFrom(other *recordQueue) {
-	q.ranges, q.head, q.total = append(q.ranges[:0], other.ranges[other.head:]...), 0, other.total
+	q.ranges, q.headIndex, q.recordCount = append(q.ranges[:0], other.ranges[other.headIndex:]...), 0, other.recordCount
 }
 
 // append adds a range to the back of the queue without merging it.
 func (q *recordQueue) append(l recordRange) {
 	q.ranges = append(q.ranges, l)
-	q.total += l.count
+	q.recordCount += l.count
 }
 
 // compact releases the ranges that have been taken from the queue.
 func (q *recordQueue) compact() {
-	if q.head == len(q.ranges) {
-		q.ranges, q.head, q.total = q.ranges[:0], 0, 0
+	if q.headIndex == len(q.ranges) {
+		q.ranges, q.headIndex, q.recordCount = q.ranges[:0], 0, 0
 		return
 	}
-	if q.head > 32 && q.head > len(q.ranges)/2 {
-		q.ranges = q.ranges[:copy(q.ranges, q.ranges[q.head:])]
-		q.head = 0
+	if q.headIndex > 32 && q.headIndex > len(q.ranges)/2 {
+		q.ranges = q.ranges[:copy(q.ranges, q.ranges[q.headIndex:])]
+		q.headIndex = 0
 	}
 }
 
@@ -194,8 +195,8 @@ func (q *recordQueue) compact() {
 // is the partition's fraction of each allPartitions range.
 func (q *recordQueue) removePartition(partition int32, share float64, out []recordRange) []recordRange {
 	kept := q.ranges[:0]
-	q.total = 0
-	for _, l := range q.ranges[q.head:] {
+	q.recordCount = 0
+	for _, l := range q.ranges[q.headIndex:] {
 		taken := l
 		switch l.partition {
 		case partition:
@@ -212,35 +213,35 @@ func (q *recordQueue) removePartition(partition int32, share float64, out []reco
 		}
 		if l.count > 0 {
 			kept = append(kept, l)
-			q.total += l.count
+			q.recordCount += l.count
 		}
 	}
-	q.ranges, q.head = kept, 0
+	q.ranges, q.headIndex = kept, 0
 	return out
 }
 
 // oldestTimestamp returns the creation time of the oldest record in the queue, or now if the queue
 // is empty.
 func (q *recordQueue) oldestTimestamp(now sim.Time) sim.Time {
-	return oldestTimestamp(q.ranges[q.head:], now)
+	return oldestTimestamp(q.ranges[q.headIndex:], now)
 }
 
 // oldestTimestamp returns the creation time of the oldest record in the ranges, or now if they are
 // empty.
 func oldestTimestamp(ranges []recordRange, now sim.Time) sim.Time {
 	for i := range ranges {
-		if ranges[i].count > epsilon {
+		if ranges[i].count > recordCountEpsilon {
 			now = min(now, ranges[i].from)
 		}
 	}
 	return now
 }
 
-// addUniform adds values that are uniformly distributed between from and to to a sketch, with a
+// addUniformDistribution adds values that are uniformly distributed between from and to to a sketch, with a
 // total weight of records.
-func addUniform(s *stats.Sketch, from, to time.Duration, records float64) {
+func addUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
 	points := 8.0
-	if near := from / 64; to-from < near && from-to < near { // the sketch can hardly distinguish such close values
+	if near := from / 64; to-from < near && from-to < near { // the interval is narrower than the sketch's resolution, so one value is enough
 		points = 1
 	}
 	for i := 0.0; i < points; i++ {

@@ -17,8 +17,8 @@ func TestQueueIgnoresRoundingRemainder(t *testing.T) {
 	for range 3 {
 		q.take(10*(1-1e-9)/3, nil)
 	}
-	if q.total <= 0 || q.total > epsilon {
-		t.Fatalf("%g records are left, and a rest was to be", q.total)
+	if q.recordCount <= 0 || q.recordCount > recordCountEpsilon {
+		t.Fatalf("%g records are left, and a rest was to be", q.recordCount)
 	}
 	if got := q.oldestTimestamp(at(time.Hour)); got != at(time.Hour) {
 		t.Errorf("the oldest record that waits is of %s, and none does", got)
@@ -42,7 +42,7 @@ func TestFetchReturnsOldestRecordsOfEachPartition(t *testing.T) {
 	} {
 		q.append(l)
 	}
-	q.fetch(10, 2, &response, func(int32) bool { return true })
+	q.fetchInto(10, 2, &response, func(int32) bool { return true })
 	want := []recordRange{
 		{count: 6, from: at(0), to: at(6), partition: 1},
 		{count: 10, from: at(0), to: at(10), partition: 2},
@@ -51,7 +51,7 @@ func TestFetchReturnsOldestRecordsOfEachPartition(t *testing.T) {
 	if !slices.Equal(response.ranges, want) {
 		t.Errorf("the answer holds %+v, want %+v", response.ranges, want)
 	}
-	if q.total != 22 || response.total != 20 {
-		t.Errorf("%g records wait and %g are fetched, want 22 and 20", q.total, response.total)
+	if q.recordCount != 22 || response.recordCount != 20 {
+		t.Errorf("%g records wait and %g are fetched, want 22 and 20", q.recordCount, response.recordCount)
 	}
 }

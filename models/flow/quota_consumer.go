@@ -9,36 +9,36 @@ import (
 // A consumerQuota enforces a group's fetch quota. Members that keep up receive all their records.
 // Lagging members divide the rest of the quota in proportion to their partitions.
 type consumerQuota struct {
-	allowance       *quotaAllowance // nil if the group has no quota
-	streams         []stream        // all streams of the simulation
-	credit          float64         // records that may be fetched in a burst; negative if overdrawn
-	backlogAtStart  float64         // records waiting for lagging members when the step began
-	stepBudget      float64         // records that lagging members may fetch in the step
-	lastLaggingStep sim.Time        // end of the last step in which a member lagged
-	throttledTime   time.Duration
+	allowance          *quotaAllowance // nil if the group has no quota
+	streams            []recordStream  // all record streams of the simulation, including those of other clients
+	burstCreditRecords float64         // records that may be fetched in a burst; negative if overdrawn
+	backlogAtStepStart float64         // records waiting for lagging members when the step began
+	stepBudgetRecords  float64         // records that lagging members may fetch in the step
+	lastLaggingStepEnd sim.Time        // end of the last step in which a member lagged
+	throttledTime      time.Duration
 }
 
-// isExceededBefore reports whether the arrival rate may exceed the quota before end. g.arrivals
-// must hold the peak rates up to that time.
-func (r *consumerQuota) isExceededBefore(g *consumerGroup, end sim.Time) bool {
-	return r.allowance != nil && g.totalArrivals() > r.allowance.minAllowedRate(r.streams, g.now, end)
+// isExceededBefore reports whether the arrival rate may exceed the quota before end.
+// g.arrivalsByStream must hold the peak rates up to that time.
+func (q *consumerQuota) isExceededBefore(g *consumerGroup, end sim.Time) bool {
+	return q.allowance != nil && g.totalArrivals() > q.allowance.minAllowedRate(q.streams, g.now, end)
 }
 
 // totalArrivals returns the number of records that arrive for all members in the current step.
 func (g *consumerGroup) totalArrivals() float64 {
 	sum := 0.0
-	for k, n := range g.arrivals {
-		sum += g.readableShare[k] * n
+	for k, n := range g.arrivalsByStream {
+		sum += g.readableFractionByStream[k] * n
 	}
 	return sum
 }
 
 // beginStep sets the throttle of each lagging member for the next step.
-func (r *consumerQuota) beginStep(g *consumerGroup, next sim.Time) {
-	if r.allowance == nil {
+func (q *consumerQuota) beginStep(g *consumerGroup, next sim.Time) {
+	if q.allowance == nil {
 		return
 	}
-	seconds, maxRate := next.Sub(g.now).Seconds(), r.allowance.minAllowedRate(r.streams, g.now, next)
+	seconds, maxRate := next.Sub(g.now).Seconds(), q.allowance.minAllowedRate(q.streams, g.now, next)
 	if g.totalArrivals() > maxRate*seconds {
 		for i := range g.members {
 			if g.arrivalsFor(&g.members[i]) > 0 {
@@ -46,51 +46,52 @@ func (r *consumerQuota) beginStep(g *consumerGroup, next sim.Time) {
 			}
 		}
 	}
-	window := r.allowance.burstWindow
-	if r.lastLaggingStep < g.now || g.now == 0 { // no member lagged, so brokers have counted only the arrivals
-		r.credit = window.Seconds() * maxRate
+	window := q.allowance.burstWindow
+	if q.lastLaggingStepEnd < g.now || g.now == 0 { // no member lagged before this step, so only newly arrived records have used the quota
+		q.burstCreditRecords = window.Seconds() * maxRate
 		for k := range g.streams {
-			r.credit = max(0, r.credit-g.readableShare[k]*g.streams[k].records(max(0, g.now.Add(-window)), g.now))
+			q.burstCreditRecords = max(0, q.burstCreditRecords-g.readableFractionByStream[k]*g.streams[k].recordsBetween(max(0, g.now.Add(-window)), g.now))
 		}
 	}
 	weights := 0.0
-	r.stepBudget, r.backlogAtStart = maxRate*seconds-g.totalArrivals(), 0
+	q.stepBudgetRecords, q.backlogAtStepStart = maxRate*seconds-g.totalArrivals(), 0
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		r.stepBudget, r.backlogAtStart, weights = r.stepBudget+g.arrivalsFor(m), r.backlogAtStart+m.queuedRecords(), weights+m.totalWeight()
+		q.stepBudgetRecords, q.backlogAtStepStart, weights = q.stepBudgetRecords+g.arrivalsFor(m), q.backlogAtStepStart+m.queuedRecords(), weights+m.totalStreamShare()
 	}
-	// A poll is fetched at once but processed over many steps, so an overdraft is repaid gradually.
-	rate := max(r.stepBudget/seconds+r.credit/max(seconds, 1), r.stepBudget/seconds/2, maxRate/float64(len(g.members)+1))
+	// A member fetches a whole poll at once, which may overdraw the quota, but processes it over
+	// many steps. The overdraft is therefore repaid gradually.
+	rate := max(q.stepBudgetRecords/seconds+q.burstCreditRecords/max(seconds, 1), q.stepBudgetRecords/seconds/2, maxRate/float64(len(g.members)+1))
 	throttled := false
 	for _, i := range g.laggingMembers {
-		if m := &g.members[i]; m.totalWeight() > 0 {
+		if m := &g.members[i]; m.totalStreamShare() > 0 {
 			unthrottled := g.secondsPerRecord(m)
-			m.throttleSeconds = weights / m.totalWeight() / rate
-			throttled = throttled || m.throttleSeconds > unthrottled
+			m.throttleSecondsPerRecord = weights / m.totalStreamShare() / rate
+			throttled = throttled || m.throttleSecondsPerRecord > unthrottled
 		}
 	}
-	if r.credit = min(r.credit, window.Seconds()*maxRate); throttled {
-		r.throttledTime += next.Sub(g.now)
+	if q.burstCreditRecords = min(q.burstCreditRecords, window.Seconds()*maxRate); throttled {
+		q.throttledTime += next.Sub(g.now)
 	}
 }
 
 // endStep charges the records that lagging members fetched in a step to the quota.
-func (r *consumerQuota) endStep(g *consumerGroup, next sim.Time) {
-	if r.allowance == nil || len(g.laggingMembers) == 0 {
+func (q *consumerQuota) endStep(g *consumerGroup, next sim.Time) {
+	if q.allowance == nil || len(g.laggingMembers) == 0 {
 		return
 	}
-	r.credit, r.lastLaggingStep = r.credit+r.stepBudget-r.backlogAtStart, next
+	q.burstCreditRecords, q.lastLaggingStepEnd = q.burstCreditRecords+q.stepBudgetRecords-q.backlogAtStepStart, next
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		r.credit, m.throttleSeconds = r.credit+m.queuedRecords()-g.arrivalsFor(m), 0
+		q.burstCreditRecords, m.throttleSecondsPerRecord = q.burstCreditRecords+m.queuedRecords()-g.arrivalsFor(m), 0
 	}
 }
 
-// totalWeight returns the sum of the member's stream shares, which is proportional to its number of
-// partitions.
-func (m *consumer) totalWeight() float64 {
+// totalStreamShare returns the sum of the fractions of all record streams that the member receives.
+// The sum is proportional to its number of partitions.
+func (m *consumer) totalStreamShare() float64 {
 	sum := 0.0
-	for _, w := range m.weights {
+	for _, w := range m.shareByStream {
 		sum += w
 	}
 	return sum

@@ -13,30 +13,32 @@ const requestPercentageQuota = "request_percentage"
 
 // addQuotaWarnings warns if a quota throttles a client in a way that the flow model does not
 // simulate.
-func (p *plan) addQuotaWarnings(client string, claims []quotaClaim) {
+func (p *precomputedScenario) addQuotaWarnings(client string, claims []quotaUsage) {
 	for _, c := range claims {
 		cluster := &p.spec.Clusters[c.key.cluster]
 		brokers, peak, requests := float64(len(cluster.InitialBrokers())), 0.0, 0.0
-		for _, i := range c.streams {
+		for _, i := range c.streamIndexes {
 			s := &p.streams[i]
-			rate := s.peakRate(0, s.curve.End())
+			rate := s.peakRate(0, s.rateCurve.End())
 			peak, requests = peak+rate, requests+p.requestRatePerBroker(s, rate, brokers)
 		}
-		hasBrokerFault := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetMember })
+		hasBrokerFault := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
+			return isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember
+		})
 		switch busy := requests * host.RequestThreadTime(cluster.Brokers[0].Hardware, 0).Seconds(); {
-		case c.key.name == requestPercentageQuota && 100*busy > c.threadPercent:
+		case c.key.name == requestPercentageQuota && 100*busy > c.requestPercentageLimit:
 			p.quotaWarnings = append(p.quotaWarnings, client+" is throttled by request_percentage at its peak until its requests are larger: what that adds to latency and lag a day does not count; simulate a few minutes with --plane batch")
-		case hasBrokerFault && peak > c.maxRate*(brokers-1)/brokers:
+		case hasBrokerFault && peak > c.maxRecordsPerSecond*(brokers-1)/brokers:
 			p.quotaWarnings = append(p.quotaWarnings, client+" is at its "+c.key.name+" where a broker is down, as each of the others allows no more than before: a day counts with the quota of all brokers; simulate the fault with --plane batch")
 		}
 	}
 }
 
 // requestRatePerBroker estimates the produce requests per second that one broker receives from an
-// unthrottled stream, which is also the rate of non-empty fetches. Each instance sends one request
-// per linger period. Without keys, that request goes to only one broker.
-func (p *plan) requestRatePerBroker(s *stream, rate, brokers float64) float64 {
-	from := &p.spec.Producers[s.producer]
+// unthrottled record stream, which is also the rate of non-empty fetches. Each instance sends one
+// request per linger period. Without keys, that request goes to only one broker.
+func (p *precomputedScenario) requestRatePerBroker(s *recordStream, rate, brokers float64) float64 {
+	from := &p.spec.Producers[s.producerIndex]
 	lingers := float64(from.Instances) / max(s.config.Linger, time.Millisecond).Seconds()
 	if from.Keys.Count == 0 {
 		lingers /= brokers

@@ -36,13 +36,13 @@ faults:
 	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
 		t.Fatal(unsupported)
 	}
-	const number = 2 // brokers crash seven times in this replication
-	sampler := impact.NewSampler(spec, impact.Options{SampleCount: 4, Workers: 1})
+	const number = 2 // brokers crash seven times in the run with this number
+	sampler := impact.NewSampler(spec, impact.Options{SamplesPerIncident: 4, Workers: 1})
 	drawn, err := New(spec).NewRunner(sampler).Run(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}
-	explicit, err := New(failures.Draw(spec, rng.DeriveSeed(spec.Seed, number))).NewRunner(sampler).Run(t.Context(), number)
+	explicit, err := New(failures.DrawRandomFaults(spec, rng.DeriveSeed(spec.Seed, number))).NewRunner(sampler).Run(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,9 +54,9 @@ faults:
 	}
 }
 
-// TestAckedLossStaysWithinBound checks the loss bound of each producer, for different acks settings
+// TestLostAckedRecordsStayWithinReportedLossBound checks the loss bound of each producer, for different acks settings
 // and replication factors.
-func TestAckedLossStaysWithinBound(t *testing.T) {
+func TestLostAckedRecordsStayWithinReportedLossBound(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, fault := range []string{

@@ -12,22 +12,23 @@ import (
 
 // A reassignment is the move of one partition to a new set of replicas.
 type reassignment struct {
-	partition              int32
-	from, to               []kafka.BrokerID
-	startedAt, completedAt sim.Time // completedAt is Never if unfinished when the load ends
-	copiedFraction         float64  // share of the log on the new replicas at completion or at the end of the load
+	partition                int32
+	oldReplicas, newReplicas []kafka.BrokerID
+	startedAt, completedAt   sim.Time // completedAt is Never if unfinished when the load ends
+	copiedFraction           float64  // fraction of the log that the new replicas hold when the move or the load ends
 }
 
-// seekPlacement applies or reverts reassignments so that the placement is that of the given time.
-func (c *cluster) seekPlacement(now sim.Time) {
-	before := c.appliedReassignments
-	for ; c.appliedReassignments < len(c.reassignments) && c.reassignments[c.appliedReassignments].completedAt <= now; c.appliedReassignments++ {
-		c.replicas[c.reassignments[c.appliedReassignments].partition] = c.reassignments[c.appliedReassignments].to
+// setPlacementToTime applies or reverts reassignments until the replica placement matches the given
+// time.
+func (c *cluster) setPlacementToTime(now sim.Time) {
+	before := c.appliedReassignmentCount
+	for ; c.appliedReassignmentCount < len(c.reassignments) && c.reassignments[c.appliedReassignmentCount].completedAt <= now; c.appliedReassignmentCount++ {
+		c.replicas[c.reassignments[c.appliedReassignmentCount].partition] = c.reassignments[c.appliedReassignmentCount].newReplicas
 	}
-	for ; c.appliedReassignments > 0 && c.reassignments[c.appliedReassignments-1].completedAt > now; c.appliedReassignments-- {
-		c.replicas[c.reassignments[c.appliedReassignments-1].partition] = c.reassignments[c.appliedReassignments-1].from
+	for ; c.appliedReassignmentCount > 0 && c.reassignments[c.appliedReassignmentCount-1].completedAt > now; c.appliedReassignmentCount-- {
+		c.replicas[c.reassignments[c.appliedReassignmentCount-1].partition] = c.reassignments[c.appliedReassignmentCount-1].oldReplicas
 	}
-	if c.appliedReassignments != before {
+	if c.appliedReassignmentCount != before {
 		c.indexHostedPartitions()
 	}
 }
@@ -42,15 +43,15 @@ func (c *cluster) indexHostedPartitions() {
 	}
 }
 
-// appendReplacement appends the fault for a broker that is replaced with an empty machine. If the
+// appendBrokerReplacement appends the fault for a broker that is replaced with an empty machine. If the
 // broker is already down, the replacement ends that outage; otherwise the broker shuts down
 // cleanly. The fault counts as a disk loss if the other replicas might not have all the data.
-func appendReplacement(spec *scenario.Spec, all []brokerFault, f *scenario.Fault, broker kafka.BrokerID) []brokerFault {
+func appendBrokerReplacement(spec *scenario.Spec, all []brokerFault, f *scenario.Fault, broker kafka.BrokerID) []brokerFault {
 	at := sim.Time(f.At)
 	b := brokerFault{at: at, kind: scenario.BrokerStop, downtime: max(f.Move.Away, time.Second), brokers: []kafka.BrokerID{broker}, fault: f, replacement: f}
 	if i := activeFaultIndex(all, broker, at); i >= 0 {
 		old := all[i]
-		b.at, b.kind, b.downtime, b.voters = old.at, old.kind, b.downtime+at.Sub(old.at), old.voters
+		b.at, b.kind, b.downtime, b.failedControllerIDs = old.at, old.kind, b.downtime+at.Sub(old.at), old.failedControllerIDs
 		if all[i].brokers = slices.DeleteFunc(slices.Clone(old.brokers), func(x kafka.BrokerID) bool { return x == broker }); len(all[i].brokers) == 0 {
 			all = slices.Delete(all, i, i+1)
 		}
@@ -65,26 +66,26 @@ func appendReplacement(spec *scenario.Spec, all []brokerFault, f *scenario.Fault
 // completeReassignments counts the ISR changes and leader changes at the end of each reassignment.
 // A leader change has the impact of a controlled shutdown, provided that the partition would stay
 // writable without the old leader.
-func (d *simulation) completeReassignments() error {
-	for pending := d.cluster.reassignments; len(pending) > 0 && pending[0].completedAt != sim.Never; {
+func (sm *simulation) completeReassignments() error {
+	for pending := sm.cluster.reassignments; len(pending) > 0 && pending[0].completedAt != sim.Never; {
 		first := pending[0]
-		topic, _ := d.cluster.topicOf(first.partition)
-		class := partitionClass{topic: topic, class: impact.PlacementClass(append([]byte{1}, make([]byte, len(first.to)-1)...))}
+		topic, _ := sm.cluster.topicOf(first.partition)
+		class := affectedPartitionSet{topicIndex: topic, placement: impact.PlacementClass(append([]byte{1}, make([]byte, len(first.newReplicas)-1)...))}
 		for ; len(pending) > 0 && pending[0].completedAt == first.completedAt; pending = pending[1:] {
 			s := &pending[0]
-			if of, _ := d.cluster.topicOf(s.partition); of != topic {
+			if of, _ := sm.cluster.topicOf(s.partition); of != topic {
 				break
 			}
-			d.topics[topic].ISRShrinks++
-			d.topics[topic].ISRExpands += int64(len(s.addedBrokers()))
-			if s.from[0] != s.to[0] {
+			sm.topics[topic].ISRShrinks++
+			sm.topics[topic].ISRExpands += int64(len(s.addedBrokers()))
+			if s.oldReplicas[0] != s.newReplicas[0] {
 				class.partitions = append(class.partitions, s.partition)
 			}
 		}
 		if len(class.partitions) == 0 {
 			continue
 		}
-		if err := d.changeLeaders(first.completedAt, &class); err != nil {
+		if err := sm.changeLeaders(first.completedAt, &class); err != nil {
 			return err
 		}
 	}
@@ -92,27 +93,27 @@ func (d *simulation) completeReassignments() error {
 }
 
 // addedBrokers returns the brokers that receive a new replica.
-func (s *reassignment) addedBrokers() []kafka.BrokerID {
-	return slices.DeleteFunc(slices.Clone(s.to), func(b kafka.BrokerID) bool { return slices.Contains(s.from, b) })
+func (r *reassignment) addedBrokers() []kafka.BrokerID {
+	return slices.DeleteFunc(slices.Clone(r.newReplicas), func(b kafka.BrokerID) bool { return slices.Contains(r.oldReplicas, b) })
 }
 
-func (d *simulation) changeLeaders(at sim.Time, class *partitionClass) error {
-	d.cluster.seekPlacement(at - 1)
-	t := &d.spec.Topics[class.topic]
-	x := incident{[]brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: d.cluster.replicas[class.partitions[0]][:1], fault: &scenario.Fault{Topic: -1}}}}
-	d.addLossBound(&x, class)
-	o, draw := impact.Outcome{CleanElections: 1}, d.pickSample()
+func (sm *simulation) changeLeaders(at sim.Time, class *affectedPartitionSet) error {
+	sm.cluster.setPlacementToTime(at - 1)
+	t := &sm.spec.Topics[class.topicIndex]
+	x := incident{[]brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: sm.cluster.replicas[class.partitions[0]][:1], fault: &scenario.Fault{Topic: -1}}}}
+	sm.addAckedLossBound(&x, class)
+	o, draw := impact.Outcome{CleanElections: 1}, sm.pickIncidentSampleIndex()
 	if t.ReplicationFactor > t.EffectiveMinISR() {
-		request := impact.Incident{Topic: class.topic, Rate: d.meanPartitionRate(class.topic, at), Classes: []impact.PlacementClass{class.class}}
-		request.Faults, request.Brokers = x.batchFaults([]int{1}, 0, 0)
-		outcomes, err := d.sampler.Outcomes(d.ctx, request, draw)
+		request := impact.Incident{TopicIndex: class.topicIndex, RatePerPartition: sm.meanPartitionRate(class.topicIndex, at), PlacementClasses: []impact.PlacementClass{class.placement}}
+		request.Faults, request.AffectedBrokerCount = x.batchModelFaults([]int{1}, 0, 0)
+		outcomes, err := sm.sampler.Outcomes(sm.ctx, request, draw)
 		if err != nil {
 			return err
 		}
 		stop := &outcomes[0]
-		o.ProduceStall, o.Groups, o.LostAcked, o.Truncated, o.Phantom, o.Duplicated = stop.ProduceStall, stop.Groups, stop.LostAcked, stop.Truncated, stop.Phantom, stop.Duplicated
+		o.ProduceStall, o.Groups, o.LostAckedRecords, o.TruncatedRecords, o.PhantomRecords, o.DuplicatedRecords = stop.ProduceStall, stop.Groups, stop.LostAckedRecords, stop.TruncatedRecords, stop.PhantomRecords, stop.DuplicatedRecords
 		o.LostAcksZero = stop.LostAcksZero
 	}
-	d.applyOutcome(at, class, &o, 0, draw)
+	sm.applyOutcome(at, class, &o, 0, draw)
 	return nil
 }

@@ -12,42 +12,43 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// interruptRecovery ends the log recoveries that a new fault cuts short, and reports whether there
-// was one. Kafka deletes the clean-shutdown marker when it begins to load its logs, so the next
-// start recovers again even after an orderly stop (docs/kafka.md A.11).
+// interruptRecovery ends any log recovery that is interrupted by the new fault b, and reports
+// whether a recovery was interrupted. Kafka deletes the clean-shutdown marker when it begins to
+// load its logs, so the next start recovers again even after an orderly stop (docs/kafka.md A.11).
 func interruptRecovery(earlier []brokerFault, b *brokerFault) (interrupted bool) {
 	if b.kind == scenario.BrokerPause {
 		return false
 	}
 	for i := range earlier {
-		if e := &earlier[i]; e.restartAt() <= b.at && b.at < e.recoveredAt() && b.hitsAnyOf(e.brokers) {
+		if e := &earlier[i]; e.restartAt() <= b.at && b.at < e.recoveredAt() && b.affectsAnyBroker(e.brokers) {
 			if interrupted = true; slices.Equal(e.brokers, b.brokers) {
-				e.recoveryTime, b.staleLogTime = b.at.Sub(e.restartAt()), e.staleLogTime+b.at.Sub(e.at)
+				e.recoveryTime, b.timeSinceLastAppend = b.at.Sub(e.restartAt()), e.timeSinceLastAppend+b.at.Sub(e.at)
 			}
 		}
 	}
 	return interrupted
 }
 
-func (b *brokerFault) hitsAnyOf(brokers []kafka.BrokerID) bool {
+func (b *brokerFault) affectsAnyBroker(brokers []kafka.BrokerID) bool {
 	return slices.ContainsFunc(brokers, func(x kafka.BrokerID) bool { return slices.Contains(b.brokers, x) })
 }
 
-// appendWithRecovery appends a fault after setting the mean log recovery time of its brokers.
-// Sampled incidents run on nearly empty logs, so they do not include this time.
-func (d *simulation) appendWithRecovery(all []brokerFault, b brokerFault) []brokerFault {
+// appendFaultWithLogRecovery sets the mean log recovery time of a fault's brokers and appends the
+// fault to all. The batch model simulates incidents on nearly empty logs, so its results do not
+// include this time.
+func (sm *simulation) appendFaultWithLogRecovery(all []brokerFault, b brokerFault) []brokerFault {
 	lostCache := b.kind == scenario.MachineLoss || b.kind == scenario.RackLoss
 	unclean := interruptRecovery(all, &b) || lostCache || b.kind == scenario.BrokerCrash
 	if !unclean || b.losesLogs() || b.downtime == scenario.Forever {
 		return append(all, b)
 	}
-	c, active := &d.cluster, d.activeSegmentSizes(b.at.Add(-b.staleLogTime))
+	c, active := &sm.cluster, sm.activeSegmentSizes(b.at.Add(-b.timeSinceLastAppend))
 	for _, x := range b.brokers {
 		bytes, machine := 0.0, c.brokers[x-1].Hardware
 		for _, p := range c.hostedPartitions[x-1] {
 			bytes += active[p]
 		}
-		r := batch.LogRecovery{LogCount: len(c.hostedPartitions[x-1]), Bytes: unit.Bytes(bytes), Threads: d.spec.Clusters[c.clusterOf(x)].Config.RecoveryThreads, PageCacheLost: lostCache}
+		r := batch.LogRecovery{LogCount: len(c.hostedPartitions[x-1]), Bytes: unit.Bytes(bytes), Threads: sm.spec.Clusters[c.clusterOf(x)].Config.RecoveryThreads, PageCacheLost: lostCache}
 		b.recoveryTime += r.Duration(machine, machine.CleanLoad.Median) / time.Duration(len(b.brokers))
 	}
 	if b.recoveryTime < minCatchUpTime {
@@ -59,17 +60,17 @@ func (d *simulation) appendWithRecovery(all []brokerFault, b brokerFault) []brok
 // activeSegmentSizes returns the size of each partition's active segment in bytes. A segment rolls
 // at segment.bytes or after segment.ms, whichever comes first at the mean rate
 // (LogSegment.shouldRoll).
-func (d *simulation) activeSegmentSizes(at sim.Time) []float64 {
-	written := d.bytesByPartition(func(s *stream) float64 { return s.records(0, at) })
-	sinceRoll := d.bytesByPartition(func(s *stream) float64 {
-		return s.records(at-at%sim.Time(max(1, d.spec.Topics[s.topic].Config.SegmentTime)), at)
+func (sm *simulation) activeSegmentSizes(at sim.Time) []float64 {
+	written := sm.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(0, at) })
+	sinceRoll := sm.bytesByPartition(func(s *recordStream) float64 {
+		return s.recordsBetween(at-at%sim.Time(max(1, sm.spec.Topics[s.topicIndex].Config.SegmentTime)), at)
 	})
 	for p, bytes := range written {
-		topic, _ := d.cluster.topicOf(int32(p))
-		config, rate := &d.spec.Topics[topic].Config, bytes/max(at.Sub(0), time.Millisecond).Seconds()
+		topic, _ := sm.cluster.topicOf(int32(p))
+		config, rate := &sm.spec.Topics[topic].Config, bytes/max(at.Sub(0), time.Millisecond).Seconds()
 		switch size := float64(config.SegmentBytes); {
-		case d.clusterLifetime > 0: // the fault comes at a random point of the segment's life
-			written[p] = min(size, rate*min(config.SegmentTime, d.clusterLifetime).Seconds()) / 2
+		case sm.clusterLifetime > 0: // the cluster's age is random, so the active segment is half full on average
+			written[p] = min(size, rate*min(config.SegmentTime, sm.clusterLifetime).Seconds()) / 2
 		case rate*config.SegmentTime.Seconds() < size:
 			written[p] = math.Mod(sinceRoll[p], size)
 		default:

@@ -9,37 +9,39 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A logStart tracks the start of a topic's logs while a group lags. All partitions are represented
-// by the mean partition, even if keys make their sizes differ.
-type logStart struct {
+// A retentionTracker tracks how far retention has advanced the start of a topic's logs while a
+// consumer group lags. All partitions are treated as having the mean size, even if keys make their
+// sizes differ.
+type retentionTracker struct {
 	config        *scenario.TopicConfig
-	checkInterval time.Duration // log.retention.check.interval.ms
-	checkPhase    sim.Time      // time since the last check at the start of the run
-	start         sim.Time      // all records created earlier have been deleted
+	checkInterval time.Duration // value of the broker setting log.retention.check.interval.ms
+	checkPhase    sim.Time      // time since the last retention check when the run starts
+	deletedBefore sim.Time      // all records created earlier have been deleted
 }
 
-// newLogStarts returns the log start of each of the group's topics. Each gets a random check phase,
-// because brokers schedule retention checks from their own start time.
-func (g *consumerGroup) newLogStarts(spec *scenario.Spec, seed uint64) []logStart {
-	logs := make([]logStart, 0, len(g.spec.Topics))
+// newRetentionTrackers returns a retention tracker for each of the group's topics. Each tracker
+// starts at a random point of the check interval, because brokers schedule retention checks from
+// their own start time.
+func (g *consumerGroup) newRetentionTrackers(spec *scenario.Spec, seed uint64) []retentionTracker {
+	logs := make([]retentionTracker, 0, len(g.spec.Topics))
 	checks := spec.Clusters[g.spec.Cluster].Config.RetentionCheckInterval
 	for _, t := range g.spec.Topics {
 		random := rng.New(seed, "topic/"+spec.Topics[t].Name, "looks at old segments")
-		logs = append(logs, logStart{config: &spec.Topics[t].Config, checkInterval: checks, checkPhase: sim.Time(random.UniformDuration(0, checks))})
+		logs = append(logs, retentionTracker{config: &spec.Topics[t].Config, checkInterval: checks, checkPhase: sim.Time(random.UniformDuration(0, checks))})
 	}
 	return logs
 }
 
 // nextRetentionCheck returns the time of the brokers' next retention check.
-func (l *logStart) nextRetentionCheck(now sim.Time) sim.Time {
-	return now.Add(l.checkInterval - (now+l.checkPhase).Sub(0)%l.checkInterval)
+func (t *retentionTracker) nextRetentionCheck(now sim.Time) sim.Time {
+	return now.Add(t.checkInterval - (now+t.checkPhase).Sub(0)%t.checkInterval)
 }
 
 // applyRetention deletes old segments that the group has not read, if a retention check falls
 // between the two times (UnifiedLog.deleteOldSegments).
 func (g *consumerGroup) applyRetention(from, to sim.Time) {
-	for topic := range g.logStarts {
-		l := &g.logStarts[topic]
+	for topic := range g.retentionByTopic {
+		l := &g.retentionByTopic[topic]
 		if (from+l.checkPhase)/sim.Time(l.checkInterval) == (to+l.checkPhase)/sim.Time(l.checkInterval) {
 			continue
 		}
@@ -48,17 +50,17 @@ func (g *consumerGroup) applyRetention(from, to sim.Time) {
 			continue
 		}
 		for {
-			end := g.segmentEnd(topic, l.start, to)
+			end := g.segmentRollTime(topic, l.deletedBefore, to)
 			overSizeLimit := l.config.RetentionBytes != scenario.Unbounded && g.meanPartitionBytes(topic, end, to) >= float64(l.config.RetentionBytes)
-			if !overSizeLimit && !g.isSegmentExpired(topic, l.start, end, to) {
+			if !overSizeLimit && !g.isSegmentExpired(topic, l.deletedBefore, end, to) {
 				break
 			}
-			if l.start = end; end >= to {
+			if l.deletedBefore = end; end >= to {
 				break
 			}
 		}
-		if l.start > oldest {
-			g.deleteBefore(topic, l.start)
+		if l.deletedBefore > oldest {
+			g.deleteUnreadRecordsBefore(topic, l.deletedBefore)
 		}
 	}
 }
@@ -67,7 +69,7 @@ func (g *consumerGroup) applyRetention(from, to sim.Time) {
 // segment expires once nothing has arrived for that long (UnifiedLog.deletableSegments), unless
 // records are still waiting to be written.
 func (g *consumerGroup) isSegmentExpired(topic int, start, end, now sim.Time) bool {
-	limit := g.logStarts[topic].config.RetentionTime
+	limit := g.retentionByTopic[topic].config.RetentionTime
 	switch {
 	case limit == scenario.Forever:
 		return false
@@ -75,7 +77,7 @@ func (g *consumerGroup) isSegmentExpired(topic int, start, end, now sim.Time) bo
 		return now.Sub(end) > limit
 	}
 	return now.Sub(start) > limit && g.meanPartitionBytes(topic, now.Add(-limit), now) < 1 &&
-		!slices.ContainsFunc(g.blockedPartitions, func(p int32) bool { return g.partitions[p].topic == topic && g.partitions[p].hiddenUntil > now })
+		!slices.ContainsFunc(g.blockedPartitions, func(p int32) bool { return g.partitions[p].topicIndex == topic && g.partitions[p].hiddenUntil > now })
 }
 
 // meanPartitionBytes returns the mean number of bytes written to a partition of a topic between two
@@ -83,17 +85,17 @@ func (g *consumerGroup) isSegmentExpired(topic int, start, end, now sim.Time) bo
 func (g *consumerGroup) meanPartitionBytes(topic int, from, to sim.Time) float64 {
 	sum := 0.0
 	for k := range g.streams {
-		if s := &g.streams[k]; s.topic == topic {
-			sum += s.stream.records(from, to) * float64(s.recordBytes) / float64(s.partitions)
+		if s := &g.streams[k]; s.groupTopicIndex == topic {
+			sum += s.recordStream.recordsBetween(from, to) * float64(s.recordBytes) / float64(s.partitionCount)
 		}
 	}
 	return sum
 }
 
-// segmentEnd returns when a segment that begins at start rolls because of its size or age
+// segmentRollTime returns when a segment that begins at start rolls because of its size or age
 // (LogSegment.shouldRoll). It returns now for the active segment.
-func (g *consumerGroup) segmentEnd(topic int, start, now sim.Time) sim.Time {
-	config := g.logStarts[topic].config
+func (g *consumerGroup) segmentRollTime(topic int, start, now sim.Time) sim.Time {
+	config := g.retentionByTopic[topic].config
 	latest := now
 	if config.SegmentTime < now.Sub(start) {
 		latest = start.Add(config.SegmentTime)
@@ -112,33 +114,33 @@ func (g *consumerGroup) segmentEnd(topic int, start, now sim.Time) sim.Time {
 	return high
 }
 
-// deleteBefore removes a topic's unread records that were created before start. Consumers continue
+// deleteUnreadRecordsBefore removes a topic's unread records that were created before start. Consumers continue
 // at the new log start, except that a Java client with auto.offset.reset=latest skips to the log
 // end (kafka.md B.3, position lost).
-func (g *consumerGroup) deleteBefore(topic int, start sim.Time) {
+func (g *consumerGroup) deleteUnreadRecordsBefore(topic int, start sim.Time) {
 	resetToLatest := g.spec.Client == scenario.Java && !g.spec.Config.ResetEarliest
-	g.hasDiverged = true
+	g.identicalSetsStale = true
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		q := &m.queue
+		q := &m.brokerBacklog
 		kept := q.ranges[:0]
-		before := q.total
-		for _, l := range q.ranges[q.head:] {
-			if l = g.trimRange(topic, start, l, m); l.count > 0 {
+		before := q.recordCount
+		for _, l := range q.ranges[q.headIndex:] {
+			if l = g.trimDeletedRecords(topic, start, l, m); l.count > 0 {
 				kept = append(kept, l)
 			}
 		}
 		q.setRanges(kept)
-		if resetToLatest && q.total < before {
+		if resetToLatest && q.recordCount < before {
 			for k := range q.ranges {
-				g.attributeRange(&q.ranges[k], m, topic, countAsSkipped)
+				g.attributeRecordsToStreams(&q.ranges[k], m, topic, countAsSkipped)
 				q.ranges[k].count *= 1 - g.topicFraction(&q.ranges[k], m, topic)
 			}
 			q.setRanges(q.ranges)
 		}
 	}
 	for _, p := range g.blockedPartitions {
-		if g.partitions[p].topic == topic {
+		if g.partitions[p].topicIndex == topic {
 			g.deleteFromBlockedPartition(p, topic, start, resetToLatest)
 		}
 	}
@@ -150,19 +152,19 @@ func (g *consumerGroup) deleteFromBlockedPartition(p int32, topic int, start sim
 	x := &g.partitions[p]
 	for k := range x.backlog {
 		x.resetsToLatest = x.resetsToLatest || resetToLatest && x.backlog[k].from < start
-		x.backlog[k] = g.trimRange(topic, start, x.backlog[k], nil)
+		x.backlog[k] = g.trimDeletedRecords(topic, start, x.backlog[k], nil)
 	}
 	if x.blockedSince < start {
 		x.resetsToLatest = x.resetsToLatest || resetToLatest
 		gone := recordRange{count: g.arrivedWhileBlocked(p, start), from: x.blockedSince, to: start, partition: p}
-		g.attributeRange(&gone, nil, topic, countAsDeleted)
+		g.attributeRecordsToStreams(&gone, nil, topic, countAsDeleted)
 		x.blockedSince = start
 	}
 }
 
-// trimRange counts a topic's records that were created before start as deleted, and returns the
+// trimDeletedRecords counts a topic's records that were created before start as deleted, and returns the
 // rest of the range.
-func (g *consumerGroup) trimRange(topic int, start sim.Time, l recordRange, m *consumer) recordRange {
+func (g *consumerGroup) trimDeletedRecords(topic int, start sim.Time, l recordRange, m *consumer) recordRange {
 	if l.from >= start || l.count <= 0 {
 		return l
 	}
@@ -175,7 +177,7 @@ func (g *consumerGroup) trimRange(topic int, start sim.Time, l recordRange, m *c
 		return l
 	}
 	old.count *= part
-	g.attributeRange(&old, m, topic, countAsDeleted)
+	g.attributeRecordsToStreams(&old, m, topic, countAsDeleted)
 	if part < 1 { // records of other topics remain
 		l.count -= old.count
 		return l

@@ -10,7 +10,7 @@ import (
 // A routePeriod is a period in which a producer's records for one topic go to a particular
 // destination topic.
 type routePeriod struct {
-	span
+	timeSpan
 	topic int
 }
 
@@ -19,7 +19,7 @@ type routePeriod struct {
 func routePeriodsOf(spec *scenario.Spec, producer, topic int) []routePeriod {
 	boundaries := []sim.Time{0, sim.Time(spec.Duration)}
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; f.Kind == scenario.Evacuation {
+		if f := &spec.Faults[i]; f.Kind == scenario.ClusterEvacuation {
 			boundaries = append(boundaries, min(sim.Time(f.At), boundaries[1]), min(sim.Time(f.At).Add(f.Duration), boundaries[1]))
 		}
 	}
@@ -32,7 +32,7 @@ func routePeriodsOf(spec *scenario.Spec, producer, topic int) []routePeriod {
 			periods[n-1].to = boundaries[i]
 			continue
 		}
-		periods = append(periods, routePeriod{span{boundaries[i-1], boundaries[i]}, to})
+		periods = append(periods, routePeriod{timeSpan{boundaries[i-1], boundaries[i]}, to})
 	}
 	return periods
 }
@@ -44,7 +44,7 @@ func destinationTopic(spec *scenario.Spec, p *scenario.Producer, topic int, at s
 		next := -1
 		for i := range spec.Faults {
 			f := &spec.Faults[i]
-			if f.Kind == scenario.Evacuation && f.Target.Cluster == spec.Topics[topic].Cluster && sim.Time(f.At) <= at && at < sim.Time(f.At).Add(f.Duration) {
+			if f.Kind == scenario.ClusterEvacuation && f.Target.Cluster == spec.Topics[topic].Cluster && sim.Time(f.At) <= at && at < sim.Time(f.At).Add(f.Duration) {
 				next = spec.EvacuationTopic(p, topic, f.To)
 			}
 		}
@@ -56,9 +56,9 @@ func destinationTopic(spec *scenario.Spec, p *scenario.Producer, topic int, at s
 	return topic
 }
 
-// addStreams adds a producer's stream to one of its topics, and streams to any evacuation or
-// standby topics that temporarily replace it.
-func (p *plan) addStreams(producer, topic int, part float64) {
+// addProducerStreams adds a producer's record stream to one of its topics, and streams to any
+// evacuation or standby topics that temporarily replace it.
+func (p *precomputedScenario) addProducerStreams(producer, topic int, part float64) {
 	config := &p.spec.Producers[producer]
 	periods := routePeriodsOf(p.spec, producer, topic)
 	others := make([]int, 0, len(periods))
@@ -70,15 +70,15 @@ func (p *plan) addStreams(producer, topic int, part float64) {
 	}
 	primary := len(p.streams)
 	for _, t := range append([]int{topic}, others...) {
-		if slices.ContainsFunc(p.streams[primary:], func(s stream) bool { return s.topic == t }) {
+		if slices.ContainsFunc(p.streams[primary:], func(s recordStream) bool { return s.topicIndex == t }) {
 			continue
 		}
-		s := p.newStream(producer, t, part, p.producers[producer].curve)
-		s.source, s.client = primary, p.clientIndexFor(producer, p.spec.Topics[t].Cluster)
+		s := p.newStream(producer, t, part, p.producers[producer].rateCurve)
+		s.sourceStreamIndex, s.clientIndex = primary, p.clientIndexFor(producer, p.spec.Topics[t].Cluster)
 		if s.isRerouted = config.Standby != nil || len(periods) > 1 || t != topic; s.isRerouted {
 			for _, l := range periods {
 				if l.topic == t {
-					s.activeSpans = append(s.activeSpans, l.span)
+					s.activePeriods = append(s.activePeriods, l.timeSpan)
 				}
 			}
 		}
@@ -88,124 +88,125 @@ func (p *plan) addStreams(producer, topic int, part float64) {
 
 // clientIndexFor returns the index in p.producers of the client with which a producer writes to a
 // cluster, and adds the client if necessary. A producer has one client per cluster.
-func (p *plan) clientIndexFor(producer, cluster int) int {
-	own := p.spec.Topics[p.spec.Producers[producer].Topic].Cluster
-	if cluster == own {
+func (p *precomputedScenario) clientIndexFor(producer, cluster int) int {
+	primaryCluster := p.spec.Topics[p.spec.Producers[producer].Topic].Cluster
+	if cluster == primaryCluster {
 		return producer
 	}
 	for i := len(p.spec.Producers); i < len(p.producers); i++ {
-		if w := &p.producers[i]; w.producer == producer && w.cluster == cluster {
+		if w := &p.producers[i]; w.producerIndex == producer && w.clusterIndex == cluster {
 			return i
 		}
 	}
-	p.producers = append(p.producers, producerState{spec: &p.spec.Producers[producer], producer: producer, cluster: cluster, curve: p.producers[producer].curve})
+	p.producers = append(p.producers, producerState{spec: &p.spec.Producers[producer], producerIndex: producer, clusterIndex: cluster, rateCurve: p.producers[producer].rateCurve})
 	return len(p.producers) - 1
 }
 
 // failOverToStandbys redirects producers to their standby topics while their primary clusters
 // acknowledge nothing. It reports whether any producer fails over.
-func (d *simulation) failOverToStandbys() bool {
+func (sm *simulation) failOverToStandbys() bool {
 	failedOver := false
-	loadEnds, _ := d.endTimes()
-	for i := range d.spec.Producers {
-		standby := d.spec.Producers[i].Standby
+	loadEnd, _ := sm.loadAndRunEnd()
+	for i := range sm.spec.Producers {
+		standby := sm.spec.Producers[i].Standby
 		if standby == nil {
 			continue
 		}
-		standbyPeriods := d.producers[i].standbyPeriods(standby, loadEnds)
+		standbyPeriods := sm.producers[i].standbyPeriods(standby, loadEnd)
 		if len(standbyPeriods) == 0 {
 			continue
 		}
 		failedOver = true
-		for k := range d.streams {
-			if s := &d.streams[k]; s.producer == i && s.forwarder == noIndex && s.source != k && s.topic == standby.Topic {
-				own := &d.streams[s.source]
-				moved := intersectSpans(own.activeSpans, standbyPeriods)
-				s.activeSpans, own.activeSpans = unionSpans(slices.Concat(s.activeSpans, moved)), subtractSpans(own.activeSpans, moved)
+		for k := range sm.streams {
+			if s := &sm.streams[k]; s.producerIndex == i && s.forwardingGroupIndex == noIndex && s.sourceStreamIndex != k && s.topicIndex == standby.Topic {
+				primary := &sm.streams[s.sourceStreamIndex]
+				moved := intersectSpans(primary.activePeriods, standbyPeriods)
+				s.activePeriods, primary.activePeriods = unionSpans(slices.Concat(s.activePeriods, moved)), subtractSpans(primary.activePeriods, moved)
 			}
 		}
 	}
 	return failedOver
 }
 
-// A streamStall is a period in which a share of a stream's records is not acknowledged.
+// A streamStall is a period in which a fraction of one producer's records for one topic is not
+// acknowledged.
 type streamStall struct {
-	span
-	arrivalsEnd sim.Time // new records join the stalled ones until this time
-	stream      int
-	share       float64
+	timeSpan
+	arrivalsEnd    sim.Time // records produced until this time stall too
+	streamIndex    int
+	recordFraction float64
 }
 
 // resolveStalls computes whether stalled records are eventually acknowledged, dropped or expired.
-func (d *simulation) resolveStalls() {
-	d.assignStallsToProducers()
-	if d.failOverToStandbys() {
-		d.assignStallsToProducers()
+func (sm *simulation) resolveStalls() {
+	sm.assignStallsToProducers()
+	if sm.failOverToStandbys() {
+		sm.assignStallsToProducers()
 	}
-	d.recordReroutedStalls()
-	loadEnds, last := d.endTimes()
-	for i := range d.producers {
-		d.producers[i].resolveStalls(loadEnds, last)
-		d.producers[i].records.LostBuffer = d.droppedRecords(i)
-		d.producers[i].addThrottleEffects()
+	sm.recordReroutedStalls()
+	loadEnd, last := sm.loadAndRunEnd()
+	for i := range sm.producers {
+		sm.producers[i].resolveStalls(loadEnd, last)
+		sm.producers[i].records.LostBuffer = sm.droppedRecords(i)
+		sm.producers[i].addThrottleEffects()
 	}
-	for i := range d.streams {
-		if s := &d.streams[i]; s.client == noIndex {
-			s.copyTimingFrom(&d.streams[s.source])
+	for i := range sm.streams {
+		if s := &sm.streams[i]; s.clientIndex == noIndex {
+			s.copyActiveAndDropPeriods(&sm.streams[s.sourceStreamIndex])
 		} else {
-			s.dropSpans = d.producers[s.client].dropSpans
+			s.dropPeriods = sm.producers[s.clientIndex].dropPeriods
 		}
 	}
-	producerCount := len(d.spec.Producers)
-	for i := range d.producers[producerCount:] {
-		d.producers[d.producers[producerCount+i].producer].merge(&d.producers[producerCount+i])
+	producerCount := len(sm.spec.Producers)
+	for i := range sm.producers[producerCount:] {
+		sm.producers[sm.producers[producerCount+i].producerIndex].merge(&sm.producers[producerCount+i])
 	}
-	d.producers = d.producers[:producerCount]
+	sm.producers = sm.producers[:producerCount]
 }
 
-// assignStallsToProducers gives each stream stall to the producer client that writes the stream.
-func (d *simulation) assignStallsToProducers() {
-	for i := range d.producers {
-		d.producers[i].stalls = nil
+// assignStallsToProducers gives each write stall to the producer client whose records are stalled.
+func (sm *simulation) assignStallsToProducers() {
+	for i := range sm.producers {
+		sm.producers[i].stalls = nil
 	}
-	for _, x := range d.stalls {
-		s := &d.streams[x.stream]
-		w := &d.producers[s.client]
+	for _, x := range sm.stalls {
+		s := &sm.streams[x.streamIndex]
+		w := &sm.producers[s.clientIndex]
 		if !s.isRerouted {
-			w.addStall(writeStall{x.span, x.arrivalsEnd, s.fraction * x.share})
+			w.addStall(writeStall{x.timeSpan, x.arrivalsEnd, s.fractionOfProducer * x.recordFraction})
 			continue
 		}
-		for _, y := range intersectSpans([]span{{x.from, x.arrivalsEnd}}, s.activeSpans) { // records offered in this period wait until the stall ends
-			w.addStall(writeStall{span{y.from, x.to}, y.to, s.fraction * x.share})
+		for _, y := range intersectSpans([]timeSpan{{x.from, x.arrivalsEnd}}, s.activePeriods) { // records offered in this period wait until the stall ends
+			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducer * x.recordFraction})
 		}
 	}
 }
 
 // droppedRecords returns how many records a producer client drops because its buffer is full.
-func (d *simulation) droppedRecords(client int) int64 {
-	w, sum := &d.producers[client], int64(0)
-	for _, h := range w.dropSpans {
+func (sm *simulation) droppedRecords(client int) int64 {
+	w, sum := &sm.producers[client], int64(0)
+	for _, h := range w.dropPeriods {
 		n, moved := 0.0, false
-		for i := range d.streams {
-			if s := &d.streams[i]; s.client == client {
-				n, moved = n+s.fraction*s.offered(h.from, h.to), moved || s.isRerouted
+		for i := range sm.streams {
+			if s := &sm.streams[i]; s.clientIndex == client {
+				n, moved = n+s.fractionOfProducer*s.offeredRecords(h.from, h.to), moved || s.isRerouted
 			}
 		}
 		if !moved {
-			n = w.offered(h.from, h.to)
+			n = w.offeredRecords(h.from, h.to)
 		}
 		sum += roundToInt(n)
 	}
 	return sum
 }
 
-// merge adds the results of the same producer's client for another cluster to w.
-func (w *producerState) merge(other *producerState) {
-	w.records.LostBuffer += other.records.LostBuffer
-	w.records.LostExpired += other.records.LostExpired
-	w.records.InFlight += other.records.InFlight
-	w.latency.Merge(&other.latency)
-	w.delayedRecords += other.delayedRecords
-	w.stalls = append(w.stalls, other.stalls...)
-	w.dropSpans = append(w.dropSpans, other.dropSpans...)
+// merge adds the results of other, which is the same producer's client for another cluster.
+func (ps *producerState) merge(other *producerState) {
+	ps.records.LostBuffer += other.records.LostBuffer
+	ps.records.LostExpired += other.records.LostExpired
+	ps.records.InFlight += other.records.InFlight
+	ps.latency.Merge(&other.latency)
+	ps.delayedRecords += other.delayedRecords
+	ps.stalls = append(ps.stalls, other.stalls...)
+	ps.dropPeriods = append(ps.dropPeriods, other.dropPeriods...)
 }

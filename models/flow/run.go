@@ -13,7 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A Runner runs replications of a Model. All runners of a scenario share one incident sampler.
+// A Runner runs a Model repeatedly with different seeds. All runners of a scenario share one
+// sampler, which estimates the impact of incidents with the batch model.
 type Runner struct {
 	model   *Model
 	sampler *impact.Sampler
@@ -21,49 +22,50 @@ type Runner struct {
 }
 
 // NewRunner returns a runner for the model's scenario.
-func (p *Model) NewRunner(sampler *impact.Sampler) *Runner {
-	return &Runner{model: p, sampler: sampler}
+func (m *Model) NewRunner(sampler *impact.Sampler) *Runner {
+	return &Runner{model: m, sampler: sampler}
 }
 
-// Run runs replication number (from 0) to its end. It returns an error if ctx is canceled or if the
-// impact of a fault cannot be sampled from the batch model.
+// Run simulates the replication with the given number (from 0) to its end. A replication is one run
+// of the scenario with its own seed. Run returns an error if ctx is canceled or if the batch model
+// cannot simulate a fault.
 func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error) {
 	d, err := r.simulate(ctx, number, 0)
 	if err != nil {
 		return result.Replication{}, err
 	}
-	if err := d.addBaselines(); err != nil {
+	if err := d.addBaselineMetrics(); err != nil {
 		return result.Replication{}, err
 	}
 	intervals := d.steadyIntervals()
 	series := d.timeSeries(intervals)
-	sheet := d.buildSheet()
-	d.fillBrokerLoad(sheet, intervals)
+	counts := d.buildCounts()
+	d.fillBrokerLoad(counts, intervals)
 	d.scraper.finish(d, intervals)
-	out := result.Replication{Index: number, Observations: sheet.Observations(), Series: series, Warnings: append(d.warnings, sheet.UnfinishedWarnings()...), Decisions: d.scalingDecisions()}
+	out := result.Replication{Index: number, Observations: counts.Observations(), Series: series, Warnings: append(d.warnings, counts.UnfinishedWarnings()...), Decisions: d.scalingDecisions()}
 	out.Warnings = append(out.Warnings, result.KEDAStuckWarnings(out.Decisions, d.spec.Duration+d.spec.Drain)...)
-	if err := result.CheckConservation(out); err != nil {
+	if err := result.CheckRecordConservation(out); err != nil {
 		return out, bug.Errorf("%v", err)
 	}
 	return out, nil
 }
 
-// simulate runs the broker faults, the services and the consumer groups of one replication.
+// simulate runs the broker faults, the services and the consumer groups of one run.
 func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, error) {
-	d := r.model.plan.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.plan.spec.Seed, uint64(number)))
-	d.forcedSample, d.scraper = turn, r.scraper
+	d := r.model.precomputed.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.precomputed.spec.Seed, uint64(number)))
+	d.forcedFirstSampleNumber, d.scraper = turn, r.scraper
 	d.scraper.start(d)
 	if err := d.simulateBrokerFaults(); err != nil {
 		return nil, err
 	}
 	if d.services != nil {
 		var err error
-		if d, err = d.simulateServices(&r.model.plan, turn); err != nil {
+		if d, err = d.simulateServices(&r.model.precomputed, turn); err != nil {
 			return nil, err
 		}
 		d.warnings = append(d.warnings, d.serviceBacklogWarnings()...)
 	}
-	for _, turn := range d.groupBatches {
+	for _, turn := range d.jointlySimulatedGroups {
 		groups := make([]*consumerGroup, len(turn))
 		for k, i := range turn {
 			if err := d.prepareGroup(i); err != nil {
@@ -82,53 +84,53 @@ func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, e
 }
 
 // prepareGroup creates the initial state of group i and schedules all of its faults and outages.
-func (d *simulation) prepareGroup(i int) (err error) {
-	if err := d.ctx.Err(); err != nil {
+func (sm *simulation) prepareGroup(i int) (err error) {
+	if err := sm.ctx.Err(); err != nil {
 		return err
 	}
-	spec := d.spec
-	loadEnds, last := d.endTimes()
-	g := newConsumerGroup(spec, i, d.streams, d.oneWayDelays[spec.Groups[i].Cluster], d.seed)
-	g.metrics.initialize(d.plan, i)
-	g.metrics.scraper = d.scraper.newGroupScraper(d, i, g)
-	g.coldReads, g.nodes = d.newColdReads(spec.Groups[i].Cluster), groupNodes{d.nodePools, i, d}
-	g.quota = consumerQuota{allowance: d.groupQuotas[i], streams: d.streams}
+	spec := sm.spec
+	loadEnd, last := sm.loadAndRunEnd()
+	g := newConsumerGroup(spec, i, sm.streams, sm.oneWayDelays[spec.Groups[i].Cluster], sm.seed)
+	g.metrics.initialize(sm.precomputedScenario, i)
+	g.metrics.scraper = sm.scraper.newGroupScraper(sm, i, g)
+	g.coldReads, g.nodes = sm.newColdReads(spec.Groups[i].Cluster), groupNodes{sm.nodePools, i, sm}
+	g.quota = consumerQuota{allowance: sm.groupQuotas[i], streams: sm.streams}
 	for k := range g.streams {
-		loadEnds = max(loadEnds, g.streams[k].curve.End())
+		loadEnd = max(loadEnd, g.streams[k].rateCurve.End())
 	}
-	if g.idleProbability, err = d.idleProbability(i); err != nil {
+	if g.idleWhenPausedProbability, err = sm.idleWhenPausedProbability(i); err != nil {
 		return err
 	}
-	if err = d.attachServiceLatency(i, g); err != nil {
+	if err = sm.attachServiceLatency(i, g); err != nil {
 		return err
 	}
 	g.formGroup()
-	d.applyForwardingBackpressure(i)
-	slices.SortStableFunc(d.readOutages[i], func(a, b readOutage) int { return int(a.from - b.from) })
+	sm.applyForwardingBackpressure(i)
+	slices.SortStableFunc(sm.readOutages[i], func(a, b readOutage) int { return int(a.from - b.from) })
 	g.scheduleFaults(spec, i)
-	for _, x := range d.clusterOutages {
-		if x.cluster == spec.Groups[i].Cluster {
-			g.scheduleEvent(memberEvent{at: x.from, kind: clusterGoesDown, until: x.to})
+	for _, x := range sm.clusterOutages {
+		if x.clusterIndex == spec.Groups[i].Cluster {
+			g.scheduleEvent(memberEvent{at: x.from, kind: clusterGoesDown, outageEnd: x.to})
 		}
 	}
-	g.timeline, d.groups[i] = groupTimeline{d.readOutages[i], loadEnds, last}, g
+	g.timeline, sm.groups[i] = groupTimeline{sm.readOutages[i], loadEnd, last}, g
 	return nil
 }
 
 // scalingDecisions returns the decisions that the groups' autoscalers have made.
-func (d *simulation) scalingDecisions() []result.Decision {
-	records := make([]autoscale.History, len(d.groups))
-	for i, g := range d.groups {
+func (sm *simulation) scalingDecisions() []result.Decision {
+	records := make([]autoscale.History, len(sm.groups))
+	for i, g := range sm.groups {
 		if g.autoscaler != nil {
-			records[i] = g.autoscaler.record
+			records[i] = g.autoscaler.decisionHistory
 		}
 	}
-	return result.CollectDecisions(d.spec, records)
+	return result.CollectScalingDecisions(sm.spec, records)
 }
 
 // initialize prepares the metrics of a group for a run.
-func (v *groupMetrics) initialize(p *plan, group int) {
+func (gm *groupMetrics) initialize(p *precomputedScenario, group int) {
 	topics := len(p.spec.Groups[group].Topics)
-	v.warmupEnd, v.step, v.lagByPartition, v.multiplicity = sim.Time(p.spec.Warmup), p.grid.Step, p.seriesLayout.LagByPartition(), 1
-	v.delivery, v.duplicates = make([]stats.Sketch, topics), make([]float64, topics)
+	gm.warmupEnd, gm.pointInterval, gm.tracksLagByPartition, gm.identicalMemberCount = sim.Time(p.spec.Warmup), p.timeGrid.Step, p.seriesLayout.HasLagPerPartition(), 1
+	gm.deliveryLatencyByTopic, gm.duplicatesByTopic = make([]stats.Sketch, topics), make([]float64, topics)
 }

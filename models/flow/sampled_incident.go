@@ -7,8 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// SampledIncident identifies the sample from which a replication took the impact of an incident.
-// impact.Sampler.Replay can simulate it again in the batch model.
+// SampledIncident identifies the batch model run from which the flow model took the impact of an
+// incident. impact.Sampler.Replay can repeat that run.
 type SampledIncident struct {
 	Incident impact.Incident
 	Draw     int
@@ -27,8 +27,8 @@ func (r *Runner) FirstSummaryIncident(ctx context.Context, number int) (*Sampled
 }
 
 func (r *Runner) firstIncident(ctx context.Context, number, forcedSample int) (*SampledIncident, error) {
-	d := r.model.plan.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.plan.spec.Seed, uint64(number)))
-	d.forcedSample = forcedSample
+	d := r.model.precomputed.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.precomputed.spec.Seed, uint64(number)))
+	d.forcedFirstSampleNumber = forcedSample
 	err := d.simulateBrokerFaults()
 	return d.firstIncident, err
 }

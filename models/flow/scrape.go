@@ -18,18 +18,18 @@ import (
 
 // RunWithScrapes is like Run but also returns the metrics that Prometheus would have scraped.
 func (r *Runner) RunWithScrapes(ctx context.Context, number int) (result.Replication, *scrape.Run, error) {
-	own := *r
-	own.scraper = &scraper{}
-	out, err := own.Run(ctx, number)
-	return out, &own.scraper.run, err
+	runner := *r
+	runner.scraper = &scraper{}
+	out, err := runner.Run(ctx, number)
+	return out, &runner.scraper.run, err
 }
 
 // A scraper records the state of a simulation at each Prometheus scrape. It never affects the
 // results. A nil scraper does nothing.
 type scraper struct {
-	run            scrape.Run
-	impacts        [][]partitionImpact // indexed by partition
-	arrivedRecords [][]float64         // cumulative, by stream and scrape
+	run                scrape.Run
+	impactsByPartition [][]partitionImpact // indexed by partition
+	arrivedRecords     [][]float64         // cumulative record counts, by record stream and scrape
 }
 
 // A partitionImpact is the outcome of one incident for one partition.
@@ -41,13 +41,13 @@ type partitionImpact struct {
 func (s *scraper) start(d *simulation) {
 	if s != nil {
 		s.run = scrape.Run{Spec: d.spec, Clock: scrape.NewClock(d.spec, d.seed), Groups: make([]scrape.Group, len(d.spec.Groups))}
-		s.impacts = make([][]partitionImpact, len(d.cluster.replicas))
+		s.impactsByPartition = make([][]partitionImpact, len(d.cluster.replicas))
 	}
 }
 
 func (s *scraper) recordImpact(p int32, at sim.Time, o *impact.Outcome) {
 	if s != nil {
-		s.impacts[p] = append(s.impacts[p], partitionImpact{at, *o})
+		s.impactsByPartition[p] = append(s.impactsByPartition[p], partitionImpact{at, *o})
 	}
 }
 
@@ -55,20 +55,20 @@ func (s *scraper) recordImpact(p int32, at sim.Time, o *impact.Outcome) {
 // state.
 func (s *scraper) scrapeTime(k int) sim.Time { return sim.Time(max(s.run.At(k), -1)) }
 
-// stepLine returns a series whose value can change only at the given times.
-func (s *scraper) stepLine(changes []sim.Time, value func(at sim.Time) float64) scrape.Line {
+// stepSeries returns a series whose value can change only at the given times.
+func (s *scraper) stepSeries(changes []sim.Time, value func(at sim.Time) float64) scrape.TimeSeries {
 	var scrapes []int
 	for _, at := range changes {
-		if k := s.run.FirstScrapeFrom(time.Duration(at)); k < s.run.Count {
+		if k := s.run.FirstScrapeAtOrAfter(time.Duration(at)); k < s.run.Count {
 			scrapes = append(scrapes, k)
 		}
 	}
-	return scrape.Stepped(scrapes, func(k int) float64 { return value(s.scrapeTime(k)) })
+	return scrape.StepSeries(scrapes, func(k int) float64 { return value(s.scrapeTime(k)) })
 }
 
-// denseLine returns a series with one stored value per scrape.
-func denseLine(values []float64) scrape.Line {
-	return scrape.Continuous(func(k int) float64 { return values[max(k, 0)] })
+// denseSeries returns a series with one stored value per scrape.
+func denseSeries(values []float64) scrape.TimeSeries {
+	return scrape.ComputedSeries(func(k int) float64 { return values[max(k, 0)] })
 }
 
 // finish records all metrics except those of groups, which are recorded while the groups are
@@ -83,24 +83,24 @@ func (s *scraper) finish(d *simulation, intervals []steadyInterval) {
 	for i := range d.streams {
 		arrived := make([]float64, s.run.Count)
 		for k := 1; k < len(arrived); k++ {
-			arrived[k] = d.streams[i].records(0, s.scrapeTime(k))
+			arrived[k] = d.streams[i].recordsBetween(0, s.scrapeTime(k))
 		}
 		s.arrivedRecords = append(s.arrivedRecords, arrived)
 	}
-	interimLeaders := make([][]interimLeader, len(d.cluster.replicas))
+	interimLeaders := make([][]interimLeaderPeriod, len(d.cluster.replicas))
 	for _, r := range d.cluster.interimLeaders.periods {
 		interimLeaders[r.partition] = append(interimLeaders[r.partition], r)
 	}
-	d.cluster.seekPlacement(-1)
+	d.cluster.setPlacementToTime(-1)
 	for p := range d.cluster.replicas {
 		s.run.Partitions = append(s.run.Partitions, s.partitionSeries(d, int32(p), interimLeaders[p]))
 	}
 	for i := range d.spec.Producers {
-		s.run.AckedRecords = append(s.run.AckedRecords, scrape.Continuous(func(k int) float64 {
+		s.run.AckedRecords = append(s.run.AckedRecords, scrape.ComputedSeries(func(k int) float64 {
 			sent, now := 0.0, max(s.scrapeTime(k), 0)
 			for w := range d.producers {
-				if x := &d.producers[w]; x.producer == i {
-					sent += x.offered(0, now) - x.unacknowledged(now)
+				if x := &d.producers[w]; x.producerIndex == i {
+					sent += x.offeredRecords(0, now) - x.unacknowledgedRecords(now)
 				}
 			}
 			return math.Floor(max(sent, 0))
@@ -108,31 +108,31 @@ func (s *scraper) finish(d *simulation, intervals []steadyInterval) {
 	}
 }
 
-// fencedSpan returns the period in which the brokers of a fault are fenced.
-func (d *simulation) fencedSpan(b *brokerFault) span {
-	x := span{b.at, b.recoveredAt()}
+// fencedPeriod returns the period in which the brokers of a fault are fenced.
+func (sm *simulation) fencedPeriod(b *brokerFault) timeSpan {
+	x := timeSpan{b.at, b.recoveredAt()}
 	if b.kind != scenario.BrokerStop {
-		cluster := d.cluster.clusterOf(b.brokers[0])
-		x.from = d.nextQuorum(cluster, b.at.Add(d.spec.Clusters[cluster].Config.SessionTimeout))
+		cluster := sm.cluster.clusterOf(b.brokers[0])
+		x.from = sm.nextQuorumTime(cluster, b.at.Add(sm.spec.Clusters[cluster].Config.SessionTimeout))
 	}
 	if b.kind != scenario.BrokerPause && x.to != sim.Never {
-		x.to = x.to.Add(d.cluster.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
+		x.to = x.to.Add(sm.cluster.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
 	}
 	return x
 }
 
-// nextQuorum returns the first time, from the given one on, at which a majority of a cluster's
+// nextQuorumTime returns the first time, from the given one on, at which a majority of a cluster's
 // controllers is running. It returns sim.Never if there is no such time.
-func (d *simulation) nextQuorum(cluster int, at sim.Time) sim.Time {
+func (sm *simulation) nextQuorumTime(cluster int, at sim.Time) sim.Time {
 	for at != sim.Never {
 		var down []int
 		next := sim.Never
-		for i := range d.brokerFaults {
-			if b := &d.brokerFaults[i]; d.cluster.clusterOf(b.brokers[0]) == cluster && b.at <= at && at < b.restartAt() {
-				down, next = slices.Concat(down, b.voters, d.cluster.colocatedControllers(d.spec, b)), min(next, b.restartAt())
+		for i := range sm.brokerFaults {
+			if b := &sm.brokerFaults[i]; sm.cluster.clusterOf(b.brokers[0]) == cluster && b.at <= at && at < b.restartAt() {
+				down, next = slices.Concat(down, b.failedControllerIDs, sm.cluster.colocatedControllers(sm.spec, b)), min(next, b.restartAt())
 			}
 		}
-		if slices.Sort(down); 2*len(slices.Compact(down)) < d.spec.Clusters[cluster].VoterCount() {
+		if slices.Sort(down); 2*len(slices.Compact(down)) < sm.spec.Clusters[cluster].VoterCount() {
 			break
 		}
 		at = next
@@ -140,46 +140,46 @@ func (d *simulation) nextQuorum(cluster int, at sim.Time) sim.Time {
 	return at
 }
 
-// twoValuedLine returns a series that has the value then within the spans and the value otherwise
-// outside them.
-func (s *scraper) twoValuedLine(spans []span, then, otherwise float64) scrape.Line {
+// twoValuedSeries returns a time series whose value is inside during the given periods and outside
+// at all other times.
+func (s *scraper) twoValuedSeries(spans []timeSpan, inside, outside float64) scrape.TimeSeries {
 	var changes []sim.Time
 	for _, x := range spans {
 		changes = append(changes, x.from, x.to)
 	}
-	return s.stepLine(changes, func(at sim.Time) float64 {
-		if slices.ContainsFunc(spans, func(x span) bool { return x.from <= at && at < x.to }) {
-			return then
+	return s.stepSeries(changes, func(at sim.Time) float64 {
+		if slices.ContainsFunc(spans, func(x timeSpan) bool { return x.from <= at && at < x.to }) {
+			return inside
 		}
-		return otherwise
+		return outside
 	})
 }
 
 // addNodes records the state of all brokers and controllers.
 func (s *scraper) addNodes(d *simulation) {
 	for b, broker := range d.cluster.brokers {
-		var down, fenced, starts []span
+		var down, fenced, starts []timeSpan
 		var restarts []sim.Time
-		var stalls []scrape.Stall
+		var stalls []scrape.UnresponsivePeriod
 		for i := range d.brokerFaults {
 			x := &d.brokerFaults[i]
 			if !slices.Contains(x.brokers, kafka.BrokerID(b+1)) {
 				continue
 			}
-			out := d.fencedSpan(x)
-			down, fenced, starts = append(down, span{x.at, x.restartAt()}), append(fenced, out), append(starts, span{x.restartAt(), out.to})
+			out := d.fencedPeriod(x)
+			down, fenced, starts = append(down, timeSpan{x.at, x.restartAt()}), append(fenced, out), append(starts, timeSpan{x.restartAt(), out.to})
 			if x.kind != scenario.BrokerPause {
 				restarts = append(restarts, x.restartAt())
 			}
 			if x.kind == scenario.BrokerPause || x.kind == scenario.MachineLoss || x.kind == scenario.RackLoss {
-				stalls = append(stalls, scrape.Stall{From: time.Duration(x.at), To: time.Duration(x.restartAt()), FencedAt: time.Duration(out.from)})
+				stalls = append(stalls, scrape.UnresponsivePeriod{From: time.Duration(x.at), To: time.Duration(x.restartAt()), FencedAt: time.Duration(out.from)})
 			}
 		}
 		slices.Sort(restarts)
 		s.run.Nodes = append(s.run.Nodes, scrape.Node{
-			Cluster: d.cluster.clusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, IsBroker: true, Stalls: stalls,
-			Up: s.twoValuedLine(down, 0, 1), Fenced: s.twoValuedLine(fenced, 1, 0), State: s.twoValuedLine(starts, scrape.BrokerStarting, scrape.BrokerRunning),
-			Incarnation: s.stepLine(restarts, func(at sim.Time) float64 {
+			Cluster: d.cluster.clusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, IsBroker: true, UnresponsivePeriods: stalls,
+			Up: s.twoValuedSeries(down, 0, 1), Fenced: s.twoValuedSeries(fenced, 1, 0), BrokerState: s.twoValuedSeries(starts, scrape.BrokerStarting, scrape.BrokerRunning),
+			Incarnation: s.stepSeries(restarts, func(at sim.Time) float64 {
 				n, _ := slices.BinarySearch(restarts, at+1)
 				return float64(n)
 			}),
@@ -193,12 +193,12 @@ func (s *scraper) addNodes(d *simulation) {
 func (s *scraper) addControllers(d *simulation) {
 	for c := range d.spec.Clusters {
 		voters := s.addVoters(d, c)
-		var up []scrape.Line
+		var up []scrape.TimeSeries
 		for _, v := range voters {
 			up = append(up, s.run.Nodes[v].Up)
 		}
 		for i, v := range voters {
-			s.run.Nodes[v].IsController, s.run.Nodes[v].ActiveController = true, scrape.Derived(func(k int) float64 {
+			s.run.Nodes[v].IsController, s.run.Nodes[v].ActiveController = true, scrape.DerivedSeries(func(k int) float64 {
 				running, before := 0.0, 0.0
 				for other := range up {
 					if running += up[other].At(k); other < i {
@@ -216,18 +216,18 @@ func (s *scraper) addControllers(d *simulation) {
 func (s *scraper) addVoters(d *simulation, cluster int) (nodes []int) {
 	c := &d.spec.Clusters[cluster]
 	if c.Controllers == 0 {
-		for _, b := range c.VotingBrokers() {
-			nodes = append(nodes, d.cluster.brokerOffset[cluster]+b)
+		for _, b := range c.VoterBrokerIndexes() {
+			nodes = append(nodes, d.cluster.brokerIDOffsets[cluster]+b)
 		}
 	}
 	for id := 101; id < 101+c.Controllers; id++ {
-		var down []span
+		var down []timeSpan
 		for i := range d.brokerFaults {
-			if x := &d.brokerFaults[i]; d.cluster.clusterOf(x.brokers[0]) == cluster && slices.Contains(x.voters, id) {
-				down = append(down, span{x.at, x.restartAt()})
+			if x := &d.brokerFaults[i]; d.cluster.clusterOf(x.brokers[0]) == cluster && slices.Contains(x.failedControllerIDs, id) {
+				down = append(down, timeSpan{x.at, x.restartAt()})
 			}
 		}
-		nodes, s.run.Nodes = append(nodes, len(s.run.Nodes)), append(s.run.Nodes, scrape.Node{Cluster: cluster, ID: id, Up: s.twoValuedLine(down, 0, 1)})
+		nodes, s.run.Nodes = append(nodes, len(s.run.Nodes)), append(s.run.Nodes, scrape.Node{Cluster: cluster, ID: id, Up: s.twoValuedSeries(down, 0, 1)})
 	}
 	return nodes
 }
@@ -239,22 +239,22 @@ func (s *scraper) addThreadMetrics(d *simulation, intervals []steadyInterval) {
 	for b, broker := range d.cluster.brokers {
 		node, h := &s.run.Nodes[b], broker.Hardware
 		config := &d.spec.Clusters[node.Cluster].Config
-		lineFromCPU := func(metric func(use float64) float64) scrape.Line {
-			return scrape.Continuous(func(k int) float64 {
+		lineFromCPU := func(metric func(use float64) float64) scrape.TimeSeries {
+			return scrape.ComputedSeries(func(k int) float64 {
 				at := max(s.scrapeTime(k), 0)
 				w := &intervals[slices.IndexFunc(intervals, func(w steadyInterval) bool { return at < w.to })]
-				for _, x := range w.shares[b] {
-					bytes[x.stream] = d.streams[x.stream].rate(at) * float64(d.streams[x.stream].recordBytes)
+				for _, x := range w.streamSharesByBroker[b] {
+					bytes[x.streamIndex] = d.streams[x.streamIndex].rateAt(at) * float64(d.streams[x.streamIndex].recordBytes)
 				}
 				t, credit := w.brokerTraffic(b, bytes), newBurstCredit(h)
-				if w.extra != nil && !w.usesSpareCapacity {
-					t.add(&w.extra[b])
+				if w.extraTrafficByBroker != nil && !w.usesSpareCapacity {
+					t.add(&w.extraTrafficByBroker[b])
 				}
-				return metric(credit.spend(&t, h, 1)[host.CPU])
+				return metric(credit.chargeTraffic(&t, h, 1)[host.CPU])
 			})
 		}
-		node.HandlersIdle = lineFromCPU(func(use float64) float64 { return host.IdleThreadFraction(use, h.Cores, 2*config.IOThreads) })
-		node.NetworkIdle = lineFromCPU(func(use float64) float64 { return host.IdleThreadFraction(use, h.Cores, 2*config.NetworkThreads) })
+		node.RequestHandlerIdleFraction = lineFromCPU(func(use float64) float64 { return host.IdleThreadFraction(use, h.Cores, 2*config.IOThreads) })
+		node.NetworkThreadIdleFraction = lineFromCPU(func(use float64) float64 { return host.IdleThreadFraction(use, h.Cores, 2*config.NetworkThreads) })
 		node.RequestQueueSize = lineFromCPU(func(use float64) float64 {
 			return math.Floor(min(host.MeanQueueLength(use, h.Cores), scrape.MaxQueuedRequests))
 		})

@@ -18,12 +18,12 @@ type partitionHistory struct {
 	initialReplicas []kafka.BrokerID // replicas at the start of the run
 	reassignments   []reassignment
 	impacts         []partitionImpact
-	interimLeaders  []interimLeader
+	interimLeaders  []interimLeaderPeriod
 	sessionTimeout  time.Duration // time until the controller fences an unresponsive broker
 	minISR          int
 }
 
-func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []interimLeader) scrape.Partition {
+func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []interimLeaderPeriod) scrape.Partition {
 	t, number := d.cluster.topicOf(p)
 	topic := &d.spec.Topics[t]
 	var reassignments []reassignment
@@ -32,10 +32,10 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 			reassignments = append(reassignments, x)
 		}
 	}
-	h := partitionHistory{d, d.cluster.replicas[p], reassignments, s.impacts[p], interimLeaders, d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR()}
+	h := partitionHistory{d, d.cluster.replicas[p], reassignments, s.impactsByPartition[p], interimLeaders, d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR()}
 	changes := h.changeTimes()
-	count := func(of func(*partitionImpact) (float64, time.Duration)) scrape.Line {
-		return s.stepLine(changes, func(at sim.Time) (total float64) {
+	count := func(of func(*partitionImpact) (float64, time.Duration)) scrape.TimeSeries {
+		return s.stepSeries(changes, func(at sim.Time) (total float64) {
 			for i := range h.impacts {
 				if n, after := of(&h.impacts[i]); h.impacts[i].at.Add(after) <= at {
 					total += math.Round(n)
@@ -44,12 +44,12 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 			return total
 		})
 	}
-	uncommitted, unappended := h.stallSpans(t)
+	uncommitted, unappended := h.stallPeriods(t)
 	out := scrape.Partition{
-		Topic: t, Number: number, Leader: s.stepLine(changes, h.leaderAt), ISRSize: s.stepLine(changes, h.isrSizeAt), AddingReplicas: s.stepLine(changes, h.addingReplicaCount),
-		HighWatermark: s.recordCountLine(d, p, uncommitted), Appended: s.recordCountLine(d, p, unappended),
-		PreferredLeader: s.stepLine(changes, func(at sim.Time) float64 { return float64(h.replicasAt(at)[0] - 1) }),
-		ReplicaCount:    s.stepLine(changes, func(at sim.Time) float64 { return float64(len(h.replicasAt(at))) }), MinISR: scrape.Constant(float64(h.minISR)),
+		Topic: t, Number: number, Leader: s.stepSeries(changes, h.leaderAt), ISRSize: s.stepSeries(changes, h.isrSizeAt), AddingReplicas: s.stepSeries(changes, h.addingReplicaCount),
+		HighWatermark: s.recordCountSeries(d, p, uncommitted), AppendedRecords: s.recordCountSeries(d, p, unappended),
+		PreferredLeader: s.stepSeries(changes, func(at sim.Time) float64 { return float64(h.replicasAt(at)[0] - 1) }),
+		ReplicaCount:    s.stepSeries(changes, func(at sim.Time) float64 { return float64(len(h.replicasAt(at))) }), MinISR: scrape.ConstantSeries(float64(h.minISR)),
 		ISRShrinks: count(func(b *partitionImpact) (float64, time.Duration) { return b.ISRShrinks, b.ISRShrinkDelay }),
 		ISRExpands: count(func(b *partitionImpact) (float64, time.Duration) {
 			return b.ISRExpands, b.ISRShrinkDelay + b.UnderReplicated
@@ -57,8 +57,8 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 		UncleanElections: count(func(b *partitionImpact) (float64, time.Duration) { return b.UncleanElections, b.Leaderless }),
 	}
 	size, kept := scrape.MeanRecordBytes(d.spec, t), max(1, int(topic.Config.RetentionTime/s.run.Step))
-	for _, b := range h.allReplicaBrokers() {
-		out.ReplicaLogs = append(out.ReplicaLogs, scrape.ReplicaLog{Node: int(b) - 1, Bytes: scrape.Continuous(func(k int) float64 {
+	for _, b := range h.allHostingBrokers() {
+		out.ReplicaLogs = append(out.ReplicaLogs, scrape.ReplicaLog{Node: int(b) - 1, Bytes: scrape.ComputedSeries(func(k int) float64 {
 			now, from := max(s.scrapeTime(k), 0), max(k-kept, 0)
 			if !slices.Contains(h.replicasAt(now), b) {
 				return math.NaN()
@@ -75,7 +75,7 @@ func (h *partitionHistory) replicasAt(at sim.Time) []kafka.BrokerID {
 	replicas := h.initialReplicas
 	for i := range h.reassignments {
 		if h.reassignments[i].completedAt <= at {
-			replicas = h.reassignments[i].to
+			replicas = h.reassignments[i].newReplicas
 		}
 	}
 	return replicas
@@ -92,12 +92,12 @@ func (h *partitionHistory) addingReplicaCount(at sim.Time) float64 {
 	return 0
 }
 
-// allReplicaBrokers returns every broker that hosts a replica of the partition at some time during
+// allHostingBrokers returns every broker that hosts a replica of the partition at some time during
 // the run.
-func (h *partitionHistory) allReplicaBrokers() []kafka.BrokerID {
+func (h *partitionHistory) allHostingBrokers() []kafka.BrokerID {
 	all := slices.Clone(h.initialReplicas)
 	for i := range h.reassignments {
-		all = append(all, h.reassignments[i].to...)
+		all = append(all, h.reassignments[i].newReplicas...)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
@@ -107,7 +107,7 @@ func (h *partitionHistory) allReplicaBrokers() []kafka.BrokerID {
 func (h *partitionHistory) changeTimes() (all []sim.Time) {
 	for i := range h.impacts {
 		b := &h.impacts[i]
-		for _, after := range []time.Duration{0, h.sessionTimeout, b.Failover, b.Leaderless, b.ISRShrinkDelay, b.ISRShrinkDelay + b.UnderReplicated, b.ISRShrinkDelay + b.UnderMinISR} {
+		for _, after := range []time.Duration{0, h.sessionTimeout, b.FailoverTime, b.Leaderless, b.ISRShrinkDelay, b.ISRShrinkDelay + b.UnderReplicated, b.ISRShrinkDelay + b.UnderMinISR} {
 			all = append(all, b.at.Add(after))
 		}
 	}
@@ -117,7 +117,7 @@ func (h *partitionHistory) changeTimes() (all []sim.Time) {
 	for i := range h.reassignments {
 		all = append(all, h.reassignments[i].startedAt, h.reassignments[i].completedAt)
 	}
-	brokers := h.allReplicaBrokers()
+	brokers := h.allHostingBrokers()
 	for i := range h.brokerFaults {
 		if b := &h.brokerFaults[i]; slices.ContainsFunc(brokers, func(x kafka.BrokerID) bool { return slices.Contains(b.brokers, x) }) {
 			all = append(all, b.at, b.restartAt(), b.inSyncAt())
@@ -136,7 +136,7 @@ func (h *partitionHistory) leaderAt(at sim.Time) float64 {
 		case since < 0:
 		case since >= h.sessionTimeout && since < b.Leaderless && b.Leaderless > 2*h.sessionTimeout:
 			return scrape.NoLeader
-		case since < max(b.Failover, b.Leaderless):
+		case since < max(b.FailoverTime, b.Leaderless):
 			return h.leaderAt(b.at - 1)
 		}
 	}
@@ -153,8 +153,9 @@ func (h *partitionHistory) leaderAt(at sim.Time) float64 {
 	return float64(leader - 1)
 }
 
-// isrSizeAt returns the size of the ISR at the given time: the number of in-sync brokers, clamped
-// to the range that the sampled incidents imply.
+// isrSizeAt returns the size of the ISR at the given time. It counts the in-sync brokers, and
+// clamps the count so that it agrees with the under-replicated and under-min-ISR periods from the
+// batch model.
 func (h *partitionHistory) isrSizeAt(at sim.Time) float64 {
 	replicas := h.replicasAt(at)
 	least, most := len(replicas), len(replicas)
@@ -177,24 +178,24 @@ func (h *partitionHistory) isrSizeAt(at sim.Time) float64 {
 	return float64(min(max(inSyncCount, least), most))
 }
 
-// stallSpans returns the periods in which the partition's high watermark does not advance, and
-// those in which its leader does not append a stream's records. With an ISR below
+// stallPeriods returns the periods in which the partition's high watermark does not advance, and
+// those in which its leader does not append a record stream's records. With an ISR below
 // min.insync.replicas, the high watermark stops, but the leader still appends the records of
 // producers that do not use acks=all.
-func (h *partitionHistory) stallSpans(topic int) (uncommitted, unappended func(*stream) []span) {
-	hasAcksAll := slices.ContainsFunc(h.byTopic[topic], func(i int) bool { return h.streams[i].config.Acks == scenario.AcksAll })
-	var highWatermark, acksAll, others []span
+func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func(*recordStream) []timeSpan) {
+	hasAcksAll := slices.ContainsFunc(h.streamIndexesByTopic[topic], func(i int) bool { return h.streams[i].config.Acks == scenario.AcksAll })
+	var highWatermark, acksAll, others []timeSpan
 	for i := range h.impacts {
 		b := &h.impacts[i]
-		writes := span{b.at.Add(b.ProduceStall.From), b.at.Add(b.ProduceStall.To)} // the longest stall of any producer
-		belowMinISR := span{b.at.Add(b.ISRShrinkDelay), b.at.Add(b.ISRShrinkDelay).Add(b.UnderMinISR)}
+		writes := timeSpan{b.at.Add(b.ProduceStall.From), b.at.Add(b.ProduceStall.To)} // the longest stall of any producer
+		belowMinISR := timeSpan{b.at.Add(b.ISRShrinkDelay), b.at.Add(b.ISRShrinkDelay).Add(b.UnderMinISR)}
 		highWatermark, acksAll = append(highWatermark, writes, belowMinISR), append(acksAll, writes, belowMinISR)
 		if hasAcksAll {
-			writes.to = min(writes.to, b.at.Add(max(b.Failover, b.Leaderless)))
+			writes.to = min(writes.to, b.at.Add(max(b.FailoverTime, b.Leaderless)))
 		}
 		others = append(others, writes)
 	}
-	return func(*stream) []span { return highWatermark }, func(s *stream) []span {
+	return func(*recordStream) []timeSpan { return highWatermark }, func(s *recordStream) []timeSpan {
 		if s.config.Acks == scenario.AcksAll {
 			return acksAll
 		}
@@ -202,26 +203,27 @@ func (h *partitionHistory) stallSpans(topic int) (uncommitted, unappended func(*
 	}
 }
 
-// recordCountLine returns the cumulative number of records that producers have offered to a
-// partition. A stream adds nothing during a stall and catches up when the stall ends.
-func (s *scraper) recordCountLine(d *simulation, p int32, stalls func(*stream) []span) scrape.Line {
+// recordCountSeries returns the time series of the cumulative number of records that producers have
+// sent to a partition. A producer's count stays constant during a write stall and catches up when
+// the stall ends.
+func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordStream) []timeSpan) scrape.TimeSeries {
 	topic, number := d.cluster.topicOf(p)
-	streams := d.byTopic[topic]
-	shares, stalled := make([]float64, len(streams)), make([][]span, len(streams))
+	streams := d.streamIndexesByTopic[topic]
+	shares, stalled := make([]float64, len(streams)), make([][]timeSpan, len(streams))
 	for i, stream := range streams {
 		shares[i] = d.streams[stream].partitionShare(number)
-		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b span) int { return cmp.Compare(b.from, a.from) })
+		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b timeSpan) int { return cmp.Compare(b.from, a.from) })
 	}
-	if len(streams) == 1 && len(stalled[0]) == 0 { // the common case, which is evaluated millions of times
+	if len(streams) == 1 && len(stalled[0]) == 0 { // fast path for one producer without stalls, which is evaluated millions of times
 		share, arrived := shares[0], s.arrivedRecords[streams[0]]
-		return scrape.Continuous(func(k int) float64 { return math.Floor(share * arrived[max(k, 0)]) })
+		return scrape.ComputedSeries(func(k int) float64 { return math.Floor(share * arrived[max(k, 0)]) })
 	}
-	return scrape.Continuous(func(k int) float64 {
+	return scrape.ComputedSeries(func(k int) float64 {
 		k = max(k, 0)
 		total := 0.0
 		for i, stream := range streams {
 			until := s.scrapeTime(k)
-			for _, x := range stalled[i] { // latest first, so that overlapping stalls chain
+			for _, x := range stalled[i] { // latest stall first, so that until moves back through overlapping stalls
 				if x.from < until && until < x.to {
 					until = x.from
 				}
@@ -229,7 +231,7 @@ func (s *scraper) recordCountLine(d *simulation, p int32, stalls func(*stream) [
 			if until == s.scrapeTime(k) {
 				total += shares[i] * s.arrivedRecords[stream][k]
 			} else {
-				total += shares[i] * d.streams[stream].records(0, max(until, 0))
+				total += shares[i] * d.streams[stream].recordsBetween(0, max(until, 0))
 			}
 		}
 		return math.Floor(total)
@@ -239,12 +241,12 @@ func (s *scraper) recordCountLine(d *simulation, p int32, stalls func(*stream) [
 // A groupScraper records a group's metrics at each scrape while the group is simulated.
 type groupScraper struct {
 	*scraper
-	output         *scrape.Group
-	nextScrape     int
-	committed      [][]float64 // committed offsets, by partition and scrape
-	commitAges     []float64   // by member: seconds since its last commit, at the current scrape
-	arrivedRecords []float64   // by stream: total up to the current scrape
-	rates          []float64
+	output                     *scrape.Group
+	nextScrapeIndex            int
+	committedOffsets           [][]float64 // committed offsets, by partition and scrape
+	secondsSinceCommitByMember []float64   // seconds since each member's last commit, at the current scrape
+	arrivedRecords             []float64   // records that arrived up to the current scrape, by record stream
+	ratesByStream              []float64
 }
 
 // newGroupScraper returns a scraper for one group, or nil if s is nil.
@@ -253,21 +255,21 @@ func (s *scraper) newGroupScraper(d *simulation, group int, g *consumerGroup) *g
 		return nil
 	}
 	x := &groupScraper{
-		scraper: s, output: &s.run.Groups[group], nextScrape: 1, committed: make([][]float64, len(g.partitions)),
-		commitAges: make([]float64, len(g.members)), arrivedRecords: make([]float64, len(g.streams)), rates: make([]float64, len(g.streams)),
+		scraper: s, output: &s.run.Groups[group], nextScrapeIndex: 1, committedOffsets: make([][]float64, len(g.partitions)),
+		secondsSinceCommitByMember: make([]float64, len(g.members)), arrivedRecords: make([]float64, len(g.streams)), ratesByStream: make([]float64, len(g.streams)),
 	}
-	var outages []span
+	var outages []timeSpan
 	for _, outage := range d.clusterOutages {
-		if outage.cluster == g.spec.Cluster {
-			outages = append(outages, span{outage.from, outage.to})
+		if outage.clusterIndex == g.spec.Cluster {
+			outages = append(outages, timeSpan{outage.from, outage.to})
 		}
 	}
-	x.output.CoordinatorUp = s.twoValuedLine(outages, 0, scrape.BoolToFloat(d.spec.Clusters[g.spec.Cluster].CanCreateOffsetsTopic()))
-	x.output.Members, x.output.LagSeconds = scrape.Constant(float64(g.spec.Members)), scrape.Constant(0)
+	x.output.CoordinatorUp = s.twoValuedSeries(outages, 0, scrape.BoolToFloat(d.spec.Clusters[g.spec.Cluster].CanCreateOffsetsTopic()))
+	x.output.MemberCount, x.output.LagSeconds = scrape.ConstantSeries(float64(g.spec.Members)), scrape.ConstantSeries(0)
 	for p := range g.partitions {
-		x.committed[p] = make([]float64, s.run.Count)
-		partition := d.cluster.firstPartition[g.spec.Topics[g.partitions[p].topic]] + g.partitions[p].number
-		x.output.Offsets = append(x.output.Offsets, scrape.GroupOffset{Partition: partition, Committed: denseLine(x.committed[p])})
+		x.committedOffsets[p] = make([]float64, s.run.Count)
+		partition := d.cluster.firstPartitionByTopic[g.spec.Topics[g.partitions[p].topicIndex]] + g.partitions[p].number
+		x.output.Offsets = append(x.output.Offsets, scrape.GroupOffset{Partition: partition, CommittedOffset: denseSeries(x.committedOffsets[p])})
 	}
 	return x
 }
@@ -275,10 +277,10 @@ func (s *scraper) newGroupScraper(d *simulation, group int, g *consumerGroup) *g
 // scrapeUntil records all scrapes that are due by until. age is the age of the group's oldest
 // waiting record.
 func (x *groupScraper) scrapeUntil(g *consumerGroup, until sim.Time, age time.Duration) {
-	for ; x != nil && x.nextScrape < x.run.Count && x.scrapeTime(x.nextScrape) <= until; x.nextScrape++ {
-		x.output.Members.Add(x.nextScrape, float64(g.membership.Size()))
-		x.output.LagSeconds.Add(x.nextScrape, age.Seconds())
-		x.recordCommittedOffsets(g, x.scrapeTime(x.nextScrape), until)
+	for ; x != nil && x.nextScrapeIndex < x.run.Count && x.scrapeTime(x.nextScrapeIndex) <= until; x.nextScrapeIndex++ {
+		x.output.MemberCount.Add(x.nextScrapeIndex, float64(g.membership.Size()))
+		x.output.LagSeconds.Add(x.nextScrapeIndex, age.Seconds())
+		x.recordCommittedOffsets(g, x.scrapeTime(x.nextScrapeIndex), until)
 	}
 }
 
@@ -286,10 +288,10 @@ func (x *groupScraper) scrapeUntil(g *consumerGroup, until sim.Time, age time.Du
 // taken from the end of the step, stepEnds.
 func (x *groupScraper) recordCommittedOffsets(g *consumerGroup, at, stepEnds sim.Time) {
 	for i := range g.members {
-		x.commitAges[i] = at.Sub(g.members[i].lastCommit(g, at)).Seconds()
+		x.secondsSinceCommitByMember[i] = at.Sub(g.members[i].lastCommitTime(g, at)).Seconds()
 	}
 	for k := range g.streams {
-		x.arrivedRecords[k], x.rates[k] = g.streams[k].records(0, at), g.streams[k].rate(at)
+		x.arrivedRecords[k], x.ratesByStream[k] = g.streams[k].recordsBetween(0, at), g.streams[k].rateAt(at)
 	}
 	for p := range g.partitions {
 		part := &g.partitions[p]
@@ -297,26 +299,26 @@ func (x *groupScraper) recordCommittedOffsets(g *consumerGroup, at, stepEnds sim
 		end, offset := 0.0, -behind
 		for k := range g.streams {
 			s := &g.streams[k]
-			if s.topic != part.topic {
+			if s.groupTopicIndex != part.topicIndex {
 				continue
 			}
 			share := s.partitionShare(part.number)
 			if end += share * x.arrivedRecords[k]; hasBacklog {
-				offset += share * s.records(0, stepEnds)
+				offset += share * s.recordsBetween(0, stepEnds)
 			} else {
-				offset += share * (x.arrivedRecords[k] - x.rates[k]*x.commitAges[part.owner])
+				offset += share * (x.arrivedRecords[k] - x.ratesByStream[k]*x.secondsSinceCommitByMember[part.owner])
 			}
 		}
-		before := x.committed[p][x.nextScrape-1]
-		if offset < before+1 || hasBacklog && x.isCommitStalled(part) { // ignore rounding errors
+		before := x.committedOffsets[p][x.nextScrapeIndex-1]
+		if offset < before+1 || hasBacklog && x.isCommitStalled(part) { // the offset does not advance by less than one record, or while commits are stalled
 			offset = before
 		}
-		x.committed[p][x.nextScrape] = math.Floor(min(offset, end))
+		x.committedOffsets[p][x.nextScrapeIndex] = math.Floor(min(offset, end))
 	}
 }
 
 // isCommitStalled reports whether a partition has been blocked, and so without commits, since
 // before the previous scrape.
 func (x *groupScraper) isCommitStalled(part *groupPartition) bool {
-	return part.blockedSince != sim.Never && part.blockedSince < x.scrapeTime(x.nextScrape-1)
+	return part.blockedSince != sim.Never && part.blockedSince < x.scrapeTime(x.nextScrapeIndex-1)
 }

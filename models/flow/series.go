@@ -10,151 +10,152 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// timeSeries returns the time series of the replication on the plan's grid.
-func (d *simulation) timeSeries(intervals []steadyInterval) []result.Series {
-	at := &d.seriesLayout
-	names := slices.Clip(at.Names) // the flow model appends a member count series for each group
-	for g := range d.spec.Groups {
-		names = append(names, "consumers.members"+tally.Label("group", d.spec.Groups[g].Name))
+// timeSeries returns all time series of the run, on the scenario's shared time grid.
+func (sm *simulation) timeSeries(intervals []steadyInterval) []result.Series {
+	layout := &sm.seriesLayout
+	names := slices.Clip(layout.Names) // the flow model appends a member count series for each group
+	for g := range sm.spec.Groups {
+		names = append(names, "consumers.members"+tally.FormatLabel("group", sm.spec.Groups[g].Name))
 	}
-	series, count := make([]result.Series, len(names)), d.pointCount()
+	series, count := make([]result.Series, len(names)), sm.seriesPointCount()
 	for i, name := range names {
 		series[i] = result.Series{Name: name, Values: make([]float64, count)}
 	}
-	loadEnd, _ := d.endTimes()
+	loadEnd, _ := sm.loadAndRunEnd()
 	for k := range count {
-		now := sim.Time(d.grid.Start).Add(time.Duration(k) * d.grid.Step)
-		before := max(now.Add(-d.grid.Step), 0)
+		now := sim.Time(sm.timeGrid.Start).Add(time.Duration(k) * sm.timeGrid.Step)
+		before := max(now.Add(-sm.timeGrid.Step), 0)
 		generated, offered := 0.0, 0.0
-		for i := range d.producers {
-			generated, offered = generated+d.producers[i].generated(before, now), offered+d.producers[i].offered(before, now)
+		for i := range sm.producers {
+			generated, offered = generated+sm.producers[i].generatedRecords(before, now), offered+sm.producers[i].offeredRecords(before, now)
 		}
-		seconds := d.grid.Step.Seconds()
-		series[tally.SeriesGenerated].Values[k] = generated / seconds
-		series[tally.SeriesAcked].Values[k] = max(0, offered-d.unacknowledged(now)+d.unacknowledged(before)) / seconds
-		for _, x := range d.unhealthy {
+		seconds := sm.timeGrid.Step.Seconds()
+		series[tally.SeriesGeneratedRate].Values[k] = generated / seconds
+		series[tally.SeriesAckedRate].Values[k] = max(0, offered-sm.unacknowledgedRecords(now)+sm.unacknowledgedRecords(before)) / seconds
+		for _, x := range sm.unhealthyPeriods {
 			if x.from <= now && now < x.to {
-				series[x.seriesIndex].Values[k] += float64(x.partitions)
+				series[x.seriesIndex].Values[k] += float64(x.partitionCount)
 			}
 		}
 	}
-	for g, group := range d.groups {
+	for g, group := range sm.groups {
 		for k := range count {
 			lag, age, members := math.NaN(), math.NaN(), math.NaN()
-			if k < len(group.metrics.points) {
-				x := &group.metrics.points[k]
-				lag, age, members = x.lag, x.age.Seconds(), float64(x.members)
+			if k < len(group.metrics.lagSeries) {
+				x := &group.metrics.lagSeries[k]
+				lag, age, members = x.lagRecords, x.oldestRecordAge.Seconds(), float64(x.memberCount)
 			}
-			series[len(at.Names)+g].Values[k] = members
-			series[at.GroupIndex(g, tally.SeriesLagRecords)].Values[k] = lag
-			series[at.GroupIndex(g, tally.SeriesLagTime)].Values[k] = age
+			series[len(layout.Names)+g].Values[k] = members
+			series[layout.GroupSeriesIndex(g, tally.SeriesLagRecords)].Values[k] = lag
+			series[layout.GroupSeriesIndex(g, tally.SeriesLagTime)].Values[k] = age
 		}
-		d.fillCommittedLagSeries(g, series)
+		sm.fillCommittedLagSeries(g, series)
 	}
-	d.fillDeliveredSeries(series[at.DeliveredIndex()].Values)
-	d.fillBrokerSeries(intervals, series, loadEnd)
-	d.fillServiceSeries(series)
+	sm.fillDeliveredSeries(series[layout.DeliveredSeriesIndex()].Values)
+	sm.fillBrokerSeries(intervals, series, loadEnd)
+	sm.fillServiceSeries(series)
 	return series
 }
 
 // fillCommittedLagSeries fills in the series for the lag of a group's committed offsets.
-func (d *simulation) fillCommittedLagSeries(group int, series []result.Series) {
-	metrics := &d.groups[group].metrics
-	each := len(metrics.committedLags) / max(1, len(metrics.points))
+func (sm *simulation) fillCommittedLagSeries(group int, series []result.Series) {
+	metrics := &sm.groups[group].metrics
+	valuesPerPoint := len(metrics.committedLags) / max(1, len(metrics.lagSeries))
 	add := func(topic, partition, i int) {
-		line, has := d.seriesLayout.CommittedLagIndex(group, topic, partition)
+		line, has := sm.seriesLayout.CommittedLagSeriesIndex(group, topic, partition)
 		for k := 0; has && k < len(series[line].Values); k++ {
-			if k < len(metrics.points) {
-				tally.AddToSeries(&series[line], k, roundToInt(max(0, metrics.committedLags[k*each+i])))
+			if k < len(metrics.lagSeries) {
+				tally.AddToSeries(&series[line], k, roundToInt(max(0, metrics.committedLags[k*valuesPerPoint+i])))
 			} else {
 				series[line].Values[k] = math.NaN()
 			}
 		}
 	}
-	g := d.groups[group]
-	if !g.metrics.lagByPartition {
+	g := sm.groups[group]
+	if !g.metrics.tracksLagByPartition {
 		for i, topic := range g.spec.Topics {
 			add(topic, 0, i)
 		}
 		return
 	}
 	for i := range g.partitions {
-		add(g.spec.Topics[g.partitions[i].topic], g.partitions[i].number, i)
+		add(g.spec.Topics[g.partitions[i].topicIndex], g.partitions[i].number, i)
 	}
 }
 
-// pointCount returns the number of points in each series, enough to cover the load and the last
+// seriesPointCount returns the number of points in each series, enough to cover the load and the last
 // group to finish.
-func (d *simulation) pointCount() int {
-	loadEnd, _ := d.endTimes()
-	count := int(loadEnd.Sub(0)/d.grid.Step) + 1
-	for _, g := range d.groups {
-		count = max(count, len(g.metrics.points))
+func (sm *simulation) seriesPointCount() int {
+	loadEnd, _ := sm.loadAndRunEnd()
+	count := int(loadEnd.Sub(0)/sm.timeGrid.Step) + 1
+	for _, g := range sm.groups {
+		count = max(count, len(g.metrics.lagSeries))
 	}
-	return min(count, d.grid.Count)
+	return min(count, sm.timeGrid.Count)
 }
 
-// unacknowledged returns how many of the records offered so far have not been acknowledged, whether
+// unacknowledgedRecords returns how many of the records offered so far have not been acknowledged, whether
 // they are still pending or lost.
-func (d *simulation) unacknowledged(now sim.Time) float64 {
+func (sm *simulation) unacknowledgedRecords(now sim.Time) float64 {
 	sum := 0.0
-	for i := range d.producers {
-		sum += d.producers[i].unacknowledged(now)
+	for i := range sm.producers {
+		sum += sm.producers[i].unacknowledgedRecords(now)
 	}
 	return sum
 }
 
-func (w *producerState) unacknowledged(now sim.Time) float64 {
+func (ps *producerState) unacknowledgedRecords(now sim.Time) float64 {
 	sum := 0.0
-	for _, h := range w.dropSpans {
+	for _, h := range ps.dropPeriods {
 		if h.from < now {
-			sum += w.offered(h.from, min(h.to, now))
+			sum += ps.offeredRecords(h.from, min(h.to, now))
 		}
 	}
-	for _, x := range w.stalls {
-		at := slices.IndexFunc(w.dropSpans, func(h span) bool { return h.from < x.to && x.from < h.to })
-		full := span{}
+	for _, x := range ps.stalls {
+		at := slices.IndexFunc(ps.dropPeriods, func(h timeSpan) bool { return h.from < x.to && x.from < h.to })
+		full := timeSpan{}
 		if at >= 0 {
-			full = w.dropSpans[at]
+			full = ps.dropPeriods[at]
 		}
 		if now >= x.to {
-			sum += w.expiredRecords(&x, full)
+			sum += ps.expiredRecords(&x, full)
 			continue
 		}
 		if until := min(now, x.arrivalsEnd); x.from < until {
-			n := w.offered(x.from, until)
+			n := ps.offeredRecords(x.from, until)
 			if from, to := max(full.from, x.from), min(full.to, until); from < to {
-				n -= w.offered(from, to)
+				n -= ps.offeredRecords(from, to)
 			}
-			sum += x.share * n
+			sum += x.recordFraction * n
 		}
 	}
 	return sum
 }
 
-// unhealthyPartitions is a number of partitions that count toward a health series, such as
-// leaderless partitions, for a period.
-type unhealthyPartitions struct {
-	seriesIndex int
-	from, to    sim.Time
-	partitions  int
+// An unhealthyPartitionPeriod is a period in which a number of partitions are leaderless,
+// under-replicated or below min.insync.replicas. seriesIndex selects the time series that counts
+// them.
+type unhealthyPartitionPeriod struct {
+	seriesIndex    int
+	from, to       sim.Time
+	partitionCount int
 }
 
 // addExtraLoadToSeries adds the extra load of each broker to its traffic series, averaged over each
 // step.
-func (d *simulation) addExtraLoadToSeries(series []result.Series) {
-	for i := range d.extraLoads {
-		s := &d.extraLoads[i]
+func (sm *simulation) addExtraLoadToSeries(series []result.Series) {
+	for i := range sm.extraLoads {
+		s := &sm.extraLoads[i]
 		for k := range series[0].Values {
-			now := sim.Time(d.grid.Start).Add(time.Duration(k) * d.grid.Step)
-			share := min(now, s.to).Sub(max(now.Add(-d.grid.Step), s.from)).Seconds() / d.grid.Step.Seconds()
+			now := sim.Time(sm.timeGrid.Start).Add(time.Duration(k) * sm.timeGrid.Step)
+			share := min(now, s.to).Sub(max(now.Add(-sm.timeGrid.Step), s.from)).Seconds() / sm.timeGrid.Step.Seconds()
 			if share <= 0 {
 				continue
 			}
 			for n, b := range s.brokers {
-				series[d.seriesLayout.BrokerIndex(int(b)-1, tally.SeriesNetworkIn)].Values[k] += share * s.trafficOf(n).in
-				series[d.seriesLayout.BrokerIndex(int(b)-1, tally.SeriesNetworkOut)].Values[k] += share * s.trafficOf(n).out
-				series[d.seriesLayout.BrokerIndex(int(b)-1, tally.SeriesDiskWrite)].Values[k] += share * s.trafficOf(n).written
+				series[sm.seriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkIn)].Values[k] += share * s.trafficOf(n).networkIn
+				series[sm.seriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkOut)].Values[k] += share * s.trafficOf(n).networkOut
+				series[sm.seriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesDiskWrite)].Values[k] += share * s.trafficOf(n).diskWrite
 			}
 		}
 	}
@@ -162,29 +163,29 @@ func (d *simulation) addExtraLoadToSeries(series []result.Series) {
 
 // fillBrokerSeries fills in the load of each broker, if the brokers are few enough to have
 // individual series.
-func (d *simulation) fillBrokerSeries(intervals []steadyInterval, series []result.Series, loadEnd sim.Time) {
-	at := &d.seriesLayout
-	if at.BrokerCount() == 0 {
+func (sm *simulation) fillBrokerSeries(intervals []steadyInterval, series []result.Series, loadEnd sim.Time) {
+	layout := &sm.seriesLayout
+	if layout.BrokerCount() == 0 {
 		return
 	}
-	bytes := make([]float64, len(d.streams))
+	bytes := make([]float64, len(sm.streams))
 	for _, w := range intervals {
 		for k := range series[0].Values {
-			now := sim.Time(d.grid.Start).Add(time.Duration(k) * d.grid.Step)
+			now := sim.Time(sm.timeGrid.Start).Add(time.Duration(k) * sm.timeGrid.Step)
 			if now < w.from || now >= w.to && w.to < loadEnd {
 				continue
 			}
-			for i := range d.streams {
-				bytes[i] = d.streams[i].rate(now) * float64(d.streams[i].recordBytes)
+			for i := range sm.streams {
+				bytes[i] = sm.streams[i].rateAt(now) * float64(sm.streams[i].recordBytes)
 			}
-			for b := range at.BrokerCount() {
+			for b := range layout.BrokerCount() {
 				t := w.brokerTraffic(b, bytes)
-				series[at.BrokerIndex(b, tally.SeriesLeaders)].Values[k] = float64(w.leaderCounts[b])
-				series[at.BrokerIndex(b, tally.SeriesNetworkIn)].Values[k] = t.in
-				series[at.BrokerIndex(b, tally.SeriesNetworkOut)].Values[k] = t.out
-				series[at.BrokerIndex(b, tally.SeriesDiskWrite)].Values[k] = t.written
+				series[layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[k] = float64(w.leaderCounts[b])
+				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkIn)].Values[k] = t.networkIn
+				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkOut)].Values[k] = t.networkOut
+				series[layout.BrokerSeriesIndex(b, tally.SeriesDiskWrite)].Values[k] = t.diskWrite
 			}
 		}
 	}
-	d.addExtraLoadToSeries(series)
+	sm.addExtraLoadToSeries(series)
 }

@@ -17,162 +17,163 @@ import (
 
 // serviceRun holds the input and the outcome of the simulation of the services around Kafka.
 type serviceRun struct {
-	*timelapse.Day
-	*timelapse.Outcome
+	*timelapse.DayInput
+	*timelapse.DayOutcome
 }
 
 // offeredRateOf returns a producer's record rate. For a producer that belongs to a service, this is
 // the rate that the healthy service publishes.
-func (p *plan) offeredRateOf(producer int) *workload.Curve {
-	if s := p.spec.PublisherOf(producer); s >= 0 {
+func (p *precomputedScenario) offeredRateOf(producer int) *workload.Curve {
+	if s := p.spec.ServiceOwningProducer(producer); s >= 0 {
 		return p.services.BaselinePublishRate(s)
 	}
 	return workload.NewCurve(p.spec.Producers[producer].Rate, p.spec.Duration)
 }
 
-// simulateServices simulates the services, given the broker faults already applied to d. It returns
-// d, or a new simulation with the same faults and the actual publish rates if those differ from the
-// usual rates.
-func (d *simulation) simulateServices(p *plan, forcedSample int) (*simulation, error) {
-	services := &timelapse.Day{
-		Plan: d.services, Faults: d.spec.Faults, Seed: d.seed, AckLatencies: make([][]time.Duration, len(d.spec.Services)),
+// simulateServices simulates the services after the broker faults have been applied. If the
+// services publish at their usual rates, it returns the receiver. Otherwise it returns a new
+// simulation with the same faults and the actual publish rates.
+func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int) (*simulation, error) {
+	services := &timelapse.DayInput{
+		Model: sm.services, Faults: sm.spec.Faults, Seed: sm.seed, AckLatenciesByService: make([][]time.Duration, len(sm.spec.Services)),
 		RecordsForGroup: func(g int, from, to sim.Time) float64 {
-			return d.sumGroupStreams(g, func(s *stream) float64 { return s.records(from, to) })
+			return sm.sumGroupStreams(g, func(s *recordStream) float64 { return s.recordsBetween(from, to) })
 		},
 		PeakGroupRate: func(g int) float64 {
-			return p.sumGroupStreams(g, func(s *stream) float64 { return s.peakRate(0, s.curve.End()) })
+			return p.sumGroupStreams(g, func(s *recordStream) float64 { return s.peakRate(0, s.rateCurve.End()) })
 		},
 	}
-	services.CachedSteadyState = func(s *timelapse.State) (*timelapse.SteadyState, error) {
-		return d.sampler.SteadyState(d.ctx, d.services, s, services.AckLatencies)
+	services.CachedSteadyState = func(s *timelapse.LoadState) (*timelapse.SteadyState, error) {
+		return sm.sampler.SteadyState(sm.ctx, sm.services, s, services.AckLatenciesByService)
 	}
-	for i := range d.spec.Services {
-		if err := d.addKafkaWaits(services, i); err != nil {
+	for i := range sm.spec.Services {
+		if err := sm.addServiceWaitsForKafka(services, i); err != nil {
 			return nil, err
 		}
 	}
-	out, err := services.Simulate(d.ctx)
+	out, err := services.Simulate(sm.ctx)
 	if err != nil {
 		return nil, err
 	}
-	d.serviceRun = serviceRun{services, out}
-	if !out.DeviatesFromBaseline || !slices.ContainsFunc(d.producers, func(w producerState) bool { return d.spec.PublisherOf(w.producer) >= 0 }) {
-		return d, nil
+	sm.serviceRun = serviceRun{services, out}
+	if !out.PublishRatesMayDeviate || !slices.ContainsFunc(sm.producers, func(w producerState) bool { return sm.spec.ServiceOwningProducer(w.producerIndex) >= 0 }) {
+		return sm, nil
 	}
-	rerun := p.newSimulation(d.ctx, d.sampler, d.seed)
-	rerun.forcedSample, rerun.serviceRun = forcedSample, d.serviceRun
-	for i := range d.spec.Services {
-		if by := d.spec.Services[i].Publishes; by != nil {
+	rerun := p.newSimulation(sm.ctx, sm.sampler, sm.seed)
+	rerun.forcedFirstSampleNumber, rerun.serviceRun = forcedSample, sm.serviceRun
+	for i := range sm.spec.Services {
+		if by := sm.spec.Services[i].Publishes; by != nil {
 			rerun.setProducerRate(*by, services.PublishRate(out, i))
 		}
 	}
 	return rerun, rerun.simulateBrokerFaults()
 }
 
-// sumGroupStreams sums value over the plan's streams that a group consumes.
-func (p *plan) sumGroupStreams(group int, value func(*stream) float64) float64 {
+// sumGroupStreams sums value over the record streams that a group consumes, ignoring any records
+// that producers drop.
+func (p *precomputedScenario) sumGroupStreams(group int, value func(*recordStream) float64) float64 {
 	return sumStreams(p, p.streams, group, value)
 }
 
-// sumGroupStreams sums value over the streams that a group consumes, excluding the records dropped
-// in this replication.
-func (d *simulation) sumGroupStreams(group int, value func(*stream) float64) float64 {
-	return sumStreams(d.plan, d.streams, group, value)
+// sumGroupStreams sums value over the record streams that a group consumes, excluding the records
+// dropped in this run.
+func (sm *simulation) sumGroupStreams(group int, value func(*recordStream) float64) float64 {
+	return sumStreams(sm.precomputedScenario, sm.streams, group, value)
 }
 
-func sumStreams(p *plan, streams []stream, group int, value func(*stream) float64) (sum float64) {
+func sumStreams(p *precomputedScenario, streams []recordStream, group int, value func(*recordStream) float64) (sum float64) {
 	for _, t := range p.spec.Groups[group].Topics {
-		for _, i := range p.byTopic[t] {
+		for _, i := range p.streamIndexesByTopic[t] {
 			sum += value(&streams[i])
 		}
 	}
 	return sum
 }
 
-// setProducerRate replaces the rate curve of a producer and its streams.
-func (d *simulation) setProducerRate(producer int, curve *workload.Curve) {
-	for i := range d.producers {
-		if d.producers[i].producer == producer {
-			d.producers[i].curve = curve
+// setProducerRate replaces the rate curve of a producer and its record streams.
+func (sm *simulation) setProducerRate(producer int, curve *workload.Curve) {
+	for i := range sm.producers {
+		if sm.producers[i].producerIndex == producer {
+			sm.producers[i].rateCurve = curve
 		}
 	}
-	for i := range d.streams {
-		if d.streams[i].producer == producer {
-			d.streams[i].curve = curve
+	for i := range sm.streams {
+		if sm.streams[i].producerIndex == producer {
+			sm.streams[i].rateCurve = curve
 		}
 	}
 }
 
-// ackLatencyQuantiles is the number of quantiles that represent the distribution of acknowledgement
+// ackLatencyQuantileCount is the number of quantiles that represent the distribution of acknowledgement
 // latency.
-const ackLatencyQuantiles = 200
+const ackLatencyQuantileCount = 200
 
-// addKafkaWaits passes to the service model how long a service waits for Kafka, either for
+// addServiceWaitsForKafka passes to the service model how long a service waits for Kafka, either for
 // acknowledgements or because its producer buffer is full.
-func (d *simulation) addKafkaWaits(services *timelapse.Day, service int) error {
-	s := &d.spec.Services[service]
+func (sm *simulation) addServiceWaitsForKafka(services *timelapse.DayInput, service int) error {
+	s := &sm.spec.Services[service]
 	if s.Publishes == nil {
 		return nil
 	}
-	w := &d.producers[*s.Publishes]
+	w := &sm.producers[*s.Publishes]
 	if !s.Acknowledged {
-		loadEnds, _ := d.endTimes()
+		loadEnd, _ := sm.loadAndRunEnd()
 		for _, stalls := range w.overlappingStalls() {
-			if full, ends := w.bufferFullSpan(stalls, loadEnds), w.bufferDrainTime(stalls, loadEnds); full.to > full.from {
-				services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{Service: service, From: full.from, Until: ends, ResumeAt: ends, Share: 1, Timeout: w.spec.Config.MaxBlock})
+			if full, ends := w.bufferFullPeriod(stalls, loadEnd), w.bufferDrainTime(stalls, loadEnd); full.to > full.from {
+				services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{Service: service, From: full.from, Until: ends, ResumeAt: ends, StalledFraction: 1, Timeout: w.spec.Config.MaxBlock})
 			}
 		}
 		return nil
 	}
 	for _, x := range w.stalls {
-		services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{Service: service, From: x.from, Until: x.arrivalsEnd, ResumeAt: x.to, Share: x.share, Timeout: w.spec.Config.DeliveryTimeout})
+		services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{Service: service, From: x.from, Until: x.arrivalsEnd, ResumeAt: x.to, StalledFraction: x.recordFraction, Timeout: w.spec.Config.DeliveryTimeout})
 	}
-	mean := w.offered(0, w.curve.End()) / d.spec.Duration.Seconds() / float64(d.spec.Topics[w.spec.Topic].Partitions)
-	q, err := d.sampler.Baseline(d.ctx, w.spec.Topic, unit.Rate(mean), 0)
-	if err != nil || q.ProduceLatency[d.producerIndexInTopic(w.producer)].Count() == 0 {
+	mean := w.offeredRecords(0, w.rateCurve.End()) / sm.spec.Duration.Seconds() / float64(sm.spec.Topics[w.spec.Topic].Partitions)
+	q, err := sm.sampler.Baseline(sm.ctx, w.spec.Topic, unit.Rate(mean), 0)
+	if err != nil || q.ProduceLatency[sm.producerIndexInTopic(w.producerIndex)].Count() == 0 {
 		return err
 	}
-	shares := make([]float64, ackLatencyQuantiles)
+	shares := make([]float64, ackLatencyQuantileCount)
 	for i := range shares {
-		shares[i] = (float64(i) + 0.5) / ackLatencyQuantiles
+		shares[i] = (float64(i) + 0.5) / ackLatencyQuantileCount
 	}
-	for _, ns := range q.ProduceLatency[d.producerIndexInTopic(w.producer)].Quantiles(shares) {
-		services.AckLatencies[service] = append(services.AckLatencies[service], time.Duration(ns))
+	for _, ns := range q.ProduceLatency[sm.producerIndexInTopic(w.producerIndex)].Quantiles(shares) {
+		services.AckLatenciesByService[service] = append(services.AckLatenciesByService[service], time.Duration(ns))
 	}
 	return nil
 }
 
 // fillServiceResults fills in the results of the services and their callers.
-func (d *simulation) fillServiceResults(s *tally.Counts) {
-	if d.services == nil {
+func (sm *simulation) fillServiceResults(s *tally.Counts) {
+	if sm.services == nil {
 		return
 	}
-	loadEnds, _ := d.endTimes()
-	s.Requests = slices.Clone(d.serviceRun.Requests)
-	for i := range d.spec.Services {
-		v := &d.spec.Services[i]
-		busy := d.sumServicePieces(0, loadEnds, func(x *timelapse.Interval) float64 { return x.BusyThreadSeconds[i] })
-		s.Services = append(s.Services, tally.Service{ThreadSeconds: float64(v.Instances*v.Threads) * d.spec.Duration.Seconds(), BusySeconds: busy})
+	loadEnd, _ := sm.loadAndRunEnd()
+	s.Requests = slices.Clone(sm.serviceRun.Requests)
+	for i := range sm.spec.Services {
+		v := &sm.spec.Services[i]
+		busy := sm.sumOverServiceIntervals(0, loadEnd, func(x *timelapse.IntervalResult) float64 { return x.BusyThreadSecondsByService[i] })
+		s.Services = append(s.Services, tally.Service{ThreadSeconds: float64(v.Instances*v.Threads) * sm.spec.Duration.Seconds(), BusySeconds: busy})
 		if v.Publishes == nil {
 			continue
 		}
-		for g, group := range d.groups {
-			if k := slices.Index(d.spec.Groups[g].Topics, d.spec.Producers[*v.Publishes].Topic); k >= 0 {
+		for g, group := range sm.groups {
+			if k := slices.Index(sm.spec.Groups[g].Topics, sm.spec.Producers[*v.Publishes].Topic); k >= 0 {
 				var age stats.Sketch
-				addShifted(&age, &group.metrics.delivery[k], float64(d.serviceRun.MeanTimeToPublish[i]))
+				mergeWithOffset(&age, &group.metrics.deliveryLatencyByTopic[k], float64(sm.serviceRun.MeanTimeToPublish[i]))
 				for caller := range s.Requests {
-					s.Requests[caller].ViewAge.MergeScaled(&age, 1, d.services.CallsBetween(caller, i, 0, loadEnds))
+					s.Requests[caller].TimeUntilWriteVisible.MergeScaled(&age, 1, sm.services.CallsBetween(caller, i, 0, loadEnd))
 				}
 			}
 		}
 	}
 }
 
-// sumServicePieces sums value over the pieces of the service simulation, counting only the part of
-// each piece that lies between from and to.
-func (d *simulation) sumServicePieces(from, to sim.Time, value func(*timelapse.Interval) float64) (sum float64) {
-	all := d.serviceRun.Intervals
-	first, _ := slices.BinarySearchFunc(all, from, func(x timelapse.Interval, at sim.Time) int { return int(x.To - at) })
+// sumOverServiceIntervals sums value over the time intervals of the service simulation. An interval
+// that lies only partly between from and to counts proportionally.
+func (sm *simulation) sumOverServiceIntervals(from, to sim.Time, value func(*timelapse.IntervalResult) float64) (sum float64) {
+	all := sm.serviceRun.Intervals
+	first, _ := slices.BinarySearchFunc(all, from, func(x timelapse.IntervalResult, at sim.Time) int { return int(x.To - at) })
 	for i := first; i < len(all) && all[i].From < to; i++ {
 		x := &all[i]
 		sum += value(x) * float64(min(to, x.To)-max(from, x.From)) / float64(x.To-x.From)
@@ -182,53 +183,53 @@ func (d *simulation) sumServicePieces(from, to sim.Time, value func(*timelapse.I
 
 // fillServiceSeries fills in the request rates and thread utilization of services, averaged over
 // each step.
-func (d *simulation) fillServiceSeries(series []result.Series) {
-	if d.services == nil {
+func (sm *simulation) fillServiceSeries(series []result.Series) {
+	if sm.services == nil {
 		return
 	}
-	seconds := d.grid.Step.Seconds()
+	seconds := sm.timeGrid.Step.Seconds()
 	for k := range series[0].Values {
-		now := sim.Time(d.grid.Start).Add(time.Duration(k) * d.grid.Step)
-		before := max(now.Add(-d.grid.Step), 0)
-		for caller := range d.spec.Requests {
-			series[d.seriesLayout.RequestsIndex()].Values[k] += d.services.RequestsBetween(caller, before, now) / seconds
+		now := sim.Time(sm.timeGrid.Start).Add(time.Duration(k) * sm.timeGrid.Step)
+		before := max(now.Add(-sm.timeGrid.Step), 0)
+		for caller := range sm.spec.Requests {
+			series[sm.seriesLayout.RequestRateSeriesIndex()].Values[k] += sm.services.RequestsBetween(caller, before, now) / seconds
 		}
-		series[d.seriesLayout.RequestsIndex()+1].Values[k] = d.sumServicePieces(before, now, func(x *timelapse.Interval) float64 { return x.Answered }) / seconds
-		for i := range d.spec.Services {
-			threads := float64(d.spec.Services[i].Instances * d.spec.Services[i].Threads)
-			series[d.seriesLayout.ServiceIndex(i)].Values[k] = d.sumServicePieces(before, now, func(x *timelapse.Interval) float64 { return x.BusyThreadSeconds[i] }) / seconds / threads
+		series[sm.seriesLayout.RequestRateSeriesIndex()+1].Values[k] = sm.sumOverServiceIntervals(before, now, func(x *timelapse.IntervalResult) float64 { return x.AnsweredRequests }) / seconds
+		for i := range sm.spec.Services {
+			threads := float64(sm.spec.Services[i].Instances * sm.spec.Services[i].Threads)
+			series[sm.seriesLayout.ServiceBusySeriesIndex(i)].Values[k] = sm.sumOverServiceIntervals(before, now, func(x *timelapse.IntervalResult) float64 { return x.BusyThreadSecondsByService[i] }) / seconds / threads
 		}
 	}
 }
 
 // serviceBacklogWarnings returns a warning that names the services that had a backlog for longer
 // than one time series step, and when this first happened.
-func (d *simulation) serviceBacklogWarnings() []string {
+func (sm *simulation) serviceBacklogWarnings() []string {
 	var names []string
 	first := sim.Never
-	for i := range d.spec.Services {
-		long := func(b timelapse.Backlog) bool { return b.Service == i && b.To.Sub(b.From) > d.grid.Step }
-		if at := slices.IndexFunc(d.serviceRun.Backlogs, long); at >= 0 {
-			names, first = append(names, d.spec.Services[i].Name), min(first, d.serviceRun.Backlogs[at].From)
+	for i := range sm.spec.Services {
+		long := func(b timelapse.BacklogPeriod) bool { return b.Service == i && b.To.Sub(b.From) > sm.timeGrid.Step }
+		if at := slices.IndexFunc(sm.serviceRun.Backlogs, long); at >= 0 {
+			names, first = append(names, sm.spec.Services[i].Name), min(first, sm.serviceRun.Backlogs[at].From)
 		}
 	}
 	if len(names) == 0 {
 		return nil
 	}
-	hour := time.Duration(first).Truncate(max(1, d.spec.Duration/24)) // rounded so that most replications give the same text
+	hour := time.Duration(first).Truncate(max(1, sm.spec.Duration/24)) // rounded so that most runs produce the same warning text
 	return []string{fmt.Sprintf("calls pile up at %s, first about %s into the run", strings.Join(names, ", "), result.FormatQuantity(hour.Seconds(), "s"))}
 }
 
 // attachServiceLatency makes a group's members wait for the services that they call.
-func (d *simulation) attachServiceLatency(group int, g *consumerGroup) (err error) {
-	if len(g.spec.Processing.Calls) == 0 || d.services.MaxCallingConsumers(group) == 0 {
+func (sm *simulation) attachServiceLatency(group int, g *consumerGroup) (err error) {
+	if len(g.spec.Processing.Calls) == 0 || sm.services.MaxCallingConsumers(group) == 0 {
 		return nil
 	}
-	if g.cost.serviceLatencies, err = d.serviceRun.ProcessingTimes(group); err != nil {
+	if g.processingCost.serviceLatencies, err = sm.serviceRun.ProcessingTimes(group); err != nil {
 		return err
 	}
-	g.cost.maxCallers = float64(d.services.MaxCallingConsumers(group))
-	for _, x := range g.cost.serviceLatencies[1:] {
+	g.processingCost.maxConcurrentServiceCallers = float64(sm.services.MaxCallingConsumers(group))
+	for _, x := range g.processingCost.serviceLatencies[1:] {
 		g.scheduleEvent(memberEvent{at: x.From, kind: serviceLatencyChanges})
 	}
 	return nil

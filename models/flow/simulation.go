@@ -16,247 +16,248 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A simulation holds the state of one replication of the flow model.
+// A simulation holds the state of one run of the flow model.
 type simulation struct {
-	*plan
-	streams        []stream // copy of the plan's streams, with this replication's dropped records
-	ctx            context.Context
-	sampler        *impact.Sampler
-	seed           uint64
-	cluster        cluster
-	random         rng.Stream      // random stream for sampling incidents
-	forcedSample   int             // sample number (from 1) for the first incident; 0 picks one at random
-	producers      []producerState // copy of the plan's producers, with this replication's state
-	stalls         []streamStall
-	forwardStalls  [][]streamStall // by group: stalls of the records that the group forwards
-	topics         []tally.Topic
-	groups         []*consumerGroup
-	nodePools      *nodes.Pools     // nodes on which group members run
-	baselineGroups []*consumerGroup // groups that never lagged, each with a distinct baseline
-	readOutages    [][]readOutage   // indexed by group
-	fencings       float64
-	losses         []recordLosses // indexed by producer
-	unhealthy      []unhealthyPartitions
-	firstIncident  *SampledIncident
-	brokerFaults   []brokerFault
-	clusterOutages []clusterOutage
-	extraLoads     []extraLoad
-	serviceRun     serviceRun
-	contention     [][contentionKinds]contention // by topic; nil if no replica had to catch up
-	operations     tally.Operations
-	warnings       []string
-	scraper        *scraper // nil if metrics are not scraped
+	*precomputedScenario
+	streams                 []recordStream // copy of the scenario's record streams, with the periods in which this run drops records
+	ctx                     context.Context
+	sampler                 *impact.Sampler
+	seed                    uint64
+	cluster                 cluster
+	random                  rng.Stream      // random numbers for choosing among the batch model's runs of an incident
+	forcedFirstSampleNumber int             // which batch model run (from 1) the first incident uses; 0 picks one at random
+	producers               []producerState // copy of the scenario's producers, with their state in this run
+	stalls                  []streamStall
+	forwardStalls           [][]streamStall // by group: stalls of the records that the group forwards
+	topics                  []tally.Topic
+	groups                  []*consumerGroup
+	nodePools               *nodes.Pools     // nodes on which group members run
+	lagFreeGroups           []*consumerGroup // groups that never lagged, each with a distinct baseline
+	readOutages             [][]readOutage   // indexed by group
+	fencedBrokerCount       float64
+	lossesByProducer        []recordLosses // indexed by producer
+	unhealthyPeriods        []unhealthyPartitionPeriod
+	firstIncident           *SampledIncident
+	brokerFaults            []brokerFault
+	clusterOutages          []clusterOutage
+	extraLoads              []extraLoad
+	serviceRun              serviceRun
+	contentionByTopic       [][contentionKindCount]contention // by topic; nil if no replica had to catch up
+	operations              tally.ClusterOperations
+	warnings                []string
+	scraper                 *scraper // nil if metrics are not scraped
 
-	leaderless, underMinISR, unavailable countedUntil
+	leaderlessCountedUntil, underMinISRCountedUntil, unavailableCountedUntil countedUntilByPartition
 }
 
-// recordLosses counts the effects of incidents on a producer's records. atRisk is the upper bound
-// on lost acknowledged records.
-type recordLosses struct{ acked, truncated, phantom, duplicated, unconfirmed, atRisk float64 }
+// recordLosses counts the effects of incidents on a producer's records. ackedLossBound is the upper
+// bound on lost acknowledged records.
+type recordLosses struct{ lostAcked, truncated, phantom, duplicated, lostUnconfirmed, ackedLossBound float64 }
 
-func (p *plan) newSimulation(ctx context.Context, sampler *impact.Sampler, seed uint64) *simulation {
-	own := *p
-	own.spec = failures.Draw(p.spec, seed)
-	p = &own
+func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact.Sampler, seed uint64) *simulation {
+	clone := *p
+	clone.spec = failures.DrawRandomFaults(p.spec, seed)
+	p = &clone
 	d := &simulation{
-		plan: p, streams: slices.Clone(p.streams), ctx: ctx, sampler: sampler, seed: seed, cluster: placeReplicas(p.spec, seed),
+		precomputedScenario: p, streams: slices.Clone(p.streams), ctx: ctx, sampler: sampler, seed: seed, cluster: placeReplicas(p.spec, seed),
 		random:    rng.New(seed, "incidents", "draws"),
-		producers: slices.Clone(p.producers), losses: make([]recordLosses, len(p.spec.Producers)),
+		producers: slices.Clone(p.producers), lossesByProducer: make([]recordLosses, len(p.spec.Producers)),
 		topics: make([]tally.Topic, len(p.spec.Topics)), readOutages: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
 		forwardStalls: make([][]streamStall, len(p.spec.Groups)), nodePools: nodes.New(p.spec, 0),
 	}
 	for t := range d.topics {
-		d.topics[t].Failover = new(stats.Sketch)
+		d.topics[t].FailoverTimes = new(stats.Sketch)
 	}
 	return d
 }
 
 // simulateBrokerFaults applies all broker faults and reassignments, and computes their effect on
 // producers.
-func (d *simulation) simulateBrokerFaults() error {
-	d.resolveFaults()
-	for _, x := range groupIntoIncidents(d.brokerFaults, &d.cluster) {
-		if err := d.applyIncident(&x); err != nil {
+func (sm *simulation) simulateBrokerFaults() error {
+	sm.resolveFaults()
+	for _, x := range groupIntoIncidents(sm.brokerFaults, &sm.cluster) {
+		if err := sm.applyIncident(&x); err != nil {
 			return err
 		}
 	}
-	if err := d.completeReassignments(); err != nil {
+	if err := sm.completeReassignments(); err != nil {
 		return err
 	}
-	d.countPreferredElections()
-	d.resolveStalls()
+	sm.countPreferredElections()
+	sm.resolveStalls()
 	return nil
 }
 
 // resolveFaults resolves the targets of broker faults. Targets depend on completed reassignments,
 // reassignments wait for brokers that are down, and both affect disk usage, so the calculation is
 // repeated with the results of the previous pass.
-func (d *simulation) resolveFaults() {
+func (sm *simulation) resolveFaults() {
 	find := func(full []brokerFault) {
-		targets := rng.New(d.seed, "faults", "random targets")
-		d.brokerFaults, d.warnings = d.resolveBrokerFaults(full, &targets)
-		d.simulateCatchUp()
+		targets := rng.New(sm.seed, "faults", "random targets")
+		sm.brokerFaults, sm.warnings = sm.resolveBrokerFaults(full, &targets)
+		sm.simulateCatchUp()
 	}
 	find(nil)
-	if len(d.cluster.reassignments) > 0 && len(d.brokerFaults) > 0 {
+	if len(sm.cluster.reassignments) > 0 && len(sm.brokerFaults) > 0 {
 		find(nil)
 	}
-	if d.spec.HasDiskCapacityLimit() {
-		if full := d.simulateDiskUsage(); len(full) > 0 {
+	if sm.spec.HasDiskCapacityLimit() {
+		if full := sm.simulateDiskUsage(); len(full) > 0 {
 			find(full)
 		}
 	}
 }
 
-// pickSample returns the index of the sampled incident to use next.
-func (d *simulation) pickSample() int {
-	n := d.random.IntN(d.sampler.SampleCount())
-	if d.forcedSample > 0 {
-		n, d.forcedSample = (d.forcedSample-1)%d.sampler.SampleCount(), 0
+// pickIncidentSampleIndex chooses which of the batch model's runs of an incident provides the next
+// incident's impact, and returns its index.
+func (sm *simulation) pickIncidentSampleIndex() int {
+	n := sm.random.IntN(sm.sampler.SampleCount())
+	if sm.forcedFirstSampleNumber > 0 {
+		n, sm.forcedFirstSampleNumber = (sm.forcedFirstSampleNumber-1)%sm.sampler.SampleCount(), 0
 	}
 	return n
 }
 
 // applyIncident samples the impact of an incident from the batch model and applies it to each
 // affected topic.
-func (d *simulation) applyIncident(x *incident) error {
+func (sm *simulation) applyIncident(x *incident) error {
 	at := x.brokerFaults[0].at
-	d.cluster.seekPlacement(at)
-	draw := d.pickSample()
-	classes, numbers := x.classifyPartitions(&d.cluster)
+	sm.cluster.setPlacementToTime(at)
+	draw := sm.pickIncidentSampleIndex()
+	classes, replicaCounts := x.classifyPartitions(&sm.cluster)
 	fencingsCounted := false
 	for len(classes) > 0 {
-		topic, n := classes[0].topic, 1
-		for n < len(classes) && classes[n].topic == topic {
+		topic, n := classes[0].topicIndex, 1
+		for n < len(classes) && classes[n].topicIndex == topic {
 			n++
 		}
-		first := int32(d.cluster.firstPartition[topic])
-		end := first + int32(d.spec.Topics[topic].Partitions)
-		faults, brokers := x.batchFaults(numbers, first, end)
-		request := impact.Incident{Topic: topic, Faults: faults, Brokers: brokers, Rate: d.meanPartitionRate(topic, at), LogAge: min(d.priorUptime+at.Sub(0), d.spec.Topics[topic].Config.RetentionTime), Rack: x.firstRack(&d.cluster)}
-		request.Classes, request.LedShare = d.affectedClasses(classes[:n])
-		if d.firstIncident == nil {
-			d.firstIncident = &SampledIncident{request, draw}
+		first := int32(sm.cluster.firstPartitionByTopic[topic])
+		end := first + int32(sm.spec.Topics[topic].Partitions)
+		faults, brokers := x.batchModelFaults(replicaCounts, first, end)
+		request := impact.Incident{TopicIndex: topic, Faults: faults, AffectedBrokerCount: brokers, RatePerPartition: sm.meanPartitionRate(topic, at), LogAge: min(sm.priorUptime+at.Sub(0), sm.spec.Topics[topic].Config.RetentionTime), Rack: x.firstFailedRack(&sm.cluster)}
+		request.PlacementClasses, request.AffectedLeaderFraction = sm.affectedPlacementClasses(classes[:n])
+		if sm.firstIncident == nil {
+			sm.firstIncident = &SampledIncident{request, draw}
 		}
-		outcomes, err := d.sampler.Outcomes(d.ctx, request, draw)
+		outcomes, err := sm.sampler.Outcomes(sm.ctx, request, draw)
 		if err != nil {
 			return err
 		}
 		if !fencingsCounted {
-			fencings, err := d.sampler.FencedBrokers(d.ctx, request, draw)
+			fencings, err := sm.sampler.FencedBrokerCount(sm.ctx, request, draw)
 			if err != nil {
 				return err
 			}
-			d.fencings += float64(fencings) * float64(x.brokerCount()) / float64(max(1, brokers))
+			sm.fencedBrokerCount += float64(fencings) * float64(x.brokerCount()) / float64(max(1, brokers))
 			fencingsCounted = true
 		}
 		for i := range outcomes {
-			d.addLossBound(x, &classes[i])
-			classes[i].syncLead = x.syncLeadTimes(&d.cluster, classes[i].partitions, first, end)
+			sm.addAckedLossBound(x, &classes[i])
+			classes[i].earlierInSyncBy = x.timesInSyncBeforeSlowest(&sm.cluster, classes[i].partitions, first, end)
 		}
-		if err := d.resampleOffline(x, &request, numbers, classes[:n], outcomes, draw); err != nil {
+		if err := sm.resampleOfflinePartitions(x, &request, replicaCounts, classes[:n], outcomes, draw); err != nil {
 			return err
 		}
 		for i := range outcomes {
-			d.applyOutcome(at, &classes[i], &outcomes[i], d.timeUntilOthersWritable(classes[:n], outcomes, i), draw)
+			sm.applyOutcome(at, &classes[i], &outcomes[i], sm.timeUntilOthersWritable(classes[:n], outcomes, i), draw)
 		}
-		d.applyHeadOfLineBlocking(at, classes[:n], outcomes)
-		d.electInterimLeaders(x, classes[:n], outcomes)
-		d.recordClusterOutage(x, outcomes)
+		sm.applyHeadOfLineBlocking(at, classes[:n], outcomes)
+		sm.electInterimLeaders(x, classes[:n], outcomes)
+		sm.recordClusterOutage(x, outcomes)
 		classes = classes[n:]
 	}
 	return nil
 }
 
-// affectedClasses returns the impact classes of a topic's affected partitions, and the share of the
-// topic's partitions whose leader fails.
-func (d *simulation) affectedClasses(classes []partitionClass) (hit []impact.PlacementClass, led float64) {
+// affectedPlacementClasses returns the replica placement patterns of a topic's affected partitions,
+// and the fraction of the topic's partitions whose leader fails.
+func (sm *simulation) affectedPlacementClasses(classes []affectedPartitionSet) (affected []impact.PlacementClass, ledFraction float64) {
 	for i := range classes {
 		c := &classes[i]
-		if hit = append(hit, c.class); c.class[0] != 0 {
-			led += float64(len(c.partitions)) / float64(d.spec.Topics[c.topic].Partitions)
+		if affected = append(affected, c.placement); c.placement[0] != 0 {
+			ledFraction += float64(len(c.partitions)) / float64(sm.spec.Topics[c.topicIndex].Partitions)
 		}
 	}
-	return hit, led
+	return affected, ledFraction
 }
 
 // meanPartitionRate returns the mean records per second per partition of a topic at the given time.
-func (d *simulation) meanPartitionRate(topic int, at sim.Time) unit.Rate {
+func (sm *simulation) meanPartitionRate(topic int, at sim.Time) unit.Rate {
 	sum := 0.0
-	for _, i := range d.byTopic[topic] {
-		sum += d.streams[i].rate(at)
+	for _, i := range sm.streamIndexesByTopic[topic] {
+		sum += sm.streams[i].rateAt(at)
 	}
-	return unit.Rate(sum / float64(d.spec.Topics[topic].Partitions))
+	return unit.Rate(sum / float64(sm.spec.Topics[topic].Partitions))
 }
 
 // timeUntilOthersWritable returns the time after which the topic accepts writes in some partition
 // outside classes[one].
-func (d *simulation) timeUntilOthersWritable(classes []partitionClass, outcomes []impact.Outcome, one int) time.Duration {
-	hit, soonest := 0, scenario.Forever
+func (sm *simulation) timeUntilOthersWritable(classes []affectedPartitionSet, outcomes []impact.Outcome, one int) time.Duration {
+	affected, soonest := 0, scenario.Forever
 	for i := range classes {
-		hit += len(classes[i].partitions)
+		affected += len(classes[i].partitions)
 		if i != one {
 			soonest = min(soonest, outcomes[i].ProduceStall.To)
 		}
 	}
-	if hit < d.spec.Topics[classes[one].topic].Partitions {
+	if affected < sm.spec.Topics[classes[one].topicIndex].Partitions {
 		return 0
 	}
 	return soonest
 }
 
-// applyOutcome applies a sampled outcome to all partitions of a class. othersWritable is the time
-// after which the topic's other partitions accept writes.
-func (d *simulation) applyOutcome(at sim.Time, class *partitionClass, o *impact.Outcome, othersWritable time.Duration, draw int) {
-	t, n := &d.topics[class.topic], float64(len(class.partitions))
-	loadEnd, last := d.endTimes()
+// applyOutcome applies an incident's outcome from the batch model to a set of equally affected
+// partitions. othersWritable is the time after which the topic's other partitions accept writes.
+func (sm *simulation) applyOutcome(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, othersWritable time.Duration, draw int) {
+	t, n := &sm.topics[class.topicIndex], float64(len(class.partitions))
+	loadEnd, last := sm.loadAndRunEnd()
 	slowest := o.UnderReplicated
 	if o.Leaderless >= last.Sub(at) {
-		t.PendingFailover = max(t.PendingFailover, last.Sub(at))
+		t.LongestPendingFailover = max(t.LongestPendingFailover, last.Sub(at))
 	}
 	for _, x := range []struct {
 		lasts *time.Duration
 		after time.Duration
 	}{{&o.Leaderless, 0}, {&o.Unavailable, 0}, {&o.UnderReplicated, o.ISRShrinkDelay}, {&o.UnderMinISR, o.ISRShrinkDelay}} {
-		*x.lasts = min(*x.lasts, max(0, loadEnd.Sub(at)-x.after)) // a permanent state is counted only until the load ends
+		*x.lasts = min(*x.lasts, max(0, loadEnd.Sub(at)-x.after)) // even a permanent outage is counted only until the load ends
 	}
 	o.ProduceStall.To = min(o.ProduceStall.To, last.Sub(at)+1) // records can stay pending past the end of the run
-	t.Leaderless += scaleDuration(o.Leaderless, n) - d.leaderless.overlap(class.partitions, at, o.Leaderless)
-	t.UnderMinISR += scaleDuration(o.UnderMinISR, n) - d.underMinISR.overlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISR)
-	t.Unavailable += scaleDuration(o.Unavailable, n) - d.unavailable.overlap(class.partitions, at, o.Unavailable)
-	if o.Failover > 0 {
-		t.Failover.Add(int64(o.Failover), uint64(len(class.partitions)))
+	t.LeaderlessTime += scaleDuration(o.Leaderless, n) - sm.leaderlessCountedUntil.addAndReturnOverlap(class.partitions, at, o.Leaderless)
+	t.UnderMinISRTime += scaleDuration(o.UnderMinISR, n) - sm.underMinISRCountedUntil.addAndReturnOverlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISR)
+	t.UnavailableTime += scaleDuration(o.Unavailable, n) - sm.unavailableCountedUntil.addAndReturnOverlap(class.partitions, at, o.Unavailable)
+	if o.FailoverTime > 0 {
+		t.FailoverTimes.Add(int64(o.FailoverTime), uint64(len(class.partitions)))
 	}
 	t.CleanElections += roundToInt(o.CleanElections * n)
 	t.UncleanElections += roundToInt(o.UncleanElections * n)
 	t.ISRShrinks += roundToInt(o.ISRShrinks * n)
 	t.ISRExpands += roundToInt(o.ISRExpands * n)
-	d.recordUnhealthy(tally.SeriesLeaderless, at, o.Leaderless, len(class.partitions))
-	d.recordUnhealthy(d.seriesLayout.UnderMinISRIndex(), at.Add(o.ISRShrinkDelay), o.UnderMinISR, len(class.partitions))
-	reroute := d.rerouteTimesOf(at, class, o, othersWritable)
+	sm.recordUnhealthyPartitions(tally.SeriesLeaderless, at, o.Leaderless, len(class.partitions))
+	sm.recordUnhealthyPartitions(sm.seriesLayout.UnderMinISRSeriesIndex(), at.Add(o.ISRShrinkDelay), o.UnderMinISR, len(class.partitions))
+	reroute := sm.rerouteTimesFor(at, class, o, othersWritable)
 	for i, p := range class.partitions {
-		own := o
-		if class.syncLead != nil && slowest != scenario.Forever {
-			own = new(*o)
-			own.UnderReplicated = min(o.UnderReplicated, max(slowest-class.syncLead[i], o.UnderMinISR))
+		outcome := o
+		if class.earlierInSyncBy != nil && slowest != scenario.Forever {
+			outcome = new(*o)
+			outcome.UnderReplicated = min(o.UnderReplicated, max(slowest-class.earlierInSyncBy[i], o.UnderMinISR))
 		}
-		t.UnderReplicated += own.UnderReplicated
-		d.recordUnhealthy(tally.SeriesUnderReplicated, at.Add(o.ISRShrinkDelay), own.UnderReplicated, 1)
-		t.Stall = max(t.Stall, d.stallPartition(p, span{at.Add(o.ProduceStall.From), at.Add(o.ProduceStall.To)}, reroute))
-		tail := float64(o.UnreplicatedTail.Draw(d.random.Float64()))
-		d.distributeLosses(p, class.ackedSafe, at, at.Add(max(0, o.UnderReplicated-o.Leaderless)), recordLosses{acked: o.LostAcked + tail, truncated: o.Truncated + tail, phantom: o.Phantom, duplicated: o.Duplicated})
-		d.distributeUnconfirmedLosses(p, at, o.LostAcksZero)
-		d.addReadOutages(p, at, own, draw)
+		t.UnderReplicatedTime += outcome.UnderReplicated
+		sm.recordUnhealthyPartitions(tally.SeriesUnderReplicated, at.Add(o.ISRShrinkDelay), outcome.UnderReplicated, 1)
+		t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(o.ProduceStall.From), at.Add(o.ProduceStall.To)}, reroute))
+		tail := float64(o.UnreplicatedRecords.DrawRecordCount(sm.random.Float64()))
+		sm.distributeLosses(p, class.keepsAckedByStream, at, at.Add(max(0, o.UnderReplicated-o.Leaderless)), recordLosses{lostAcked: o.LostAckedRecords + tail, truncated: o.TruncatedRecords + tail, phantom: o.PhantomRecords, duplicated: o.DuplicatedRecords})
+		sm.distributeUnconfirmedLosses(p, at, o.LostAcksZero)
+		sm.addReadOutages(p, at, outcome, draw)
 	}
 }
 
-// recordUnhealthy adds a number of partitions to a time series for the given period.
-func (d *simulation) recordUnhealthy(line int, from sim.Time, lasts time.Duration, partitions int) {
-	x := unhealthyPartitions{line, from, from.Add(lasts), partitions}
-	if n := len(d.unhealthy); n > 0 && d.unhealthy[n-1].seriesIndex == line && d.unhealthy[n-1].from == from && d.unhealthy[n-1].to == x.to {
-		d.unhealthy[n-1].partitions += partitions
-	} else if lasts > 0 {
-		d.unhealthy = append(d.unhealthy, x)
+// recordUnhealthyPartitions adds a number of partitions to a time series for the given period.
+func (sm *simulation) recordUnhealthyPartitions(seriesIndex int, from sim.Time, duration time.Duration, partitions int) {
+	x := unhealthyPartitionPeriod{seriesIndex, from, from.Add(duration), partitions}
+	if n := len(sm.unhealthyPeriods); n > 0 && sm.unhealthyPeriods[n-1].seriesIndex == seriesIndex && sm.unhealthyPeriods[n-1].from == from && sm.unhealthyPeriods[n-1].to == x.to {
+		sm.unhealthyPeriods[n-1].partitionCount += partitions
+	} else if duration > 0 {
+		sm.unhealthyPeriods = append(sm.unhealthyPeriods, x)
 	}
 }
 
@@ -270,74 +271,75 @@ func roundToInt(v float64) int64 { return int64(v + 0.5) }
 const metadataRefreshDelay = time.Second
 
 // stallPartition records that writes to a partition were not acknowledged during gap, and returns
-// the longest wait of a record. Producers that choose partitions themselves switch to other
-// partitions at the times given by others.
-func (d *simulation) stallPartition(p int32, gap span, others rerouteTimes) (longest time.Duration) {
-	topic, number := d.cluster.topicOf(p)
-	for i := range d.streams {
-		s := &d.streams[i]
-		if s.topic != topic {
+// the longest wait of a record. The argument others gives the times at which producers without keys
+// switch to other partitions.
+func (sm *simulation) stallPartition(p int32, gap timeSpan, others rerouteTimes) (longest time.Duration) {
+	topic, number := sm.cluster.topicOf(p)
+	for i := range sm.streams {
+		s := &sm.streams[i]
+		if s.topicIndex != topic {
 			continue
 		}
 		until, waited := gap.to, gap.to.Sub(gap.from)
-		if reroute := others.startFor(&d.spec.Producers[s.producer]); reroute < gap.to {
+		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.to {
 			until = reroute
 			if limit := s.config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, until.Sub(gap.from)+limit)
 			}
 		}
-		d.recordStall(streamStall{gap, until, i, s.partitionShare(number)})
-		if !s.isRerouted { // rerouted streams are handled later, by recordReroutedStalls
+		sm.recordStall(streamStall{gap, until, i, s.partitionShare(number)})
+		if !s.isRerouted { // rerouted record streams are handled later, by recordReroutedStalls
 			longest = max(longest, waited)
 		}
 	}
 	return longest
 }
 
-// recordStall records a write stall for the producer or forwarding group that writes the stream.
-func (d *simulation) recordStall(x streamStall) {
-	if group := d.streams[x.stream].forwarder; group != noIndex {
-		d.forwardStalls[group] = append(d.forwardStalls[group], x)
+// recordStall records a write stall for the producer or forwarding group that writes the record
+// stream.
+func (sm *simulation) recordStall(x streamStall) {
+	if group := sm.streams[x.streamIndex].forwardingGroupIndex; group != noIndex {
+		sm.forwardStalls[group] = append(sm.forwardStalls[group], x)
 		return
 	}
-	d.stalls = append(d.stalls, x)
+	sm.stalls = append(sm.stalls, x)
 }
 
 // distributeLosses divides the losses of a partition among its producers. Lost acknowledged records
 // are attributed only to producers whose settings do not protect them, if there are any.
-func (d *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, o recordLosses) {
+func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, o recordLosses) {
 	if o == (recordLosses{}) {
 		return
 	}
-	topic, number := d.cluster.topicOf(p)
-	sum, losers := 0.0, 0.0
-	for i := range d.streams {
-		if s := &d.streams[i]; s.topic == topic {
-			writes := s.partitionShare(number) * s.rate(at)
+	topic, number := sm.cluster.topicOf(p)
+	sum, unsafeRate := 0.0, 0.0
+	for i := range sm.streams {
+		if s := &sm.streams[i]; s.topicIndex == topic {
+			writes := s.partitionShare(number) * s.rateAt(at)
 			sum += writes
 			if !safe[i] {
-				losers += writes
+				unsafeRate += writes
 			}
 		}
 	}
-	for i := range d.streams {
-		s := &d.streams[i]
-		if s.topic != topic || sum == 0 {
+	for i := range sm.streams {
+		s := &sm.streams[i]
+		if s.topicIndex != topic || sum == 0 {
 			continue
 		}
-		l, writes := &d.losses[s.producer], s.partitionShare(number)*s.rate(at)
-		part, loses := writes/sum, writes/sum
-		if losers > 0 {
-			if loses = writes / losers; safe[i] {
-				loses = 0
+		l, writes := &sm.lossesByProducer[s.producerIndex], s.partitionShare(number)*s.rateAt(at)
+		part, lossFraction := writes/sum, writes/sum
+		if unsafeRate > 0 {
+			if lossFraction = writes / unsafeRate; safe[i] {
+				lossFraction = 0
 			}
 		}
-		if available := s.partitionShare(number) * (s.records(0, last) + s.rate(at)*d.priorUptime.Seconds()); loses*o.acked > available { // the sampled incident may have had a longer log
-			loses = available / o.acked
-			part = min(part, loses)
+		if available := s.partitionShare(number) * (s.recordsBetween(0, last) + s.rateAt(at)*sm.priorUptime.Seconds()); lossFraction*o.lostAcked > available { // the batch model may have lost more records than this partition's log holds
+			lossFraction = available / o.lostAcked
+			part = min(part, lossFraction)
 		}
-		l.acked += loses * o.acked
-		l.truncated += loses * o.truncated
+		l.lostAcked += lossFraction * o.lostAcked
+		l.truncated += lossFraction * o.truncated
 		l.phantom += part * o.phantom
 		l.duplicated += part * o.duplicated
 	}
@@ -345,41 +347,41 @@ func (d *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, o
 
 // distributeUnconfirmedLosses divides a partition's lost records among the producers that write to
 // it with acks=0.
-func (d *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records float64) {
+func (sm *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records float64) {
 	if records == 0 {
 		return
 	}
-	topic, number := d.cluster.topicOf(p)
-	rates, total := make([]float64, len(d.byTopic[topic])), 0.0
-	for k, i := range d.byTopic[topic] {
-		if s := &d.streams[i]; s.config.Acks == scenario.AcksNone {
-			rates[k] = s.partitionShare(number) * s.rate(at)
+	topic, number := sm.cluster.topicOf(p)
+	rates, total := make([]float64, len(sm.streamIndexesByTopic[topic])), 0.0
+	for k, i := range sm.streamIndexesByTopic[topic] {
+		if s := &sm.streams[i]; s.config.Acks == scenario.AcksNone {
+			rates[k] = s.partitionShare(number) * s.rateAt(at)
 			total += rates[k]
 		}
 	}
-	for k, i := range d.byTopic[topic] {
+	for k, i := range sm.streamIndexesByTopic[topic] {
 		if rates[k] > 0 {
-			d.losses[d.streams[i].producer].unconfirmed += records * rates[k] / total
+			sm.lossesByProducer[sm.streams[i].producerIndex].lostUnconfirmed += records * rates[k] / total
 		}
 	}
 }
 
 // addReadOutages records a read outage of a partition for each group that consumes it.
-func (d *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int) {
-	d.scraper.recordImpact(p, at, o)
-	topic, number := d.cluster.topicOf(p)
+func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int) {
+	sm.scraper.recordImpact(p, at, o)
+	topic, number := sm.cluster.topicOf(p)
 	groupIndex := 0
-	for g := range d.spec.Groups {
+	for g := range sm.spec.Groups {
 		first := 0
-		for _, t := range d.spec.Groups[g].Topics {
+		for _, t := range sm.spec.Groups[g].Topics {
 			if t != topic {
-				first += d.spec.Topics[t].Partitions
+				first += sm.spec.Topics[t].Partitions
 				continue
 			}
 			if groupIndex < len(o.Groups) {
-				if x, ok := d.sampleReadOutage(at, &o.Groups[groupIndex], o.ProduceStall.To); ok {
-					x.partition, x.resumeOffset, x.expiredUntil, x.isForwarded = int32(first+number), draw, max(x.expiredUntil, d.expiredUntil(topic, at.Add(o.ProduceStall.To))), d.isForwardedOnly(topic)
-					d.readOutages[g] = append(d.readOutages[g], x)
+				if x, ok := sm.sampleReadOutage(at, &o.Groups[groupIndex], o.ProduceStall.To); ok {
+					x.partition, x.firstResumeIndex, x.expiredUntil, x.isForwarded = int32(first+number), draw, max(x.expiredUntil, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To))), sm.hasOnlyForwardedRecords(topic)
+					sm.readOutages[g] = append(sm.readOutages[g], x)
 				}
 			}
 			groupIndex++
@@ -388,21 +390,21 @@ func (d *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, dra
 	}
 }
 
-// isForwardedOnly reports whether all records of a topic are written by forwarding groups.
-func (d *simulation) isForwardedOnly(topic int) bool {
-	return !slices.ContainsFunc(d.byTopic[topic], func(i int) bool { return d.streams[i].forwarder == noIndex })
+// hasOnlyForwardedRecords reports whether all records of a topic are written by forwarding groups.
+func (sm *simulation) hasOnlyForwardedRecords(topic int) bool {
+	return !slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].forwardingGroupIndex == noIndex })
 }
 
-// expiredUntil returns the time before which all records offered to a stalled topic expire, given
-// that writes succeed again at resume. If the run ends first, it returns resume. Records of a
-// forwarding group never expire, because the group retries them.
-func (d *simulation) expiredUntil(topic int, resume sim.Time) sim.Time {
-	if _, last := d.endTimes(); resume > last {
+// recordExpiryCutoff returns a cutoff time for a stalled topic whose writes succeed again at
+// resume: all records produced before the cutoff expire in their producers. If the run ends first,
+// it returns resume. Records of a forwarding group never expire, because the group retries them.
+func (sm *simulation) recordExpiryCutoff(topic int, resume sim.Time) sim.Time {
+	if _, last := sm.loadAndRunEnd(); resume > last {
 		return resume
 	}
 	longest := time.Duration(0)
-	for _, i := range d.byTopic[topic] {
-		if longest = max(longest, d.streams[i].config.DeliveryTimeout); d.streams[i].forwarder != noIndex {
+	for _, i := range sm.streamIndexesByTopic[topic] {
+		if longest = max(longest, sm.streams[i].config.DeliveryTimeout); sm.streams[i].forwardingGroupIndex != noIndex {
 			longest = scenario.Forever
 		}
 	}
@@ -410,39 +412,39 @@ func (d *simulation) expiredUntil(topic int, resume sim.Time) sim.Time {
 }
 
 // sampleReadOutage returns the outage that one group experiences in a partition, or false if the
-// group is not affected. If the group had not yet read all records when the leader became
-// unresponsive, those records wait until a fetch succeeds, and no other records are delayed
-// further.
-func (d *simulation) sampleReadOutage(at sim.Time, r *impact.GroupOutcome, written time.Duration) (x readOutage, ok bool) {
-	x, ok = readOutageFromSpans(at, r.RecordWaits, r.VisibleLags, written)
-	if r.UnreadTail.IsEmpty() {
+// group is not affected. The group may still have unread records when the leader becomes
+// unresponsive. In that case, the outage delays those records until a fetch succeeds, and adds no
+// further delay to other records.
+func (sm *simulation) sampleReadOutage(at sim.Time, r *impact.GroupOutcome, written time.Duration) (x readOutage, ok bool) {
+	x, ok = readOutageFromStalls(at, r.DeliveryDelays, r.VisibleLagIntervals, written)
+	if r.UnconsumedRecords.IsEmpty() {
 		return x, ok
 	}
-	n := r.UnreadTail.Draw(d.random.Float64())
+	n := r.UnconsumedRecords.DrawRecordCount(sm.random.Float64())
 	if n == 0 {
 		return x, ok
 	}
-	silent, ok := readOutageFromSpans(at, r.FetchStalls, nil, written)
-	silent.priorBacklog, silent.expiredUntil = float64(n), min(x.from, at.Add(written))
+	silent, ok := readOutageFromStalls(at, r.FetchStalls, nil, written)
+	silent.recordsUnreadAtStart, silent.expiredUntil = float64(n), min(x.from, at.Add(written))
 	return silent, ok
 }
 
-// readOutageFromSpans builds a read outage from the sampled stalls of individual consumers. It
+// readOutageFromStalls builds a read outage from the sampled stalls of individual consumers. It
 // returns false if no consumer stalls.
-func readOutageFromSpans(at sim.Time, consumers, lags []impact.Span, written time.Duration) (x readOutage, ok bool) {
+func readOutageFromStalls(at sim.Time, consumers, lags []impact.Span, written time.Duration) (x readOutage, ok bool) {
 	x.from, x.hiddenUntil = sim.Never, sim.Never
 	for i, stall := range consumers {
 		if stall.To <= stall.From {
 			continue
 		}
 		x.from, x.hiddenUntil = min(x.from, at.Add(stall.From)), min(x.hiddenUntil, at.Add(stall.To))
-		resume := readResume{at: at.Add(stall.To)}
+		resume := consumerResumeTime{at: at.Add(stall.To)}
 		if i < len(lags) && lags[i].To > 0 {
 			resume.lagVisibleAt = at.Add(lags[i].From)
 		}
-		x.resumes = append(x.resumes, resume)
+		x.memberResumeTimes = append(x.memberResumeTimes, resume)
 	}
-	if len(x.resumes) == 0 {
+	if len(x.memberResumeTimes) == 0 {
 		return x, false
 	}
 	if resume := at.Add(written); resume > x.from { // records are not visible before they are written
@@ -454,42 +456,42 @@ func readOutageFromSpans(at sim.Time, consumers, lags []impact.Span, written tim
 // applyHeadOfLineBlocking stalls acks=all writes to healthy partitions that share a leader with a
 // stalled partition. A broker answers the requests of one connection in order, so one delayed
 // response delays everything that the client has sent to that leader.
-func (d *simulation) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, outcomes []impact.Outcome) {
-	topic := classes[0].topic
-	until := make([]impact.Span, len(d.cluster.hostedPartitions)) // indexed by the leader's broker ID - 1
-	hit := map[int32]bool{}
+func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPartitionSet, outcomes []impact.Outcome) {
+	topic := classes[0].topicIndex
+	until := make([]impact.Span, len(sm.cluster.hostedPartitions)) // indexed by the leader's broker ID - 1
+	affected := map[int32]bool{}
 	for i := range classes {
 		for _, p := range classes[i].partitions {
-			hit[p] = true
-			wait, leader := outcomes[i].ProduceStall, &until[d.cluster.leaderAt(p, at)-1]
+			affected[p] = true
+			wait, leader := outcomes[i].ProduceStall, &until[sm.cluster.leaderAt(p, at)-1]
 			if outcomes[i].UnderMinISR > 0 { // the leader rejects new writes at once, and earlier requests time out
-				wait.To = min(wait.To, wait.From+d.maxRequestTimeout(topic))
+				wait.To = min(wait.To, wait.From+sm.maxRequestTimeout(topic))
 			}
-			if classes[i].class[0] == 0 && wait.To > leader.To {
+			if classes[i].placement[0] == 0 && wait.To > leader.To {
 				*leader = wait
 			}
 		}
 	}
-	for i := range d.streams {
-		s := &d.streams[i]
-		if s.topic != topic || s.config.Acks != scenario.AcksAll {
+	for i := range sm.streams {
+		s := &sm.streams[i]
+		if s.topicIndex != topic || s.config.Acks != scenario.AcksAll {
 			continue
 		}
-		for n := range s.partitions {
-			p := int32(d.cluster.firstPartition[topic] + n)
-			if wait := until[d.cluster.leaderAt(p, at)-1]; wait.To > wait.From && !hit[p] {
-				d.recordStall(streamStall{span{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.partitionShare(n)})
-				d.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, Groups: d.readStallsForAllGroups(topic, wait)}, 0)
+		for n := range s.partitionCount {
+			p := int32(sm.cluster.firstPartitionByTopic[topic] + n)
+			if wait := until[sm.cluster.leaderAt(p, at)-1]; wait.To > wait.From && !affected[p] {
+				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.partitionShare(n)})
+				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, Groups: sm.readStallsForAllGroups(topic, wait)}, 0)
 			}
 		}
 	}
 }
 
 // maxRequestTimeout returns the longest time that any producer of a topic waits for a response.
-func (d *simulation) maxRequestTimeout(topic int) time.Duration {
+func (sm *simulation) maxRequestTimeout(topic int) time.Duration {
 	longest := time.Duration(0)
-	for _, i := range d.byTopic[topic] {
-		config := d.streams[i].config
+	for _, i := range sm.streamIndexesByTopic[topic] {
+		config := sm.streams[i].config
 		longest = max(longest, config.RequestTimeout+config.RequestOverhead)
 	}
 	return longest
@@ -497,12 +499,12 @@ func (d *simulation) maxRequestTimeout(topic int) time.Duration {
 
 // readStallsForAllGroups returns one read stall with the given span for each group that consumes a
 // topic.
-func (d *simulation) readStallsForAllGroups(topic int, span impact.Span) []impact.GroupOutcome {
+func (sm *simulation) readStallsForAllGroups(topic int, span impact.Span) []impact.GroupOutcome {
 	var reads []impact.GroupOutcome
-	for g := range d.spec.Groups {
-		for _, t := range d.spec.Groups[g].Topics {
+	for g := range sm.spec.Groups {
+		for _, t := range sm.spec.Groups[g].Topics {
 			if t == topic {
-				reads = append(reads, impact.GroupOutcome{RecordWaits: []impact.Span{span}})
+				reads = append(reads, impact.GroupOutcome{DeliveryDelays: []impact.Span{span}})
 			}
 		}
 	}

@@ -6,14 +6,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A span is a time interval. Lists of spans are sorted and disjoint.
-type span struct{ from, to sim.Time }
+// A timeSpan is a time interval. Lists of time spans are sorted and disjoint.
+type timeSpan struct{ from, to sim.Time }
 
 // unionSpans returns the union of spans that may be unsorted and may overlap.
-func unionSpans(spans []span) []span {
+func unionSpans(spans []timeSpan) []timeSpan {
 	sorted := slices.Clone(spans)
-	slices.SortFunc(sorted, func(a, b span) int { return int(a.from - b.from) })
-	var list []span
+	slices.SortFunc(sorted, func(a, b timeSpan) int { return int(a.from - b.from) })
+	var list []timeSpan
 	for _, x := range sorted {
 		switch n := len(list); {
 		case x.to <= x.from:
@@ -27,28 +27,28 @@ func unionSpans(spans []span) []span {
 }
 
 // intersectSpans returns the intersection of two lists of spans.
-func intersectSpans(a, b []span) []span {
-	var list []span
+func intersectSpans(a, b []timeSpan) []timeSpan {
+	var list []timeSpan
 	for _, x := range a {
 		for _, y := range b {
 			if from, to := max(x.from, y.from), min(x.to, y.to); from < to {
-				list = append(list, span{from, to})
+				list = append(list, timeSpan{from, to})
 			}
 		}
 	}
 	return list
 }
 
-// subtractSpans returns the parts of list that are not covered by less.
-func subtractSpans(list, less []span) []span {
-	var left []span
+// subtractSpans returns the parts of the time spans in list that no span in excluded covers.
+func subtractSpans(list, excluded []timeSpan) []timeSpan {
+	var left []timeSpan
 	for _, x := range list {
-		for _, y := range less {
+		for _, y := range excluded {
 			if y.to <= x.from || y.from >= x.to {
 				continue
 			}
 			if x.from < y.from {
-				left = append(left, span{x.from, y.from})
+				left = append(left, timeSpan{x.from, y.from})
 			}
 			x.from = min(y.to, x.to)
 		}

@@ -10,40 +10,40 @@ import (
 // standbyPeriods returns the periods in which a producer writes to its standby topic. A period
 // starts when nothing has been acknowledged for s.After and ends when the primary topics have been
 // healthy for s.Back.
-func (w *producerState) standbyPeriods(s *scenario.Standby, loadEnds sim.Time) []span {
-	var periods []span
-	for _, x := range w.totalStalls(loadEnds) {
+func (ps *producerState) standbyPeriods(s *scenario.Standby, loadEnd sim.Time) []timeSpan {
+	var periods []timeSpan
+	for _, x := range ps.completeStallPeriods(loadEnd) {
 		if from := x.from.Add(s.After); from < x.to {
-			periods = append(periods, span{from, w.failbackTime(s, x.to)})
+			periods = append(periods, timeSpan{from, ps.failbackTime(s, x.to)})
 		}
 	}
 	return unionSpans(periods)
 }
 
-// recordReroutedStalls records the longest write stall for streams that are sometimes rerouted to
-// another cluster. After the producer switches, its last stalled record expires after
+// recordReroutedStalls records the longest write stall for record streams that are sometimes
+// rerouted to another cluster. After the producer switches, its last stalled record expires after
 // delivery.timeout.ms.
-func (d *simulation) recordReroutedStalls() {
-	for _, x := range d.stalls {
-		s := &d.streams[x.stream]
+func (sm *simulation) recordReroutedStalls() {
+	for _, x := range sm.stalls {
+		s := &sm.streams[x.streamIndex]
 		if !s.isRerouted {
 			continue
 		}
-		for _, y := range intersectSpans([]span{{x.from, x.arrivalsEnd}}, s.activeSpans) {
+		for _, y := range intersectSpans([]timeSpan{{x.from, x.arrivalsEnd}}, s.activePeriods) {
 			waited := x.to.Sub(y.from)
-			if limit := d.spec.Producers[s.producer].Config.DeliveryTimeout; limit != scenario.Forever {
+			if limit := sm.spec.Producers[s.producerIndex].Config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, y.to.Sub(y.from)+limit)
 			}
-			d.topics[s.topic].Stall = max(d.topics[s.topic].Stall, waited)
+			sm.topics[s.topicIndex].LongestProduceStall = max(sm.topics[s.topicIndex].LongestProduceStall, waited)
 		}
 	}
 }
 
 // failbackTime returns the first time after since at which no write has stalled for s.Back.
-func (w *producerState) failbackTime(s *scenario.Standby, since sim.Time) sim.Time {
+func (ps *producerState) failbackTime(s *scenario.Standby, since sim.Time) sim.Time {
 	for stable := false; !stable; {
 		stable = true
-		for _, x := range w.stalls {
+		for _, x := range ps.stalls {
 			if x.from < since.Add(s.Back) && x.to > since {
 				since, stable = x.to, false
 			}
@@ -52,34 +52,34 @@ func (w *producerState) failbackTime(s *scenario.Standby, since sim.Time) sim.Ti
 	return since.Add(s.Back)
 }
 
-// fullShare is the threshold above which a share counts as all of a producer's records. It allows
-// for rounding errors.
-const fullShare = 1 - 1e-6
+// allRecordsFractionThreshold is the smallest fraction that counts as all of a producer's records.
+// It is just below 1 to allow for rounding errors.
+const allRecordsFractionThreshold = 1 - 1e-6
 
-// totalStalls returns the periods in which none of the producer's records are acknowledged, either
+// completeStallPeriods returns the periods in which none of the producer's records are acknowledged, either
 // because all partitions stall or because stalled records fill the buffers.
-func (w *producerState) totalStalls(loadEnds sim.Time) []span {
-	var spans []span
-	for _, stalls := range w.overlappingStalls() {
-		if full := w.dropSpan(stalls, loadEnds); full.to > full.from {
-			spans = append(spans, span{full.from, w.bufferDrainTime(stalls, loadEnds)})
+func (ps *producerState) completeStallPeriods(loadEnd sim.Time) []timeSpan {
+	var spans []timeSpan
+	for _, stalls := range ps.overlappingStalls() {
+		if full := ps.dropPeriod(stalls, loadEnd); full.to > full.from {
+			spans = append(spans, timeSpan{full.from, ps.bufferDrainTime(stalls, loadEnd)})
 		}
 	}
-	boundaries := make([]sim.Time, 0, 2*len(w.stalls))
-	for _, x := range w.stalls {
+	boundaries := make([]sim.Time, 0, 2*len(ps.stalls))
+	for _, x := range ps.stalls {
 		boundaries = append(boundaries, x.from, x.to)
 	}
 	slices.Sort(boundaries)
 	boundaries = slices.Compact(boundaries)
 	for i := 1; i < len(boundaries); i++ {
 		share := 0.0
-		for _, x := range w.stalls {
+		for _, x := range ps.stalls {
 			if x.from <= boundaries[i-1] && boundaries[i] <= x.to {
-				share += x.share
+				share += x.recordFraction
 			}
 		}
-		if share >= fullShare {
-			spans = append(spans, span{boundaries[i-1], boundaries[i]})
+		if share >= allRecordsFractionThreshold {
+			spans = append(spans, timeSpan{boundaries[i-1], boundaries[i]})
 		}
 	}
 	return unionSpans(spans)

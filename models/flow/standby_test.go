@@ -47,15 +47,15 @@ func TestProducerFailsOverToStandbyDuringOutage(t *testing.T) {
 	}
 	// The records of the first 30 s fit into the clients' buffers and expire after
 	// delivery.timeout.ms (2 min).
-	assertWithin(t, "what the clients give up", metricValue(t, run, "records.lost.expired"), 30_000, 0.05)
+	assertWithinRelativeTolerance(t, "what the clients give up", metricValue(t, run, "records.lost.expired"), 30_000, 0.05)
 	if n := metricValue(t, run, "records.lost.buffer"); n != 0 {
 		t.Errorf("the clients drop %g records", n)
 	}
 	// The write stall ends when the last buffered record expires.
-	assertWithin(t, "how long writes stand still", metricValue(t, run, "produce.stall"), 150, 0.05)
+	assertWithinRelativeTolerance(t, "how long writes stand still", metricValue(t, run, "produce.stall"), 150, 0.05)
 	// Each of the three standby brokers receives all of its cluster's traffic, for 19.5 + 10 of the
 	// 59 minutes after the warm-up.
-	assertWithin(t, "what comes to the standby", metricValue(t, run, "network.in{cluster=second,broker=1}"), 1e6*29.5/59, 0.05)
+	assertWithinRelativeTolerance(t, "what comes to the standby", metricValue(t, run, "network.in{cluster=second,broker=1}"), 1e6*29.5/59, 0.05)
 }
 
 // TestClusterOutageLosesRecordsWithoutFailover checks that all records of the outage are lost,
@@ -65,7 +65,7 @@ func TestClusterOutageLosesRecordsWithoutFailover(t *testing.T) {
 	t.Parallel()
 	run := runScenario(t, clusterOutageScenario, scenario.Override{Path: "producers.shop.standby.after", Value: "50 min"})
 	lost := metricValue(t, run, "records.lost.expired") + metricValue(t, run, "records.lost.buffer")
-	assertWithin(t, "what is lost", lost, 18*60*1000, 0.05)
+	assertWithinRelativeTolerance(t, "what is lost", lost, 18*60*1000, 0.05)
 }
 
 // TestEvacuationRedirectsTraffic checks that the west cluster receives the east cluster's traffic
@@ -74,8 +74,8 @@ func TestEvacuationRedirectsTraffic(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	run := runScenario(t, twoRegionsScenario, scenario.Override{Path: "faults", Value: "[{at: 15 min, kind: evacuation, target: cluster east, to: cluster west, duration: 30 min}]"})
-	assertWithin(t, "what comes to the east", metricValue(t, run, "network.in{cluster=east,broker=1}"), 1.2e6*(60-30-1)/59, 0.02)
-	assertWithin(t, "what comes to the west", metricValue(t, run, "network.in{cluster=west,broker=1}"), 3*(2.4e6+1.2e6*30/59)/6, 0.05)
+	assertWithinRelativeTolerance(t, "what comes to the east", metricValue(t, run, "network.in{cluster=east,broker=1}"), 1.2e6*(60-30-1)/59, 0.02)
+	assertWithinRelativeTolerance(t, "what comes to the west", metricValue(t, run, "network.in{cluster=west,broker=1}"), 3*(2.4e6+1.2e6*30/59)/6, 0.05)
 	for _, lost := range []string{"records.lost.buffer", "records.lost.expired", "records.lost.acked", "records.in_flight_at_end"} {
 		if n := metricValue(t, run, lost); n != 0 {
 			t.Errorf("%s is %g", lost, n)

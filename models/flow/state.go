@@ -9,16 +9,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// groupState tracks which members of a stateful group hold the state of each partition. All
-// partitions have equally large state. A new owner restores the state before it consumes, and
+// A statefulGroupTracker tracks which members of a stateful group hold the state of each partition.
+// All partitions have equally large state. A new owner restores the state before it consumes, and
 // continues from the last checkpoint. A member that regains a partition without having restarted
 // still has its state.
-type groupState struct {
-	restoreTime   time.Duration // time to restore the state of one partition
-	holders       []stateHolder // indexed by partition
-	restoreDoneAt []sim.Time    // by member: when its queued restores finish
-	// taskStores replaces holders and restoreDoneAt in a Kafka Streams group. It is nil in any
-	// other group.
+type statefulGroupTracker struct {
+	restoreTime            time.Duration // time to restore the state of one partition
+	stateHolderByPartition []stateHolder // indexed by partition
+	restoreDoneAt          []sim.Time    // by member: when its queued restores finish
+	// taskStores tracks the state stores of a Kafka Streams group, which does not use
+	// stateHolderByPartition or restoreDoneAt. It is nil in any other group.
 	taskStores *taskStores
 }
 
@@ -28,49 +28,49 @@ type stateHolder struct {
 	incarnation int64 // incarnation of the member's process
 }
 
-// newGroupState returns the state tracker of a group, or nil if the group is stateless.
-func (g *consumerGroup) newGroupState() *groupState {
+// newStatefulGroupTracker returns the state tracker of a group, or nil if the group is stateless.
+func (g *consumerGroup) newStatefulGroupTracker() *statefulGroupTracker {
 	state := g.spec.State
 	if state == nil {
 		return nil
 	}
-	k := &groupState{
-		restoreTime: state.Restore.TimeFor(state.Size / unit.Bytes(len(g.partitions))),
-		holders:     make([]stateHolder, len(g.partitions)), restoreDoneAt: make([]sim.Time, g.spec.MaxMembers()),
+	k := &statefulGroupTracker{
+		restoreTime:            state.Restore.TimeFor(state.Size / unit.Bytes(len(g.partitions))),
+		stateHolderByPartition: make([]stateHolder, len(g.partitions)), restoreDoneAt: make([]sim.Time, g.spec.MaxMembers()),
 	}
-	if g.spec.HasWarmups() {
+	if g.spec.UsesWarmupReplicas() {
 		k.taskStores = g.newTaskStores(k.restoreTime)
 	}
 	return k
 }
 
-// setHolder records that a member holds the state of partition p.
-func (k *groupState) setHolder(g *consumerGroup, p, member int32) {
-	if k != nil {
-		k.holders[p] = stateHolder{member, g.membership.Members[member].Incarnation}
+// setStateHolder records that a member holds the state of partition p.
+func (t *statefulGroupTracker) setStateHolder(g *consumerGroup, p, member int32) {
+	if t != nil {
+		t.stateHolderByPartition[p] = stateHolder{member, g.membership.Members[member].Incarnation}
 	}
 }
 
 // delayUntilRestored delays a partition that is assigned to a member at the given time until the
 // member has restored its state.
 func (g *consumerGroup) delayUntilRestored(p, member int32, at sim.Time) {
-	if g.spec.HasWarmups() {
+	if g.spec.UsesWarmupReplicas() {
 		g.state.taskStores.activateTask(int(p), int(member), at)
 		return
 	}
-	g.partitions[p].readyAt = max(g.partitions[p].readyAt, g.state.restorePartition(g, p, member, at))
+	g.partitions[p].consumableAt = max(g.partitions[p].consumableAt, g.state.restorePartition(g, p, member, at))
 }
 
 // restorePartition queues the restore of a partition's state on a member, and returns when it
 // finishes. A member restores one partition at a time.
-func (k *groupState) restorePartition(g *consumerGroup, p, member int32, at sim.Time) sim.Time {
-	if k == nil {
+func (t *statefulGroupTracker) restorePartition(g *consumerGroup, p, member int32, at sim.Time) sim.Time {
+	if t == nil {
 		return at
 	}
-	if holder := (stateHolder{member, g.membership.Members[member].Incarnation}); k.holders[p] != holder {
-		k.holders[p] = holder
-		k.restoreDoneAt[member] = max(k.restoreDoneAt[member], at).Add(k.restoreTime)
-		return k.restoreDoneAt[member]
+	if holder := (stateHolder{member, g.membership.Members[member].Incarnation}); t.stateHolderByPartition[p] != holder {
+		t.stateHolderByPartition[p] = holder
+		t.restoreDoneAt[member] = max(t.restoreDoneAt[member], at).Add(t.restoreTime)
+		return t.restoreDoneAt[member]
 	}
 	x := &g.partitions[p] // the state already includes the processed records, so none are redelivered
 	x.backlog = slices.DeleteFunc(x.backlog, func(l recordRange) bool { return l.redelivered })

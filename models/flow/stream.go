@@ -9,23 +9,23 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A stream is the flow of records from one producer to one topic.
-type stream struct {
-	producer, topic int
-	client          int             // index into plan.producers; noIndex for a forwarded stream
-	forwarder       int             // index of the group that forwards the stream, or noIndex
-	source          int             // index of the stream that this one replaces or forwards, else its own index
-	curve           *workload.Curve // the producer's total record rate
-	fraction        float64         // share of the producer's records that go to this topic
-	partitionShares []float64       // nil if records are spread evenly
-	partitions      int
-	config          *scenario.ProducerConfig // settings of the clients that write the stream
-	recordBytes     unit.Bytes               // mean size on the wire, after compression
-	dropSpans       []span                   // periods of this replication in which the producer drops records
-	isRerouted      bool                     // the stream carries records only during activeSpans
-	activeSpans     []span                   // used only if isRerouted is set
-	integralCache   [2]cachedIntegral        // the two most recent integrals of curve
-	nextCacheSlot   int                      // index of the older entry of integralCache
+// A recordStream is the flow of records from one producer to one topic.
+type recordStream struct {
+	producerIndex, topicIndex int
+	clientIndex               int             // index into precomputedScenario.producers; noIndex if a group forwards the records
+	forwardingGroupIndex      int             // index of the group that forwards the record stream, or noIndex
+	sourceStreamIndex         int             // index of the record stream that this one replaces or forwards; otherwise its own index
+	rateCurve                 *workload.Curve // the producer's total record rate
+	fractionOfProducer        float64         // share of the producer's records that go to this topic
+	partitionShares           []float64       // nil if records are spread evenly
+	partitionCount            int
+	config                    *scenario.ProducerConfig // settings of the clients that write the record stream
+	recordBytes               unit.Bytes               // mean size on the wire, after compression
+	dropPeriods               []timeSpan               // periods of this run in which the producer drops records
+	isRerouted                bool                     // the record stream carries records only during activePeriods
+	activePeriods             []timeSpan               // used only if isRerouted is set
+	integralCache             [2]cachedIntegral        // the two most recently computed integrals of rateCurve
+	oldestCacheIndex          int                      // index of the older entry of integralCache
 }
 
 // A cachedIntegral is the cumulative number of records of a rate curve at one time.
@@ -34,16 +34,16 @@ type cachedIntegral struct {
 	records float64
 }
 
-// newStream returns a stream that spreads a producer's records over a topic's partitions, by key or
-// evenly.
-func (p *plan) newStream(producer, topic int, fraction float64, curve *workload.Curve) stream {
+// newStream returns a record stream that spreads a producer's records over a topic's partitions, by
+// key or evenly.
+func (p *precomputedScenario) newStream(producer, topic int, fraction float64, curve *workload.Curve) recordStream {
 	from := &p.spec.Producers[producer]
-	s := stream{
-		producer: producer, forwarder: noIndex, topic: topic, curve: curve, fraction: fraction, partitions: p.spec.Topics[topic].Partitions,
+	s := recordStream{
+		producerIndex: producer, forwardingGroupIndex: noIndex, topicIndex: topic, rateCurve: curve, fractionOfProducer: fraction, partitionCount: p.spec.Topics[topic].Partitions,
 		recordBytes: compressedSize(from, &from.Config), config: &from.Config,
 	}
 	if from.Keys.Count > 0 {
-		s.partitionShares = p.keyShares.SharesFor(from.Keys, s.partitions)
+		s.partitionShares = p.partitionShareCache.RecordFractionsByPartition(from.Keys, s.partitionCount)
 	}
 	return s
 }
@@ -54,70 +54,72 @@ func compressedSize(p *scenario.Producer, c *scenario.ProducerConfig) unit.Bytes
 	return max(1, unit.Bytes(float64(p.RecordSize.Mean)*c.CompressionRatio))
 }
 
-// records returns the number of records that the stream delivers to its topic between two times.
-func (s *stream) records(from, to sim.Time) float64 {
-	n := s.offered(from, to)
-	for _, h := range s.dropSpans {
+// recordsBetween returns the number of records that the record stream delivers to its topic between
+// two times.
+func (s *recordStream) recordsBetween(from, to sim.Time) float64 {
+	n := s.offeredRecords(from, to)
+	for _, h := range s.dropPeriods {
 		if a, b := max(from, h.from), min(to, h.to); a < b {
-			n -= s.offered(a, b)
+			n -= s.offeredRecords(a, b)
 		}
 	}
-	return s.fraction * n
+	return s.fractionOfProducer * n
 }
 
-// offered returns the number of records that the producer offers to all of its topics between two
-// times, counting only periods in which the stream is active.
-func (s *stream) offered(from, to sim.Time) float64 {
+// offeredRecords returns the number of records that the producer offers to all of its topics
+// between two times, counting only periods in which the record stream is active.
+func (s *recordStream) offeredRecords(from, to sim.Time) float64 {
 	if !s.isRerouted {
 		return s.cumulativeRecords(to) - s.cumulativeRecords(from)
 	}
 	n := 0.0
-	for _, w := range s.activeSpans {
+	for _, w := range s.activePeriods {
 		if a, b := max(from, w.from), min(to, w.to); a < b {
-			n += s.curve.Integral(b) - s.curve.Integral(a)
+			n += s.rateCurve.Integral(b) - s.rateCurve.Integral(a)
 		}
 	}
 	return n
 }
 
-// cumulativeRecords returns the integral of the stream's curve up to the given time. Results are
-// cached, because callers use each time as the end of one interval and as the start of the next.
-func (s *stream) cumulativeRecords(at sim.Time) float64 {
+// cumulativeRecords returns the integral of the record stream's rate curve up to the given time.
+// Results are cached, because callers use each time as the end of one interval and as the start of
+// the next.
+func (s *recordStream) cumulativeRecords(at sim.Time) float64 {
 	for i := range s.integralCache {
 		if s.integralCache[i].at == at {
 			return s.integralCache[i].records
 		}
 	}
-	n := s.curve.Integral(at)
-	s.integralCache[s.nextCacheSlot] = cachedIntegral{at, n}
-	s.nextCacheSlot = 1 - s.nextCacheSlot
+	n := s.rateCurve.Integral(at)
+	s.integralCache[s.oldestCacheIndex] = cachedIntegral{at, n}
+	s.oldestCacheIndex = 1 - s.oldestCacheIndex
 	return n
 }
 
-// rate returns the stream's records per second at the given time.
-func (s *stream) rate(at sim.Time) float64 {
-	if s.isRerouted && !slices.ContainsFunc(s.activeSpans, func(w span) bool { return w.from <= at && at < w.to }) {
+// rateAt returns the record stream's records per second at the given time.
+func (s *recordStream) rateAt(at sim.Time) float64 {
+	if s.isRerouted && !slices.ContainsFunc(s.activePeriods, func(w timeSpan) bool { return w.from <= at && at < w.to }) {
 		return 0
 	}
-	return s.fraction * float64(s.curve.Rate(at))
+	return s.fractionOfProducer * float64(s.rateCurve.Rate(at))
 }
 
-// peakRate returns an upper bound on the stream's records per second between two times.
-func (s *stream) peakRate(from, to sim.Time) float64 {
+// peakRate returns an upper bound on the record stream's records per second between two times.
+func (s *recordStream) peakRate(from, to sim.Time) float64 {
 	if !s.isRerouted {
-		return s.fraction * float64(s.curve.MaxRate(from, to))
+		return s.fractionOfProducer * float64(s.rateCurve.MaxRate(from, to))
 	}
 	most := 0.0
-	for _, w := range s.activeSpans {
-		most = max(most, float64(s.curve.MaxRate(max(from, w.from), min(to, w.to))))
+	for _, w := range s.activePeriods {
+		most = max(most, float64(s.rateCurve.MaxRate(max(from, w.from), min(to, w.to))))
 	}
-	return s.fraction * most
+	return s.fractionOfProducer * most
 }
 
-// partitionShare returns the fraction of the stream that goes to a partition.
-func (s *stream) partitionShare(partition int) float64 {
+// partitionShare returns the fraction of the record stream that goes to a partition.
+func (s *recordStream) partitionShare(partition int) float64 {
 	if s.partitionShares == nil {
-		return 1 / float64(s.partitions)
+		return 1 / float64(s.partitionCount)
 	}
 	return s.partitionShares[partition]
 }

@@ -7,59 +7,62 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// abortedShare returns the share of a stream's records whose transactions time out. These records
-// load the brokers like any others.
-func (s *stream) abortedShare(spec *scenario.Spec) float64 {
-	writer := &spec.Producers[s.producer]
-	if s.forwarder != noIndex {
-		writer = spec.Groups[s.forwarder].Writer
+// abortedRecordFraction returns the share of a record stream's records whose transactions time out.
+// These records load the brokers like any others.
+func (s *recordStream) abortedRecordFraction(spec *scenario.Spec) float64 {
+	producer := &spec.Producers[s.producerIndex]
+	if s.forwardingGroupIndex != noIndex {
+		producer = spec.Groups[s.forwardingGroupIndex].Writer
 	}
-	return writer.AbortedShare(&spec.Clusters[spec.Topics[s.topic].Cluster].Config)
+	return producer.AbortedRecordFraction(&spec.Clusters[spec.Topics[s.topicIndex].Cluster].Config)
 }
 
-// shareSkippedBy returns the share of a stream's records that a group never receives because it
-// reads only committed transactions.
-func (s *stream) shareSkippedBy(spec *scenario.Spec, g *scenario.Group) float64 {
+// abortedFractionSkippedBy returns the share of a record stream's records that a group never
+// receives because it reads only committed transactions.
+func (s *recordStream) abortedFractionSkippedBy(spec *scenario.Spec, g *scenario.Group) float64 {
 	if !g.Config.ReadCommitted {
 		return 0
 	}
-	return s.abortedShare(spec)
+	return s.abortedRecordFraction(spec)
 }
 
-// records returns how many records the group receives from the stream between two times.
-func (r consumedStream) records(from, to sim.Time) float64 {
-	return (1 - r.abortedFraction) * r.stream.records(from, to)
+// recordsBetween returns how many records the group receives from the record stream between two
+// times.
+func (s consumedStream) recordsBetween(from, to sim.Time) float64 {
+	return (1 - s.abortedFraction) * s.recordStream.recordsBetween(from, to)
 }
 
-// rate returns how many records per second the group receives from the stream.
-func (r consumedStream) rate(at sim.Time) float64 { return (1 - r.abortedFraction) * r.stream.rate(at) }
-
-// peakRate returns an upper bound on the records per second that the group receives from the stream
-// between two times.
-func (r consumedStream) peakRate(from, to sim.Time) float64 {
-	return (1 - r.abortedFraction) * r.stream.peakRate(from, to)
+// rateAt returns how many records per second the group receives from the record stream.
+func (s consumedStream) rateAt(at sim.Time) float64 {
+	return (1 - s.abortedFraction) * s.recordStream.rateAt(at)
 }
 
-// shareLostToAborts returns the share of a producer's records that are never delivered because a
+// peakRate returns an upper bound on the records per second that the group receives from the record
+// stream between two times.
+func (s consumedStream) peakRate(from, to sim.Time) float64 {
+	return (1 - s.abortedFraction) * s.recordStream.peakRate(from, to)
+}
+
+// fractionLostToAborts returns the share of a producer's records that are never delivered because a
 // transaction times out, either the producer's own or that of a group that forwards them.
-func (p *plan) shareLostToAborts(producer int) (share float64) {
+func (p *precomputedScenario) fractionLostToAborts(producer int) (share float64) {
 	for i := range p.streams {
-		if s := &p.streams[i]; s.producer == producer && s.source == i {
-			share += s.fraction * (1 - p.survivingShare(i))
+		if s := &p.streams[i]; s.producerIndex == producer && s.sourceStreamIndex == i {
+			share += s.fractionOfProducer * (1 - p.fractionSurvivingAborts(i))
 		}
 	}
 	return min(share, 1)
 }
 
-// survivingShare returns the share of a stream's records that no abort hides from a consumer. As in
-// the batch model, aborted records count as delivered only if the topic has consumers and all of
-// them read uncommitted records.
-func (p *plan) survivingShare(stream int) float64 {
+// fractionSurvivingAborts returns the fraction of a record stream that reaches consumers despite
+// aborted transactions. As in the batch model, aborted records count as delivered only if the topic
+// has consumers and all of them read uncommitted records.
+func (p *precomputedScenario) fractionSurvivingAborts(stream int) float64 {
 	s := &p.streams[stream]
-	share := 1 - s.abortedShare(p.spec)
+	share := 1 - s.abortedRecordFraction(p.spec)
 	read, committed := false, false
 	for g := range p.spec.Groups {
-		if group := &p.spec.Groups[g]; slices.Contains(group.Topics, s.topic) {
+		if group := &p.spec.Groups[g]; slices.Contains(group.Topics, s.topicIndex) {
 			read, committed = true, committed || group.Config.ReadCommitted
 		}
 	}
@@ -67,9 +70,9 @@ func (p *plan) survivingShare(stream int) float64 {
 		share = 1
 	}
 	downstream := 1.0
-	for i := stream + 1; i < len(p.streams); i++ { // a forwarded stream comes after its source
-		if next := &p.streams[i]; next.forwarder != noIndex && next.source == stream {
-			downstream = min(downstream, p.survivingShare(i))
+	for i := stream + 1; i < len(p.streams); i++ { // a forwarded record stream comes after its source
+		if next := &p.streams[i]; next.forwardingGroupIndex != noIndex && next.sourceStreamIndex == stream {
+			downstream = min(downstream, p.fractionSurvivingAborts(i))
 		}
 	}
 	return share * downstream

@@ -7,10 +7,10 @@ import "github.com/kafkasim/kafkasim/scenarios/scenario"
 func FindUnsupported(spec *scenario.Spec) (what string, line int) {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		if begins, _ := memberEventsOf(f.Kind); begins == 0 && !isBrokerFault(f.Kind) && f.Move == nil && f.Kind.Traits().Scope != scenario.AffectsServices && f.Kind != scenario.Evacuation && f.Kind != scenario.NodeLoss {
+		if begins, _ := memberEventKindsForFault(f.Kind); begins == 0 && !isBrokerFault(f.Kind) && f.Move == nil && f.Kind.Traits().Scope != scenario.AffectsServices && f.Kind != scenario.ClusterEvacuation && f.Kind != scenario.NodeLoss {
 			what = "the fault " + f.Kind.String()
 		}
-		if isBrokerFault(f.Kind) && targetsController(f) { // the flow model loses controllers only with their rack
+		if isBrokerFault(f.Kind) && targetsController(f) { // the flow model cannot target a controller directly
 			what = "a controller as the target of " + f.Kind.String()
 		}
 		if what != "" {

@@ -14,22 +14,22 @@ import (
 
 // A machineUsage accumulates the resource usage of one broker's machine.
 type machineUsage struct {
-	hardware    *scenario.Hardware
-	credit      burstCredit
-	seconds     float64
-	busySeconds [4]float64 // indexed by resource
-	peak        [4]float64 // highest utilization, by resource
-	overloaded  [4]bool    // by resource: demand has exceeded capacity
+	hardware        *scenario.Hardware
+	credit          burstCredit
+	elapsedSeconds  float64
+	busySeconds     [4]float64 // indexed by resource
+	peakUtilization [4]float64 // highest utilization, by resource
+	overloaded      [4]bool    // by resource: demand has exceeded capacity
 }
 
 // addTraffic adds the given seconds of traffic and returns the utilization of each resource during
 // that time.
 func (m *machineUsage) addTraffic(t *traffic, seconds float64) [4]float64 {
-	use := m.credit.spend(t, m.hardware, seconds)
-	m.seconds += seconds
+	use := m.credit.chargeTraffic(t, m.hardware, seconds)
+	m.elapsedSeconds += seconds
 	for r, share := range use {
 		m.busySeconds[r] += share * seconds
-		m.peak[r] = max(m.peak[r], share)
+		m.peakUtilization[r] = max(m.peakUtilization[r], share)
 	}
 	return use
 }
@@ -37,12 +37,12 @@ func (m *machineUsage) addTraffic(t *traffic, seconds float64) [4]float64 {
 // fillUtilization records the busiest resource of each broker and the busiest broker for each
 // resource.
 func fillUtilization(s *tally.Counts, machines []machineUsage) {
-	if machines[0].seconds == 0 { // the whole load fell within the warm-up
+	if machines[0].elapsedSeconds == 0 { // the whole load fell within the warm-up
 		return
 	}
-	s.Resources = make([]tally.Resource, len(machines[0].busySeconds))
+	s.Resources = make([]tally.ResourceUtilization, len(machines[0].busySeconds))
 	raise := func(x *tally.Utilization, v float64) {
-		*x = tally.Utilization{Value: max(x.Value, min(v, 1)), Known: true}
+		*x = tally.Utilization{BusyFraction: max(x.BusyFraction, min(v, 1)), Known: true}
 	}
 	for b := range machines {
 		m := &machines[b]
@@ -50,18 +50,19 @@ func fillUtilization(s *tally.Counts, machines []machineUsage) {
 			resource := &s.Resources[r]
 			resource.Name = host.Resource(r).String()
 			for _, x := range []*tally.Utilization{&resource.MeanUtilization, &s.Brokers[b].MeanUtilization, &s.MeanUtilization} {
-				raise(x, m.busySeconds[r]/m.seconds)
+				raise(x, m.busySeconds[r]/m.elapsedSeconds)
 			}
 			for _, x := range []*tally.Utilization{&resource.PeakUtilization, &s.Brokers[b].PeakUtilization, &s.PeakUtilization} {
-				raise(x, m.peak[r])
+				raise(x, m.peakUtilization[r])
 			}
 		}
 	}
-	// The label resource=network is that of the busier direction, as in the batch model.
+	// Report one "network" resource with the utilization of the busier direction, as the batch
+	// model does.
 	in, out := &s.Resources[host.NetworkIn], &s.Resources[host.NetworkOut]
-	network := tally.Resource{Name: "network", MeanUtilization: in.MeanUtilization, PeakUtilization: in.PeakUtilization}
-	raise(&network.MeanUtilization, out.MeanUtilization.Value)
-	raise(&network.PeakUtilization, out.PeakUtilization.Value)
+	network := tally.ResourceUtilization{Name: "network", MeanUtilization: in.MeanUtilization, PeakUtilization: in.PeakUtilization}
+	raise(&network.MeanUtilization, out.MeanUtilization.BusyFraction)
+	raise(&network.PeakUtilization, out.PeakUtilization.BusyFraction)
 	s.Resources = append(s.Resources, network)
 }
 
@@ -73,8 +74,8 @@ type overloadStats [4]struct {
 	hadBurstCredit bool
 }
 
-// record counts the resources of a machine that are overloaded for the first time.
-func (o *overloadStats) record(at sim.Time, m *machineUsage, use *[4]float64) {
+// recordOverloads counts the resources of a machine that are overloaded for the first time.
+func (o *overloadStats) recordOverloads(at sim.Time, m *machineUsage, use *[4]float64) {
 	for r, share := range use {
 		if share <= 1 || m.overloaded[r] {
 			continue
@@ -97,7 +98,7 @@ func (o *overloadStats) warnings() []string {
 		if x.brokers == 0 {
 			continue
 		}
-		text := result.OverloadWarning(x.brokers, host.Resource(r).String()) + fmt.Sprintf(", first about %g h into the run", math.Round(2*time.Duration(x.firstAt).Hours())/2)
+		text := result.OverloadWarningPrefix(x.brokers, host.Resource(r).String()) + fmt.Sprintf(", first about %g h into the run", math.Round(2*time.Duration(x.firstAt).Hours())/2)
 		if x.hadBurstCredit {
 			text += ", when their burst credit has ended"
 		}

@@ -64,8 +64,8 @@ func (s *randomSetup) run(t *testing.T, seed int, faults []string) (offered, ack
 	return offered, acked, lost
 }
 
-// weakestLevel returns the level of the weakest guarantee of the given kind.
-func weakestLevel(all []guarantee.Guarantee, kind string) int {
+// weakestGuaranteeLevel returns the level of the weakest guarantee of the given kind.
+func weakestGuaranteeLevel(all []guarantee.Guarantee, kind string) int {
 	for i := range all {
 		if all[i].Kind == kind {
 			return all[i].Level
@@ -116,10 +116,10 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 				t.Errorf("%+v, seed %d: %s may be lost for good, and %.0f acknowledged records were: %v", s, i, what, lost, faults)
 			}
 		}
-		if n := weakestLevel(all, guarantee.AckedReplicas) - 1; n > 0 {
+		if n := weakestGuaranteeLevel(all, guarantee.AckedReplicas) - 1; n > 0 {
 			safe(fmt.Sprintf("%d brokers", n), replicaFaults("machine_loss", n))
 		}
-		if n := weakestLevel(all, guarantee.RackLossTolerance); n > 0 {
+		if n := weakestGuaranteeLevel(all, guarantee.RackLossTolerance); n > 0 {
 			safe(fmt.Sprintf("%d racks", n), consecutiveFaults("rack_loss", "rack", s.racks, first, n))
 		}
 
@@ -127,17 +127,17 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 			offered, acked, _ := s.run(t, i, faults)
 			return acked < offered
 		}
-		n := weakestLevel(all, guarantee.BrokerOutageTolerance)
+		n := weakestGuaranteeLevel(all, guarantee.BrokerOutageTolerance)
 		if n > 0 && (stops(replicaFaults("broker_crash", n)) || stops(consecutiveFaults("broker_crash", "broker", s.brokers, first, n))) {
 			t.Errorf("%+v, seed %d: %d brokers may be away, and writes stop without them", s, i, n)
 		}
-		if !stops(replicaFaults("broker_crash", n+1)) && !stops(voterCrashes(guarantee.Parse(t, s.scenarioYAML(nil)), n+1)) {
+		if !stops(replicaFaults("broker_crash", n+1)) && !stops(controllerCrashFaults(guarantee.Parse(t, s.scenarioYAML(nil)), n+1)) {
 			t.Errorf("%+v, seed %d: no more than %d brokers may be away, and writes go on without one more", s, i, n)
 		}
 		if s.racks == 0 {
 			continue
 		}
-		n = weakestLevel(all, guarantee.RackOutageTolerance)
+		n = weakestGuaranteeLevel(all, guarantee.RackOutageTolerance)
 		if n > 0 && stops(consecutiveFaults("rack_loss", "rack", s.racks, first, n)) {
 			t.Errorf("%+v, seed %d: %d racks may be away, and writes stop without them", s, i, n)
 		}
@@ -151,11 +151,11 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 	}
 }
 
-// voterCrashes returns crash faults for n brokers that are also controllers.
-func voterCrashes(spec *scenario.Spec, n int) []string {
+// controllerCrashFaults returns crash faults for n brokers that are also controllers.
+func controllerCrashFaults(spec *scenario.Spec, n int) []string {
 	var faults []string
 	if c := &spec.Clusters[0]; c.Controllers == 0 {
-		for _, b := range c.VotingBrokers()[:min(n, c.VoterCount())] {
+		for _, b := range c.VoterBrokerIndexes()[:min(n, c.VoterCount())] {
 			faults = append(faults, fmt.Sprintf("{at: 6 s, kind: broker_crash, target: broker %d}", b+1))
 		}
 	}

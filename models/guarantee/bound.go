@@ -4,7 +4,7 @@ package guarantee
 // terms.
 //
 // An unknown bound is neither 0 nor infinite. If any term is unknown, the whole bound is unknown
-// and None gives the reason.
+// and the field None holds the reason.
 type Bound struct {
 	Metric string  `json:"metric"` // metric name, as used in results
 	Unit   string  `json:"unit"`
@@ -21,7 +21,7 @@ type Term struct {
 	Of      string    `json:"of,omitempty"`    // name of the producer or topic that the term applies to
 	Fault   *FaultRef `json:"fault,omitempty"` // the fault that causes this term
 	Formula string    `json:"formula"`         // formula in words; each number in it is listed in Inputs
-	Inputs  []Input   `json:"inputs"`          // in the order in which Formula uses them
+	Inputs  []Input   `json:"inputs"`          // the formula's numbers, in order of use
 	Result  float64   `json:"result"`          // value in the bound's unit; 0 if the term is unknown
 	None    string    `json:"none,omitempty"`  // reason why the term is unknown; empty if Result is valid
 }

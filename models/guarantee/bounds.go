@@ -12,34 +12,34 @@ import (
 )
 
 // Bounds returns upper bounds on a scenario's loss, duplication and stall metrics over all runs. A
-// bound is 0 if the settings guarantee it, a number if brokers fail once and one at a time, and
-// unknown otherwise.
+// bound is 0 if the settings rule the problem out. It is a positive number if brokers fail one at a
+// time, at fixed times. Otherwise it is unknown.
 func Bounds(spec *scenario.Spec) []Bound {
 	var lost, stall []Term
 	blocksForever, noDuplicates := true, true
-	for _, w := range topicProducersOf(spec) {
-		lost = append(lost, w.lossTerms(spec)...)
-		if s := w.stallTerm(spec); len(stall) == 0 || s.None != "" || stall[0].None == "" && s.Result > stall[0].Result {
+	for _, tp := range topicProducersOf(spec) {
+		lost = append(lost, tp.ackedLossTerms(spec)...)
+		if s := tp.produceStallTerm(spec); len(stall) == 0 || s.None != "" || stall[0].None == "" && s.Result > stall[0].Result {
 			stall = []Term{s}
 		}
-		blocksForever = blocksForever && w.Config.MaxBlock == scenario.Forever
-		noDuplicates = noDuplicates && w.avoidsDuplicates(len(spec.Faults) == 0)
+		blocksForever = blocksForever && tp.Config.MaxBlock == scenario.Forever
+		noDuplicates = noDuplicates && tp.avoidsDuplicates(len(spec.Faults) == 0)
 	}
 	crashes := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash })
 	return []Bound{
 		SumTerms("records.lost.acked", "records", "no fault of the scenario can take an acknowledged record", lost),
-		zeroOrUnknown("records.lost.buffer", "producers wait until their buffers have room", blocksForever),
-		zeroOrUnknown("records.lost.client_crash", "no producer dies", !crashes),
-		zeroOrUnknown("records.lost.skipped", "groups go on behind what they have processed", groupsNeverSkip(spec)),
-		zeroOrUnknown("records.duplicated.produced", "no retry writes a record twice", noDuplicates && len(lost) == 0),
-		zeroOrUnknown("records.duplicated.consumed", "there is no consumer group", len(spec.Groups) == 0),
+		zeroOrUnknownBound("records.lost.buffer", "producers wait until their buffers have room", blocksForever),
+		zeroOrUnknownBound("records.lost.client_crash", "no producer dies", !crashes),
+		zeroOrUnknownBound("records.lost.skipped", "groups go on behind what they have processed", groupsNeverSkip(spec)),
+		zeroOrUnknownBound("records.duplicated.produced", "no retry writes a record twice", noDuplicates && len(lost) == 0),
+		zeroOrUnknownBound("records.duplicated.consumed", "there is no consumer group", len(spec.Groups) == 0),
 		SumTerms("produce.stall", "s", "nothing is written", stall),
-		SumTerms("leaderless.time", "s", "no fault takes a leader's process away", leaderlessTerms(spec)),
+		SumTerms("leaderless.time", "s", "no fault takes a leader's process away", leaderlessTimeTerms(spec)),
 	}
 }
 
-// zeroOrUnknown returns a bound of 0 records if isZero is set, and an unknown bound otherwise.
-func zeroOrUnknown(metric, why string, isZero bool) Bound {
+// zeroOrUnknownBound returns a bound of 0 records if isZero is set, and an unknown bound otherwise.
+func zeroOrUnknownBound(metric, why string, isZero bool) Bound {
 	if isZero {
 		return SumTerms(metric, "records", why, nil)
 	}
@@ -82,10 +82,10 @@ func FaultEpisodes(spec *scenario.Spec) (episodes []FaultEpisode) {
 	if len(faults) < 2 {
 		return nil
 	}
-	for _, h := range faults {
-		p := FaultEpisode{InSync: min(h.InSyncAt, spec.Duration+spec.Drain).Seconds()}
+	for _, rf := range faults {
+		p := FaultEpisode{InSync: min(rf.InSyncAt, spec.Duration+spec.Drain).Seconds()}
 		for i := range spec.Faults {
-			if f := &spec.Faults[i]; f.Kind.AffectsServers() && h.At <= f.At && f.At < h.InSyncAt {
+			if f := &spec.Faults[i]; f.Kind.AffectsServers() && rf.At <= f.At && f.At < rf.InSyncAt {
 				p.Faults = append(p.Faults, FaultRef{f.Kind.String(), f.At.Seconds()})
 			}
 		}
@@ -98,8 +98,8 @@ func FaultEpisodes(spec *scenario.Spec) (episodes []FaultEpisode) {
 // a consumer group that forwards records.
 type topicProducer struct {
 	*scenario.Producer
-	topic     int
-	rateShare float64 // fraction of the producer's rate sent to the topic; 0 if unknown
+	topicIndex        int
+	topicRateFraction float64 // fraction of the producer's rate sent to the topic; 0 if unknown
 }
 
 func topicProducersOf(spec *scenario.Spec) []topicProducer {
@@ -117,41 +117,41 @@ func topicProducersOf(spec *scenario.Spec) []topicProducer {
 		if g := &spec.Groups[i]; g.Writer != nil {
 			all = append(all, topicProducer{g.Writer, *g.Forward, 0})
 		} else if f := g.Processing.Failing; f != nil && f.Writer != nil {
-			all = append(all, topicProducer{f.Writer, f.Writer.Topic, 0}) // the retry topic is configured like this topic
+			all = append(all, topicProducer{f.Writer, f.Writer.Topic, 0}) // the retry topic is assumed to have the settings of f.Writer.Topic
 		}
 	}
 	return all
 }
 
-// lossTerms returns one term for each fault that can lose records that the producer wrote to its
-// topic.
-func (w *topicProducer) lossTerms(spec *scenario.Spec) (terms []Term) {
-	t := &spec.Topics[w.topic]
-	if PreservesAcked(spec, w.Producer, w.topic) {
+// ackedLossTerms returns one term of the bound on lost acknowledged records for each injected fault
+// that can lose this producer's records.
+func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
+	t := &spec.Topics[tp.topicIndex]
+	if PreservesAcked(spec, tp.Producer, tp.topicIndex) {
 		return nil
 	}
-	config, led, known := &spec.Clusters[t.Cluster].Config, float64(t.Partitions), w.rateShare > 0 && !mayReuseSequences(w.Producer) && w.Arrivals < scenario.AfterAck
-	known = known && !w.Config.Quota.LimitsProducers() // a backlog from quota throttling can exceed any configured rate
-	if w.Keys.Count == 0 {
-		led = float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
+	config, partitionsLed, known := &spec.Clusters[t.Cluster].Config, float64(t.Partitions), tp.topicRateFraction > 0 && !mayReuseSequences(tp.Producer) && tp.Arrivals < scenario.SendAfterAck
+	known = known && !tp.Config.Quota.LimitsProducers() // a backlog from quota throttling can exceed any configured rate
+	if tp.Keys.Count == 0 {
+		partitionsLed = float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
 	}
-	for _, h := range replicaFaultsOf(spec, w.topic) {
-		if known && h.preservesAckedIn(spec, w.topic, w.Config.Acks) {
+	for _, rf := range replicaFaultsOf(spec, tp.topicIndex) {
+		if known && rf.preservesAckedInScenario(spec, tp.topicIndex, tp.Config.Acks) {
 			continue
 		}
-		if !known || h.IsCompound || h.DestroysData || h.StoppedReplicas == t.ReplicationFactor {
-			return []Term{unknownTerm(w.Name)}
+		if !known || rf.IsCompound || rf.DestroysData || rf.StoppedReplicaCount == t.ReplicationFactor {
+			return []Term{unknownTerm(tp.Name)}
 		}
 		risk, from, to := time.Duration(0), spec.Duration, time.Duration(0)
-		for _, x := range h.RiskWindows(t.ReplicationFactor, config) {
+		for _, x := range rf.LossRiskWindows(t.ReplicationFactor, config) {
 			if a, b := max(0, x.From), min(x.To, spec.Duration); a < b {
 				risk, from, to = risk+b-a, min(from, a), max(to, b)
 			}
 		}
-		peak := w.rateShare * float64(workload.NewCurve(w.Rate, spec.Duration).MaxRate(sim.Time(from), sim.Time(to)))
-		share := min(1, float64(h.StoppedBrokers)*led/float64(t.Partitions))
+		peak := tp.topicRateFraction * float64(workload.NewCurve(tp.Rate, spec.Duration).MaxRate(sim.Time(from), sim.Time(to)))
+		share := min(1, float64(rf.StoppedBrokerCount)*partitionsLed/float64(t.Partitions))
 		terms = append(terms, Term{
-			Name: "what the next leader may lack", Of: w.Name, Fault: h.faultRef(),
+			Name: "what the next leader may lack", Of: tp.Name, Fault: rf.faultRef(),
 			Formula: "peak rate × share that the broker leads × time at risk: for which a replica in sync may be behind, again when the broker returns, and a pause",
 			Inputs:  []Input{{"peak rate", peak, "1/s"}, {"share", share, "ratio"}, durationInput("time at risk", risk), durationInput("a replica may be behind", MaxFollowerLag(config))},
 			Result:  math.Ceil(peak * share * risk.Seconds()),
@@ -162,8 +162,8 @@ func (w *topicProducer) lossTerms(spec *scenario.Spec) (terms []Term) {
 
 // avoidsDuplicates reports whether the producer's retries never write a record twice. An idempotent
 // producer qualifies only if it never abandons a batch, because that resets its sequence numbers.
-func (w *topicProducer) avoidsDuplicates(faultFree bool) bool {
-	p, c := producerTraitsOf(w.Producer), &w.Config
+func (tp *topicProducer) avoidsDuplicates(faultFree bool) bool {
+	p, c := producerTraitsOf(tp.Producer), &tp.Config
 	retriesIndefinitely := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenario.Forever || faultFree && !c.Quota.LimitsProducers() && c.DeliveryTimeout >= time.Minute)
 	return retryGuarantees(&p)[0].Level > 0 && (retriesIndefinitely || !c.Idempotence)
 }
@@ -176,12 +176,12 @@ func groupsNeverSkip(spec *scenario.Spec) bool {
 	}
 	for i := range spec.Groups {
 		g, f := groupTraitsOf(&spec.Groups[i]), spec.Groups[i].Processing.Failing
-		if commitGuarantee(&g).Level == 0 || !g.resetEarliest || f != nil && (f.Then == scenario.Skip || f.Last == scenario.Skip) {
+		if commitGuarantee(&g).Level == 0 || !g.resetEarliest || f != nil && (f.Then == scenario.SkipRecord || f.Last == scenario.SkipRecord) {
 			return false
 		}
 		for _, t := range spec.Groups[i].Topics {
-			for _, h := range replicaFaultsOf(spec, t) {
-				if !h.preservesAckedIn(spec, t, scenario.AcksAll) {
+			for _, rf := range replicaFaultsOf(spec, t) {
+				if !rf.preservesAckedInScenario(spec, t, scenario.AcksAll) {
 					return false
 				}
 			}
@@ -190,23 +190,23 @@ func groupsNeverSkip(spec *scenario.Spec) bool {
 	return true
 }
 
-// stallTerm bounds how long a partition rejects writes after a broker crashes or stops: until new
+// produceStallTerm bounds how long a partition rejects writes after a broker crashes or stops: until new
 // leaders are elected and clients have refreshed their metadata. The term is unknown for a paused
 // broker, because no simple sum gives the time that clients wait for an unresponsive broker.
-func (w *topicProducer) stallTerm(spec *scenario.Spec) Term {
-	t, c, longest := &spec.Topics[w.topic], &w.Config, unknownTerm(w.Name)
+func (tp *topicProducer) produceStallTerm(spec *scenario.Spec) Term {
+	t, c, longest := &spec.Topics[tp.topicIndex], &tp.Config, unknownTerm(tp.Name)
 	requiredReplicas := 1
 	if c.Acks == scenario.AcksAll {
 		requiredReplicas = t.EffectiveMinISR()
 	}
-	for _, h := range replicaFaultsOf(spec, w.topic) {
-		if h.Kind == scenario.BrokerPause || !h.isSingleBrokerOutage(spec, t) || t.ReplicationFactor-1 < requiredReplicas || c.Quota.LimitsProducers() {
-			return unknownTerm(w.Name)
+	for _, rf := range replicaFaultsOf(spec, tp.topicIndex) {
+		if rf.Kind == scenario.BrokerPause || !rf.isSingleBrokerOutage(spec, t) || t.ReplicationFactor-1 < requiredReplicas || c.Quota.LimitsProducers() {
+			return unknownTerm(tp.Name)
 		}
 		in := append(failoverDelays(spec, t.Cluster), durationInput("metadata and back-offs of the client", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
-			durationInput("linger.ms", c.Linger), durationInput("a write", maxStepTime))
+			durationInput("linger.ms", c.Linger), durationInput("a write", maxProtocolStepTime))
 		if sum := sumInputs(in); sum > longest.Result {
-			longest = Term{Name: "until others lead and clients know it", Of: w.Name, Fault: h.faultRef(), Formula: "the sum", Inputs: in, Result: sum}
+			longest = Term{Name: "until others lead and clients know it", Of: tp.Name, Fault: rf.faultRef(), Formula: "the sum", Inputs: in, Result: sum}
 		}
 	}
 	return longest
@@ -214,37 +214,38 @@ func (w *topicProducer) stallTerm(spec *scenario.Spec) Term {
 
 // isSingleBrokerOutage reports whether the fault stops exactly one broker, without data loss, while
 // the controllers keep their majority.
-func (h *ReplicaFault) isSingleBrokerOutage(spec *scenario.Spec, t *scenario.Topic) bool {
+func (rf *ReplicaFault) isSingleBrokerOutage(spec *scenario.Spec, t *scenario.Topic) bool {
 	c := clusterTraitsOf(&spec.Clusters[t.Cluster])
-	return !h.IsCompound && !h.DestroysData && h.StoppedBrokers == 1 && c.maxBrokersDown > 0
+	return !rf.IsCompound && !rf.DestroysData && rf.StoppedBrokerCount == 1 && c.maxBrokersDown > 0
 }
 
-func (h *ReplicaFault) faultRef() *FaultRef { return &FaultRef{h.Kind.String(), h.At.Seconds()} }
+func (rf *ReplicaFault) faultRef() *FaultRef { return &FaultRef{rf.Kind.String(), rf.At.Seconds()} }
 
-// leaderlessTerms bounds how long partitions have a leader whose process is down.
-func leaderlessTerms(spec *scenario.Spec) (terms []Term) {
+// leaderlessTimeTerms returns the terms of the upper bound on leaderless time, which is the time
+// for which partitions have a leader whose process is down.
+func leaderlessTimeTerms(spec *scenario.Spec) (terms []Term) {
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
-		for _, h := range replicaFaultsOf(spec, i) {
-			if !h.isSingleBrokerOutage(spec, t) || t.ReplicationFactor == 1 {
+		for _, rf := range replicaFaultsOf(spec, i) {
+			if !rf.isSingleBrokerOutage(spec, t) || t.ReplicationFactor == 1 {
 				return []Term{unknownTerm(t.Name)}
 			}
-			if h.Kind == scenario.BrokerPause || h.Kind == scenario.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown {
+			if rf.Kind == scenario.BrokerPause || rf.Kind == scenario.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown {
 				continue
 			}
-			in, led := failoverDelays(spec, t.Cluster), float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
+			in, partitionsLed := failoverDelays(spec, t.Cluster), float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
 			terms = append(terms, Term{
-				Name: "until others lead", Of: t.Name, Fault: h.faultRef(), Formula: "partitions that a broker leads × the sum of the times",
-				Inputs: append([]Input{{"partitions", led, ""}}, in...), Result: led * sumInputs(in),
+				Name: "until others lead", Of: t.Name, Fault: rf.faultRef(), Formula: "partitions that a broker leads × the sum of the times",
+				Inputs: append([]Input{{"partitions", partitionsLed, ""}}, in...), Result: partitionsLed * sumInputs(in),
 			})
 		}
 	}
 	return terms
 }
 
-// maxStepTime is the assumed upper limit on one unobstructed step, such as committing a metadata
+// maxProtocolStepTime is the assumed upper limit on one unobstructed step, such as committing a metadata
 // record and propagating it to every broker, or answering a request.
-const maxStepTime = time.Second
+const maxProtocolStepTime = time.Second
 
 // failoverDelays returns the delays that add up to the time for which a crashed broker is still
 // considered a leader.
@@ -257,8 +258,8 @@ func failoverDelays(spec *scenario.Spec, cluster int) []Input {
 		partitions += spec.Topics[i].Partitions
 	}
 	in := []Input{
-		durationInput("broker.session.timeout.ms", b.SessionTimeout), durationInput("check for silent brokers", controller.StaleCheckPeriod(b.SessionTimeout)),
-		durationInput("commit and its way", maxStepTime), durationInput("partitions taken one by one", time.Duration(partitions)*10*time.Millisecond),
+		durationInput("broker.session.timeout.ms", b.SessionTimeout), durationInput("check for silent brokers", controller.StaleBrokerCheckPeriod(b.SessionTimeout)),
+		durationInput("commit and its way", maxProtocolStepTime), durationInput("partitions taken one by one", time.Duration(partitions)*10*time.Millisecond),
 	}
 	if c.Controllers == 0 { // the crashed broker may have been the active controller
 		in = append(in, durationInput("a successor of the controller", 3*b.QuorumFetchTimeout+4*b.QuorumElectionTimeout))

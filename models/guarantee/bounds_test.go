@@ -39,8 +39,8 @@ func TestAckedLossBoundByFaultPattern(t *testing.T) {
 	t.Parallel()
 	_, one := parseWithBounds(t, "acks: 1", crashAtNight)
 	_, other := parseWithBounds(t, "acks: 1", crashAtNoon)
-	// Replicas may lag by 57 s both when the broker crashes and when it returns. The broker leads
-	// less than 2/12 of the partitions.
+	// Replicas may lag by 57 s both when the broker crashes and when it returns. With 12 brokers,
+	// the crashed one leads between 1/12 and 1/6 of the partitions.
 	if got := other["records.lost.acked"].Value; got < 200e3/12*2*57 || got > 200e3/6*2*61 {
 		t.Errorf("a crash at noon can take %g records", got)
 	}

@@ -11,23 +11,24 @@ import (
 
 // A Change is a guarantee whose level differs between two setups.
 type Change struct {
-	Kind        string
-	Subjects    []string // the topics and clients that the change affects
-	Description string   // the new guarantee, the settings responsible, and the old guarantee
-	Settings    []string // the settings responsible, as in acks=1
+	Kind                     string
+	AffectedTopicsAndClients []string // the topics and clients that the change affects
+	Description              string   // the new guarantee, the settings responsible, and the old guarantee
+	Settings                 []string // the settings responsible, as in acks=1
 }
 
 // A Diff is the result of comparing two setups.
 type Diff struct {
 	Weaker, Stronger []Change
-	// Producers and Groups pair the clients of both setups, the most certain pair first.
+	// Producers and Groups match each producer and consumer group of the old setup with its
+	// counterpart in the new setup. The most certain match comes first.
 	Producers, Groups []Pair
 }
 
 // IsRiskier reports whether a changed scenario weakens a guarantee against the loss of records.
 func IsRiskier(before, after *scenario.Spec) bool {
 	was, is := NewSetup(before), NewSetup(after)
-	diff := Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnySimilarity))
+	diff := Compare(was, is, MatchTopics(was, is, was.AllTopicIndices(), is.AllTopicIndices(), AnySimilarity))
 	return slices.ContainsFunc(diff.Weaker, func(c Change) bool {
 		return slices.Contains([]string{AckedReplicas, RackLossTolerance, PowerLossSafety, CleanElections, NoSkippedRecords, OffsetReset}, c.Kind)
 	})
@@ -36,17 +37,19 @@ func IsRiskier(before, after *scenario.Spec) bool {
 // Compare compares the guarantees of each pair of topics, and of the producers and groups that use
 // them. Clients are paired by name, workload and settings, so a rename does not hide a change.
 func Compare(before, after *Setup, topics []Pair) Diff {
-	c := comparison{before: before, after: after, topics: topics, indexByDescription: map[string]int{}, writeCache: map[writeCacheKey][]delta{}}
+	c := setupComparison{before: before, after: after, topicPairs: topics, indexByDescription: map[string]int{}, writeDeltaCache: map[writeDeltaCacheKey][]guaranteeDelta{}}
 	for _, t := range topics {
 		c.compareTopics(t)
 	}
-	c.compareWrites()
-	c.compareReads()
-	c.compareSubscriptions(slices.Concat(topics, c.producerMoves))
-	order := append(allKinds(), Subscription, Compaction, RetentionTime, RetentionBytes)
-	slices.SortStableFunc(c.deltas, func(a, b delta) int { return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)) })
+	c.compareProducerGuarantees()
+	c.compareGroupGuarantees()
+	c.compareSubscriptions(slices.Concat(topics, c.movedProducerTopicPairs))
+	order := append(allGuaranteeKinds(), Subscription, Compaction, RetentionTime, RetentionBytes)
+	slices.SortStableFunc(c.deltas, func(a, b guaranteeDelta) int {
+		return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind))
+	})
 	for _, d := range c.deltas {
-		if d.Subjects = dedupe(d.Subjects); d.isWeaker {
+		if d.AffectedTopicsAndClients = dedupe(d.AffectedTopicsAndClients); d.isWeaker {
 			c.diff.Weaker = append(c.diff.Weaker, d.Change)
 		} else {
 			c.diff.Stronger = append(c.diff.Stronger, d.Change)
@@ -66,37 +69,38 @@ func dedupe[T comparable](values []T) []T {
 	})
 }
 
-// A delta is a Change together with its direction: weaker or stronger.
-type delta struct {
+// A guaranteeDelta is a Change together with its direction: weaker or stronger.
+type guaranteeDelta struct {
 	isWeaker bool
 	Change
 }
 
-// A writeCacheKey holds everything that the change in a producer's guarantees depends on.
-type writeCacheKey struct {
+// A writeDeltaCacheKey holds everything that the change in a producer's guarantees depends on.
+type writeDeltaCacheKey struct {
 	oldProducer, newProducer producerTraits
 	oldTopic, newTopic       topicTraits
 }
 
-// A comparison collects the changes between two setups.
-type comparison struct {
-	before, after      *Setup
-	topics             []Pair
-	producerMoves      []Pair // the old and the new topic of producers that have moved
-	diff               Diff
-	deltas             []delta
-	indexByDescription map[string]int // index into deltas, keyed by Change.Description
-	writeCache         map[writeCacheKey][]delta
+// A setupComparison collects the changes in guarantees between an old and a new setup.
+type setupComparison struct {
+	before, after           *Setup
+	topicPairs              []Pair
+	movedProducerTopicPairs []Pair // old and new topic of each producer that switched topics
+	diff                    Diff
+	deltas                  []guaranteeDelta
+	indexByDescription      map[string]int // index into deltas, keyed by Change.Description
+	writeDeltaCache         map[writeDeltaCacheKey][]guaranteeDelta
 }
 
-// record adds a subject to each of the changes. Subjects with the same change share an entry.
-func (c *comparison) record(deltas []delta, subject func() string) {
+// addDeltas stores the changes and lists the topic or client that subject returns as affected by
+// each. Changes with the same description share one entry.
+func (c *setupComparison) addDeltas(deltas []guaranteeDelta, subject func() string) {
 	for _, d := range deltas {
 		i, known := c.indexByDescription[d.Description]
 		if !known {
 			i, c.indexByDescription[d.Description], c.deltas = len(c.deltas), len(c.deltas), append(c.deltas, d)
 		}
-		c.deltas[i].Subjects = append(c.deltas[i].Subjects, subject())
+		c.deltas[i].AffectedTopicsAndClients = append(c.deltas[i].AffectedTopicsAndClients, subject())
 	}
 }
 
@@ -108,128 +112,133 @@ func withFormerName(was, is string) string {
 	return is + " (was " + was + ")"
 }
 
-func (c *comparison) topicLabel(t Pair) string {
+func (c *setupComparison) topicLabel(t Pair) string {
 	return withFormerName(c.before.TopicName(t.Before), c.after.TopicName(t.After))
 }
 
 // compareTopics compares the guarantees that do not depend on a client. A topic without producers is
 // judged for a producer with Kafka's defaults, so that its replication settings are covered too.
-func (c *comparison) compareTopics(t Pair) {
+func (c *setupComparison) compareTopics(t Pair) {
 	was, is := &c.before.topics[t.Before], &c.after.topics[t.After]
-	deltas := deltasOf([]Guarantee{electionGuarantee(was)}, []Guarantee{electionGuarantee(is)})
-	keepsLoad := c.after.topicItems[t.After].load >= c.before.topicItems[t.Before].load
+	deltas := diffGuarantees([]Guarantee{electionGuarantee(was)}, []Guarantee{electionGuarantee(is)})
+	keepsLoad := c.after.topicMatchItems[t.After].peakRateOrMemberCount >= c.before.topicMatchItems[t.Before].peakRateOrMemberCount
 	old, now := &c.before.Spec.Topics[t.Before], &c.after.Spec.Topics[t.After]
-	deltas = append(deltas, withCompaction(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
-	if len(c.before.writes.itemsByTopic[t.Before]) == 0 || len(c.after.writes.itemsByTopic[t.After]) == 0 {
+	deltas = append(deltas, addCompactionChange(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
+	if len(c.before.producerTopics.itemIndicesByTopic[t.Before]) == 0 || len(c.after.producerTopics.itemIndicesByTopic[t.After]) == 0 {
 		standard := producerTraits{acks: scenario.AcksAll, idempotence: true}
-		deltas = append(deltas, c.writeDeltas(standard, standard, t)...)
+		deltas = append(deltas, c.diffWriteGuarantees(standard, standard, t)...)
 	}
-	c.record(deltas, func() string { return "topic " + c.topicLabel(t) })
+	c.addDeltas(deltas, func() string { return "topic " + c.topicLabel(t) })
 }
 
-// writeDeltas compares the guarantees of two producers, each for its topic.
-func (c *comparison) writeDeltas(was, is producerTraits, t Pair) []delta {
-	id := writeCacheKey{was, is, c.before.topics[t.Before], c.after.topics[t.After]}
-	deltas, cached := c.writeCache[id]
+// diffWriteGuarantees returns the changes in write guarantees between the old producer was, which
+// writes to topic t.Before, and the new producer is, which writes to t.After.
+func (c *setupComparison) diffWriteGuarantees(was, is producerTraits, t Pair) []guaranteeDelta {
+	id := writeDeltaCacheKey{was, is, c.before.topics[t.Before], c.after.topics[t.After]}
+	deltas, cached := c.writeDeltaCache[id]
 	if cached {
 		return deltas
 	}
-	deltas = deltasOf(c.before.writeGuarantees(was, t.Before), c.after.writeGuarantees(is, t.After))
+	deltas = diffGuarantees(c.before.writeGuarantees(was, t.Before), c.after.writeGuarantees(is, t.After))
 	// With min.insync.replicas=1, acks=all guarantees no more than acks=1, but loses far fewer records.
-	if is.acks < was.acks && !slices.ContainsFunc(deltas, func(d delta) bool { return d.Kind == AckedReplicas }) {
+	if is.acks < was.acks && !slices.ContainsFunc(deltas, func(d guaranteeDelta) bool { return d.Kind == AckedReplicas }) {
 		setting := acksSetting(is.acks)
-		deltas = append(deltas, delta{true, Change{
+		deltas = append(deltas, guaranteeDelta{true, Change{
 			Kind: AckedReplicas, Settings: []string{setting},
 			Description: "the leader acknowledges a record without waiting for its in-sync followers (" + setting + "); before: " + acksSetting(was.acks),
 		}})
 	}
-	c.writeCache[id] = deltas
+	c.writeDeltaCache[id] = deltas
 	return deltas
 }
 
-func (c *comparison) compareWrites() {
-	was, is := &c.before.writes, &c.after.writes
+func (c *setupComparison) compareProducerGuarantees() {
+	was, is := &c.before.producerTopics, &c.after.producerTopics
 	paired, compared := make([]bool, len(is.items)), map[Pair]bool{}
-	for _, t := range c.topics {
+	for _, t := range c.topicPairs {
 		compared[t] = true
 	}
-	for _, p := range matchClients(was, is, c.topics) {
+	for _, p := range matchClients(was, is, c.topicPairs) {
 		paired[p.After] = true
-		clients, t := Pair{was.clientIndex[p.Before], is.clientIndex[p.After]}, Pair{was.topicIndex[p.Before], is.topicIndex[p.After]}
+		clients, t := Pair{was.clientIndexByItem[p.Before], is.clientIndexByItem[p.After]}, Pair{was.topicIndexByItem[p.Before], is.topicIndexByItem[p.After]}
 		if clients.Before < len(c.before.Spec.Producers) && clients.After < len(c.after.Spec.Producers) {
 			c.diff.Producers = append(c.diff.Producers, clients)
 		}
 		if !compared[t] { // the producer has moved to another topic
-			compared[t], c.producerMoves = true, append(c.producerMoves, t)
+			compared[t], c.movedProducerTopicPairs = true, append(c.movedProducerTopicPairs, t)
 			c.compareTopics(t)
 		}
-		c.record(c.writeDeltas(c.before.producers[clients.Before], c.after.producers[clients.After], t), func() string {
+		c.addDeltas(c.diffWriteGuarantees(c.before.producers[clients.Before], c.after.producers[clients.After], t), func() string {
 			return withFormerName(was.items[p.Before].name, is.items[p.After].name) + " → " + c.topicLabel(t)
 		})
 	}
-	// A new producer weakens a topic if it has a weaker guarantee than every earlier one. Availability
-	// is exempt: a new acks=all producer does not stop the acks=1 producers from writing.
-	c.compareAdded(was, is, paired, func(old, added int, t Pair) []delta {
-		deltas := c.writeDeltas(c.before.producers[was.clientIndex[old]], c.after.producers[is.clientIndex[added]], t)
-		return slices.DeleteFunc(slices.Clone(deltas), func(d delta) bool { return d.Kind == BrokerOutageTolerance || d.Kind == RackOutageTolerance })
+	// A newly added producer weakens a topic if one of its guarantees is weaker than that of every
+	// old producer of the topic. Availability is exempt, because a new acks=all producer does not
+	// stop the acks=1 producers from writing.
+	c.compareAddedClients(was, is, paired, func(old, added int, t Pair) []guaranteeDelta {
+		deltas := c.diffWriteGuarantees(c.before.producers[was.clientIndexByItem[old]], c.after.producers[is.clientIndexByItem[added]], t)
+		return slices.DeleteFunc(slices.Clone(deltas), func(d guaranteeDelta) bool { return d.Kind == BrokerOutageTolerance || d.Kind == RackOutageTolerance })
 	}, "%s (new) → %s")
 }
 
-func (c *comparison) compareReads() {
-	was, is := &c.before.reads, &c.after.reads
-	between := func(old, now int) []delta {
-		a, b := &c.before.groups[was.clientIndex[old]], &c.after.groups[is.clientIndex[now]]
+func (c *setupComparison) compareGroupGuarantees() {
+	was, is := &c.before.groupTopics, &c.after.groupTopics
+	between := func(old, now int) []guaranteeDelta {
+		a, b := &c.before.groups[was.clientIndexByItem[old]], &c.after.groups[is.clientIndexByItem[now]]
 		if *a == *b {
 			return nil
 		}
-		return deltasOf(readGuarantees(a), readGuarantees(b))
+		return diffGuarantees(consumerGroupGuarantees(a), consumerGroupGuarantees(b))
 	}
 	paired := make([]bool, len(is.items))
-	for _, p := range matchClients(was, is, c.topics) {
+	for _, p := range matchClients(was, is, c.topicPairs) {
 		paired[p.After] = true
-		c.diff.Groups = append(c.diff.Groups, Pair{was.clientIndex[p.Before], is.clientIndex[p.After]})
-		c.record(between(p.Before, p.After), func() string {
-			return "group " + withFormerName(was.items[p.Before].name, is.items[p.After].name) + " on " + c.after.TopicName(is.topicIndex[p.After])
+		c.diff.Groups = append(c.diff.Groups, Pair{was.clientIndexByItem[p.Before], is.clientIndexByItem[p.After]})
+		c.addDeltas(between(p.Before, p.After), func() string {
+			return "group " + withFormerName(was.items[p.Before].name, is.items[p.After].name) + " on " + c.after.TopicName(is.topicIndexByItem[p.After])
 		})
 	}
-	// Groups read independently, so a new one weakens a topic only by ending its at-least-once delivery.
-	c.compareAdded(was, is, paired, func(old, added int, _ Pair) []delta {
-		return slices.DeleteFunc(between(old, added), func(d delta) bool {
-			return d.Kind != NoSkippedRecords || commitGuarantee(&c.after.groups[is.clientIndex[added]]).Level > 0
+	// Consumer groups read independently of each other. A newly added group therefore counts as
+	// weaker only if it may skip records while all old groups had at-least-once delivery.
+	c.compareAddedClients(was, is, paired, func(old, added int, _ Pair) []guaranteeDelta {
+		return slices.DeleteFunc(between(old, added), func(d guaranteeDelta) bool {
+			return d.Kind != NoSkippedRecords || commitGuarantee(&c.after.groups[is.clientIndexByItem[added]]).Level > 0
 		})
 	}, "group %s (new) on %s")
 }
 
-// compareAdded records the guarantees in which a client without a counterpart is weaker than all
-// earlier clients of its topic. The format of the subject takes the client and the topic.
-func (c *comparison) compareAdded(was, is *topicClients, paired []bool, between func(old, added int, t Pair) []delta, format string) {
-	for _, t := range c.topics {
-		for _, added := range is.itemsByTopic[t.After] {
+// compareAddedClients looks at each client that exists only in the new setup. It records the
+// guarantees in which that client is weaker than all old clients of its topic. format is a Printf
+// format for the label and takes the client name and the topic name.
+func (c *setupComparison) compareAddedClients(was, is *topicClients, paired []bool, between func(old, added int, t Pair) []guaranteeDelta, format string) {
+	for _, t := range c.topicPairs {
+		for _, added := range is.itemIndicesByTopic[t.After] {
 			if paired[added] {
 				continue
 			}
-			var common []delta
-			for i, old := range was.itemsByTopic[t.Before] {
-				deltas := slices.DeleteFunc(between(old, added, t), func(d delta) bool { return !d.isWeaker })
+			var common []guaranteeDelta
+			for i, old := range was.itemIndicesByTopic[t.Before] {
+				deltas := slices.DeleteFunc(between(old, added, t), func(d guaranteeDelta) bool { return !d.isWeaker })
 				if i == 0 {
 					common = deltas
 				}
-				common = slices.DeleteFunc(common, func(d delta) bool {
-					return !slices.ContainsFunc(deltas, func(other delta) bool { return other.Kind == d.Kind })
+				common = slices.DeleteFunc(common, func(d guaranteeDelta) bool {
+					return !slices.ContainsFunc(deltas, func(other guaranteeDelta) bool { return other.Kind == d.Kind })
 				})
 				if len(common) == 0 {
 					break
 				}
 			}
-			c.record(common, func() string { return fmt.Sprintf(format, is.items[added].name, c.topicLabel(t)) })
+			c.addDeltas(common, func() string { return fmt.Sprintf(format, is.items[added].name, c.topicLabel(t)) })
 		}
 	}
 }
 
-// deltasOf lists the guarantees whose level differs. If a record may have a single replica on one
-// side, the loss of its rack or of its broker's power follows from that and is not listed.
-func deltasOf(before, after []Guarantee) []delta {
-	var out []delta
+// diffGuarantees lists the guarantees whose level differs between before and after. If an
+// acknowledged record may have only one replica in either setup, changes in rack loss and power
+// loss safety are omitted, because they follow from the replica count.
+func diffGuarantees(before, after []Guarantee) []guaranteeDelta {
+	var out []guaranteeDelta
 	single := false
 	for i := range after {
 		is := &after[i]
@@ -243,7 +252,7 @@ func deltasOf(before, after []Guarantee) []delta {
 		if len(settings) == 0 {
 			settings = is.Settings
 		}
-		out = append(out, delta{is.Level < was.Level, Change{
+		out = append(out, guaranteeDelta{is.Level < was.Level, Change{
 			Kind: is.Kind, Settings: settings,
 			Description: fmt.Sprintf("%s (%s); before: %s", is.Words, strings.Join(settings, ", "), was.Words),
 		}})

@@ -9,38 +9,39 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// PreservesAcked reports whether the fault cannot lose any acknowledged record of topic t. With
-// acks=0 no record is acknowledged. With acks=all every in-sync replica has the record and an
-// unaffected one becomes leader, unless a replica that fell behind earlier can be elected or all
-// replicas that had the record lose data. With acks=1 only the leader may have the record.
+// PreservesAcked reports whether every acknowledged record of topic t is certain to survive the
+// fault. With acks=0, no record is acknowledged. With acks=1, only the leader may have the record.
+// With acks=all, every in-sync replica has the record and an unaffected one becomes leader. The
+// record can then be lost only if an out-of-sync replica can be elected, or if all replicas that
+// had it lose data.
 //
 // Source: kafka.md A.6, A.8 (TLA+: LeaderCompleteness; Vanlightly/kafka-tlaplus); KIP-966, "last
 // replica standing".
-func (h *ReplicaFault) PreservesAcked(acks scenario.Acks, t *scenario.Topic, c *scenario.Cluster) bool {
-	hasSurvivor := h.StoppedReplicas < t.ReplicationFactor
+func (rf *ReplicaFault) PreservesAcked(acks scenario.Acks, t *scenario.Topic, c *scenario.Cluster) bool {
+	hasSurvivor := rf.StoppedReplicaCount < t.ReplicationFactor
 	switch acks {
 	case scenario.AcksNone:
 		return true
 	case scenario.AcksAll:
-		kept := !h.DestroysData || c.ELR && h.StoppedReplicas < t.EffectiveMinISR()
-		return hasSurvivor && kept && !(h.IsCompound && t.Config.UncleanElection)
+		kept := !rf.DestroysData || c.ELR && rf.StoppedReplicaCount < t.EffectiveMinISR()
+		return hasSurvivor && kept && !(rf.IsCompound && t.Config.UncleanElection)
 	case scenario.AcksLeader:
 	}
 	// A leader that is paused for less than its session timeout is not fenced and keeps leading.
-	unnoticed := h.Kind == scenario.BrokerPause && h.RestartAt < h.At+c.Config.SessionTimeout-c.Config.HeartbeatInterval-maxStepTime
-	return hasSurvivor && !h.IsCompound && (!h.MayHitLeader || unnoticed)
+	unnoticed := rf.Kind == scenario.BrokerPause && rf.RestartAt < rf.At+c.Config.SessionTimeout-c.Config.HeartbeatInterval-maxProtocolStepTime
+	return hasSurvivor && !rf.IsCompound && (!rf.MayAffectLeader || unnoticed)
 }
 
 // PreservesAcked reports whether no fault of the scenario, in any run, can lose an acknowledged
 // record that producer p wrote to the topic.
 func PreservesAcked(spec *scenario.Spec, p *scenario.Producer, topic int) bool {
 	faults := replicaFaultsOf(spec, topic)
-	return len(faults) == 0 || !mayReuseSequences(p) && !slices.ContainsFunc(faults, func(h ReplicaFault) bool { return !h.preservesAckedIn(spec, topic, p.Config.Acks) })
+	return len(faults) == 0 || !mayReuseSequences(p) && !slices.ContainsFunc(faults, func(rf ReplicaFault) bool { return !rf.preservesAckedInScenario(spec, topic, p.Config.Acks) })
 }
 
-// preservesAckedIn is like PreservesAcked, but allows for faults that change the topic's settings
+// preservesAckedInScenario is like PreservesAcked, but allows for faults that change the topic's settings
 // during the run.
-func (h *ReplicaFault) preservesAckedIn(spec *scenario.Spec, topic int, acks scenario.Acks) bool {
+func (rf *ReplicaFault) preservesAckedInScenario(spec *scenario.Spec, topic int, acks scenario.Acks) bool {
 	t := spec.Topics[topic]
 	for i := range spec.Faults {
 		for _, c := range spec.Faults[i].Change {
@@ -50,7 +51,7 @@ func (h *ReplicaFault) preservesAckedIn(spec *scenario.Spec, topic int, acks sce
 			}
 		}
 	}
-	return h.PreservesAcked(acks, &t, &spec.Clusters[t.Cluster])
+	return rf.PreservesAcked(acks, &t, &spec.Clusters[t.Cluster])
 }
 
 // mayReuseSequences reports whether a producer may reuse the sequence numbers of a batch that it
@@ -61,30 +62,32 @@ func mayReuseSequences(p *scenario.Producer) bool {
 	return p.Client == scenario.FranzGo && c.Idempotence && (c.DeliveryTimeout != scenario.Forever || c.Retries < math.MaxInt32)
 }
 
-// A Window is a time interval, measured from the start of the run.
-type Window struct{ From, To time.Duration }
+// A TimeWindow is a time interval, measured from the start of the run.
+type TimeWindow struct{ From, To time.Duration }
 
-// RiskWindows returns the intervals whose acknowledged records the fault may lose, if it does not
-// preserve them. For a single fault they cover the records that the next leader may lack and those
-// that a paused leader accepts until it learns of the election, and as much again when leadership
-// returns to the restarted broker (kafka.md A.10, KAFKA-20554). For overlapping faults the interval
-// lasts until all replicas are back in sync. If every replica may have lost its disk, it also
-// covers all earlier records.
-func (h *ReplicaFault) RiskWindows(replicas int, c *scenario.BrokerConfig) []Window {
-	const propagationTime = 2 * time.Second // one step for the controllers, and one to reach every broker
+// LossRiskWindows returns the time intervals in which a record may be acknowledged and later lost
+// to the fault. It applies only if PreservesAcked is false.
+//
+// For a single fault, the intervals cover the records that the next leader may lack, and the
+// records that a paused leader accepts until it learns of the election. A second interval covers
+// the return of leadership to the restarted broker (kafka.md A.10, KAFKA-20554). For overlapping
+// faults, the interval lasts until all replicas are back in sync. If every replica may have lost
+// its disk, it also covers all earlier records.
+func (rf *ReplicaFault) LossRiskWindows(replicas int, c *scenario.BrokerConfig) []TimeWindow {
+	const propagationTime = 2 * time.Second // 1 s for the controllers to commit, 1 s to reach every broker
 	maxLag, paused := MaxFollowerLag(c), time.Duration(0)
-	if h.Kind == scenario.BrokerPause {
-		paused = h.RestartAt - h.At
+	if rf.Kind == scenario.BrokerPause {
+		paused = rf.RestartAt - rf.At
 	}
 	switch {
-	case h.StoppedReplicas >= replicas && (h.Kind == scenario.DiskLoss || h.DestroysData && h.IsCompound):
-		return []Window{{-scenario.Forever, saturatingAdd(h.InSyncAt, maxLag)}}
-	case h.IsCompound || h.StoppedReplicas >= replicas:
-		return []Window{{h.At - maxLag - maxDirtyPageAge, saturatingAdd(h.InSyncAt, maxLag)}}
-	case h.RestartAt == scenario.Forever || !c.AutoLeaderRebalance:
-		return []Window{{h.At - maxLag, saturatingAdd(h.At+paused, propagationTime)}}
+	case rf.StoppedReplicaCount >= replicas && (rf.Kind == scenario.DiskLoss || rf.DestroysData && rf.IsCompound):
+		return []TimeWindow{{-scenario.Forever, saturatingAdd(rf.InSyncAt, maxLag)}}
+	case rf.IsCompound || rf.StoppedReplicaCount >= replicas:
+		return []TimeWindow{{rf.At - maxLag - maxDirtyPageAge, saturatingAdd(rf.InSyncAt, maxLag)}}
+	case rf.RestartAt == scenario.Forever || !c.AutoLeaderRebalance:
+		return []TimeWindow{{rf.At - maxLag, saturatingAdd(rf.At+paused, propagationTime)}}
 	}
-	return []Window{{h.At - maxLag, h.At + paused + propagationTime}, {h.RestartAt + propagationTime, h.RestartAt + propagationTime + maxLag}}
+	return []TimeWindow{{rf.At - maxLag, rf.At + paused + propagationTime}, {rf.RestartAt + propagationTime, rf.RestartAt + propagationTime + maxLag}}
 }
 
 func saturatingAdd(at, by time.Duration) time.Duration {
@@ -99,30 +102,30 @@ func saturatingAdd(at, by time.Duration) time.Duration {
 // vm.dirty_expire_centisecs).
 const maxDirtyPageAge = 35 * time.Second
 
-// MaxFollowerLag returns the longest time between an election and the last moment at which the new
-// leader was caught up, provided that it stayed in an ISR of at least min.insync.replicas. A leader
-// removes followers that lag by more than replica.lag.time.max.ms, and checks for them at half that
-// interval. The old leader failed at most one session timeout, one controller check and one
-// heartbeat interval before the election.
+// MaxFollowerLag returns how far a newly elected leader can be behind the old one, as the time from
+// when it was last caught up until the election. It assumes that the new leader stayed in an ISR of
+// at least min.insync.replicas. A leader removes followers that lag by more than
+// replica.lag.time.max.ms, and checks for them at half that interval. The old leader failed at most
+// one session timeout, one controller check and one heartbeat interval before the election.
 //
 // Source: kafka.md A.3, A.5, A.8 (ReplicaManager.startup, "isr-expiration";
 // Partition.getOutOfSyncReplicas).
 func MaxFollowerLag(c *scenario.BrokerConfig) time.Duration {
-	return c.ReplicaLagTimeMax*3/2 + c.SessionTimeout + controller.StaleCheckPeriod(c.SessionTimeout) + c.HeartbeatInterval
+	return c.ReplicaLagTimeMax*3/2 + c.SessionTimeout + controller.StaleBrokerCheckPeriod(c.SessionTimeout) + c.HeartbeatInterval
 }
 
 // A RecordHistory describes what happened to the replicas of one record during a run.
 type RecordHistory struct {
 	UncleanElection          bool // a leader elected from outside the ISR may lack the record
 	ReplicaLost              bool // a replica lost the record along with its machine or disk
-	AllCommittedReplicasLost bool // all replicas that a commit needs were lost, or a lost one was elected uncleanly
+	AllCommittedReplicasLost bool // min ISR replicas lost the record, or one that lost it won an unclean election
 	LeaderReplaced           bool // the leader may have been replaced by one that lacks the record
 	AllElectionsClean        bool // all elections in the record's partition were clean
 }
 
 // CanLoseAcked reports whether this history can explain the loss of a record that was acknowledged
 // with the given acks.
-func (f RecordHistory) CanLoseAcked(acks scenario.Acks) bool {
+func (h RecordHistory) CanLoseAcked(acks scenario.Acks) bool {
 	all := acks == scenario.AcksAll
-	return f.UncleanElection || f.ReplicaLost && (!all || f.AllCommittedReplicasLost) || f.LeaderReplaced && !(all && f.AllElectionsClean)
+	return h.UncleanElection || h.ReplicaLost && (!all || h.AllCommittedReplicasLost) || h.LeaderReplaced && !(all && h.AllElectionsClean)
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Parse exposes parse to the external tests, which run the batch model. They cannot be internal
+// Parse exposes mustParse to the external tests, which run the batch model. They cannot be internal
 // tests, because the batch model imports this package.
 func Parse(tb testing.TB, source string, set ...string) *scenario.Spec {
 	tb.Helper()

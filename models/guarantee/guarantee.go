@@ -12,12 +12,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Guarantee is one property of a setup. Level 0 means that the property does not hold.
+// A Guarantee is one durability, availability or delivery property of a Kafka setup. Its Level is 0
+// if the property does not hold, and higher for a stronger guarantee.
 type Guarantee = result.Guarantee
 
 // The kinds of guarantees. The values appear in result files.
 const (
-	AckedReplicas         = "copies"         // minimum replicas of an acknowledged record; losing one broker fewer is safe
+	AckedReplicas         = "copies"         // minimum number of replicas that hold a record when it is acknowledged
 	RackLossTolerance     = "racks.lost"     // racks that can be lost permanently without losing an acknowledged record
 	BrokerOutageTolerance = "brokers.away"   // brokers that can be down while writes are still acknowledged
 	RackOutageTolerance   = "racks.away"     // racks that can be down while writes are still acknowledged
@@ -25,19 +26,19 @@ const (
 	CleanElections        = "clean_leaders"  // whether only replicas with all committed records can become leader
 	NoDuplicates          = "no_duplicates"  // whether producer retries never duplicate a record
 	OrderedRetries        = "in_order"       // whether producer retries preserve record order
-	NoSkippedRecords      = "none_skipped"   // what a group skips or reprocesses when a consumer crashes
-	OffsetReset           = "from_positions" // what a group skips in a partition without a committed offset
+	NoSkippedRecords      = "none_skipped"   // whether a consumer group skips or reprocesses records after a consumer crash
+	OffsetReset           = "from_positions" // which records a consumer group skips if it has no committed offset
 )
 
-// allKinds returns the kinds of guarantees in the order in which they are listed.
-func allKinds() []string {
+// allGuaranteeKinds returns the kinds of guarantees in the order in which they are listed.
+func allGuaranteeKinds() []string {
 	return []string{AckedReplicas, RackLossTolerance, BrokerOutageTolerance, RackOutageTolerance, PowerLossSafety, CleanElections, NoDuplicates, OrderedRetries, NoSkippedRecords, OffsetReset}
 }
 
 // ForScenario returns the guarantees of a scenario's initial setup, sorted by kind and with the
 // weakest of each kind first.
 func ForScenario(spec *scenario.Spec) []Guarantee {
-	l := newListBuilder()
+	l := newGuaranteeListBuilder()
 	clusters := make([]clusterTraits, len(spec.Clusters))
 	for i := range clusters {
 		clusters[i] = clusterTraitsOf(&spec.Clusters[i])
@@ -50,23 +51,23 @@ func ForScenario(spec *scenario.Spec) []Guarantee {
 			names[i] = spec.Clusters[t.Cluster].Name + ":" + t.Name
 		}
 	}
-	names = collapseNames(names, topics, seriesPattern)
+	names = collapseNamesToWildcards(names, topics, wildcardLastNumber)
 	for i := range topics {
 		l.add("topic "+names[i], electionGuarantee(&topics[i]))
 	}
-	l.addProducers(spec, topics, names, clusters)
-	l.addGroups(spec)
+	l.addProducerGuarantees(spec, topics, names, clusters)
+	l.addGroupGuarantees(spec)
 	return l.sorted()
 }
 
-// addProducers adds each producer's retry guarantees, and its write guarantees for each topic that
+// addProducerGuarantees adds each producer's retry guarantees, and its write guarantees for each topic that
 // it writes to.
-func (l *listBuilder) addProducers(spec *scenario.Spec, topics []topicTraits, topicNames []string, clusters []clusterTraits) {
+func (l *guaranteeListBuilder) addProducerGuarantees(spec *scenario.Spec, topics []topicTraits, topicNames []string, clusters []clusterTraits) {
 	producers, names := make([]producerTraits, len(spec.Producers)), make([]string, len(spec.Producers))
 	for i := range producers {
 		producers[i], names[i] = producerTraitsOf(&spec.Producers[i]), spec.Producers[i].Name
 	}
-	names = collapseNames(names, producers, seriesPattern)
+	names = collapseNamesToWildcards(names, producers, wildcardLastNumber)
 	for i := range producers {
 		l.add("producer "+names[i], retryGuarantees(&producers[i])...)
 		p := &spec.Producers[i]
@@ -79,10 +80,10 @@ func (l *listBuilder) addProducers(spec *scenario.Spec, topics []topicTraits, to
 			targets[k], labels[k] = topics[t], topicNames[t]
 		}
 		if len(written) > maxNamedTopics && countDistinct(labels) > maxNamedTopics {
-			labels = collapseNames(labels, targets, func(string) string { return "*" })
+			labels = collapseNamesToWildcards(labels, targets, func(string) string { return "*" })
 		}
 		for k := range targets {
-			if subject := names[i] + " → " + labels[k]; !l.seenSubjects[subject] {
+			if subject := names[i] + " → " + labels[k]; !l.seenSubjectLabels[subject] {
 				t := &targets[k]
 				l.add(subject, writeGuaranteesFor(producers[i].acks, t, &clusters[t.clusterIndex])...)
 			}
@@ -99,37 +100,38 @@ func countDistinct(names []string) int {
 	return len(slices.Compact(sorted))
 }
 
-// addGroups adds the guarantees on which records each consumer group may skip or reprocess.
-func (l *listBuilder) addGroups(spec *scenario.Spec) {
+// addGroupGuarantees adds the guarantees on which records each consumer group may skip or reprocess.
+func (l *guaranteeListBuilder) addGroupGuarantees(spec *scenario.Spec) {
 	groups, names := make([]groupTraits, len(spec.Groups)), make([]string, len(spec.Groups))
 	for i := range groups {
 		groups[i], names[i] = groupTraitsOf(&spec.Groups[i]), spec.Groups[i].Name
 	}
-	names = collapseNames(names, groups, seriesPattern)
+	names = collapseNamesToWildcards(names, groups, wildcardLastNumber)
 	for i := range groups {
 		l.add("group "+names[i], commitGuarantee(&groups[i]), offsetResetGuarantee(&groups[i]))
 	}
 }
 
-// A listBuilder collects guarantees and merges those with identical text into one entry.
-type listBuilder struct {
-	guarantees   []Guarantee
-	indexByText  map[string]int  // index into guarantees, keyed by kind, wording and reason
-	seenSubjects map[string]bool // subjects that have already been added
+// A guaranteeListBuilder collects guarantees and merges those with identical text into one entry.
+type guaranteeListBuilder struct {
+	guarantees        []Guarantee
+	indexByText       map[string]int  // index into guarantees, keyed by kind, wording and reason
+	seenSubjectLabels map[string]bool // labels such as "topic orders" whose guarantees were already added
 }
 
-func newListBuilder() *listBuilder {
-	return &listBuilder{indexByText: map[string]int{}, seenSubjects: map[string]bool{}}
+func newGuaranteeListBuilder() *guaranteeListBuilder {
+	return &guaranteeListBuilder{indexByText: map[string]int{}, seenSubjectLabels: map[string]bool{}}
 }
 
-// add adds the guarantees of a subject, unless the subject has already been added.
-func (l *listBuilder) add(subject string, guarantees ...Guarantee) {
-	if l.seenSubjects[subject] {
+// add adds guarantees for the topic or client that the label subject names, such as "topic orders".
+// It does nothing if the label has already been added.
+func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) {
+	if l.seenSubjectLabels[subject] {
 		return
 	}
-	l.seenSubjects[subject] = true
+	l.seenSubjectLabels[subject] = true
 	for _, g := range guarantees {
-		key := g.Kind + "\n" + g.Words + "\n" + g.Why()
+		key := g.Kind + "\n" + g.Words + "\n" + g.DescribeSettings()
 		at, found := l.indexByText[key]
 		if !found {
 			at = len(l.guarantees)
@@ -141,18 +143,18 @@ func (l *listBuilder) add(subject string, guarantees ...Guarantee) {
 }
 
 // sorted returns all guarantees, ordered by kind and level.
-func (l *listBuilder) sorted() []Guarantee {
-	order := allKinds()
+func (l *guaranteeListBuilder) sorted() []Guarantee {
+	order := allGuaranteeKinds()
 	slices.SortStableFunc(l.guarantees, func(a, b Guarantee) int {
 		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)), cmp.Compare(a.Level, b.Level))
 	})
 	return l.guarantees
 }
 
-// collapseNames returns a label for each named value. Among the names that share a pattern, those
-// with the most common value are labelled with the pattern and the others keep their names, so each
-// label identifies a single value.
-func collapseNames[T comparable](names []string, values []T, pattern func(name string) string) []string {
+// collapseNamesToWildcards returns a label for each name, where values[i] belongs to names[i].
+// Names with the same wildcard pattern, such as events-*, are replaced by the pattern if they have
+// its most common value. All other names are kept, so each label stands for a single value.
+func collapseNamesToWildcards[T comparable](names []string, values []T, pattern func(name string) string) []string {
 	type kind struct {
 		pattern string
 		thing   T
@@ -179,8 +181,8 @@ func collapseNames[T comparable](names []string, values []T, pattern func(name s
 	return labels
 }
 
-// seriesPattern replaces the last number in a name with a wildcard: events-7 becomes events-*.
-func seriesPattern(name string) string {
+// wildcardLastNumber replaces the last number in a name with a wildcard: events-7 becomes events-*.
+func wildcardLastNumber(name string) string {
 	const digits = "0123456789"
 	end := strings.LastIndexAny(name, digits) + 1
 	if end == 0 {

@@ -39,8 +39,8 @@ func mustParse(tb testing.TB, source string, set ...string) *scenario.Spec {
 func TestAllGuaranteesHoldInSafeSetup(t *testing.T) {
 	t.Parallel()
 	all := ForScenario(mustParse(t, safeScenario))
-	if len(all) != len(allKinds()) {
-		t.Errorf("%d guarantees of %d kinds", len(all), len(allKinds()))
+	if len(all) != len(allGuaranteeKinds()) {
+		t.Errorf("%d guarantees of %d kinds", len(all), len(allGuaranteeKinds()))
 	}
 	for i := range all {
 		g := &all[i]
@@ -79,7 +79,7 @@ func TestSettingChangeWeakensOnlyAffectedGuarantees(t *testing.T) {
 		var found []string
 		for _, w := range weaker {
 			found = append(found, w.Kind)
-			if !slices.Contains(w.Settings, c.wantSetting) || !strings.Contains(w.Description, c.wantSetting) || len(w.Subjects) != 1 {
+			if !slices.Contains(w.Settings, c.wantSetting) || !strings.Contains(w.Description, c.wantSetting) || len(w.AffectedTopicsAndClients) != 1 {
 				t.Errorf("%s: %s: %+v", c.set, w.Kind, w)
 			}
 		}
@@ -106,39 +106,39 @@ producers:
 consumers: [{group: readers-*, count: 300, topics: [events-*], members: 1, processing: {time: 1 ms}, client: java}]
 `
 
-// TestIdenticalSubjectsAreCollapsed checks that identical subjects share a wildcard label, and that
-// a subject that differs is listed by name in both directions of a comparison.
-func TestIdenticalSubjectsAreCollapsed(t *testing.T) {
+// TestTopicsAndClientsWithSameSettingsShareWildcardLabel also checks that a topic with different
+// settings is listed by name, whichever scenario is the baseline of the comparison.
+func TestTopicsAndClientsWithSameSettingsShareWildcardLabel(t *testing.T) {
 	t.Parallel()
 	before := ForScenario(mustParse(t, manyTopicsScenario))
-	if len(before) != len(allKinds()) {
-		t.Errorf("%d guarantees of %d kinds, though all topics are alike", len(before), len(allKinds()))
+	if len(before) != len(allGuaranteeKinds()) {
+		t.Errorf("%d guarantees of %d kinds, though all topics are alike", len(before), len(allGuaranteeKinds()))
 	}
 	if want := []string{"app-* → events-*", "copier → events-*", "copier → audit"}; !slices.Equal(before[0].Subjects, want) {
 		t.Errorf("subjects %q, want %q", before[0].Subjects, want)
 	}
 	after := mustParse(t, manyTopicsScenario, "topics.events-7.replication_factor=2")
 	weaker := compareSpecs(mustParse(t, manyTopicsScenario), after).Weaker
-	if len(weaker) != 2 || !slices.Equal(weaker[0].Subjects, []string{"app-7 → events-7", "copier → events-7"}) {
+	if len(weaker) != 2 || !slices.Equal(weaker[0].AffectedTopicsAndClients, []string{"app-7 → events-7", "copier → events-7"}) {
 		t.Fatalf("with another events-7: %+v", weaker)
 	}
-	if stronger := compareSpecs(after, mustParse(t, manyTopicsScenario)).Stronger; len(stronger) != 2 || !slices.Equal(stronger[0].Subjects, weaker[0].Subjects) {
+	if stronger := compareSpecs(after, mustParse(t, manyTopicsScenario)).Stronger; len(stronger) != 2 || !slices.Equal(stronger[0].AffectedTopicsAndClients, weaker[0].AffectedTopicsAndClients) {
 		t.Errorf("with events-7 as the others again: %+v", stronger)
 	}
 }
 
-func TestRenamedSeriesIsPairedByNumber(t *testing.T) {
+func TestRenamedNumberedTopicsArePairedByNumber(t *testing.T) {
 	t.Parallel()
 	renamed := strings.NewReplacer("events", "orders", "app-", "web-").Replace(manyTopicsScenario)
 	weaker := compareSpecs(mustParse(t, manyTopicsScenario), mustParse(t, renamed, "producers.web-7.config.acks=1")).Weaker
-	if want := []string{"web-7 (was app-7) → orders-7 (was events-7)"}; len(weaker) == 0 || !slices.Equal(weaker[0].Subjects, want) {
+	if want := []string{"web-7 (was app-7) → orders-7 (was events-7)"}; len(weaker) == 0 || !slices.Equal(weaker[0].AffectedTopicsAndClients, want) {
 		t.Errorf("got %+v, want the subjects %q", weaker, want)
 	}
 }
 
 func compareSpecs(before, after *scenario.Spec) Diff {
 	was, is := NewSetup(before), NewSetup(after)
-	return Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnySimilarity))
+	return Compare(was, is, MatchTopics(was, is, was.AllTopicIndices(), is.AllTopicIndices(), AnySimilarity))
 }
 
 func TestSameTopicNameInTwoClustersIsDistinct(t *testing.T) {
@@ -151,7 +151,7 @@ topics:
   - {name: events, cluster: spare, partitions: 1, replication_factor: 1}
 producers: [{name: app, topic: events, cluster: main, rate: 1/s, record_size: 1 KiB, client: java, standby: {topic: events}}]
 `))
-	if all[0].Level != 1 || all[0].Subject() != "app → spare:events" || all[1].Level != 2 || all[1].Subject() != "app → main:events" {
+	if all[0].Level != 1 || all[0].DescribeScope() != "app → spare:events" || all[1].Level != 2 || all[1].DescribeScope() != "app → main:events" {
 		t.Errorf("copies: %+v", all[:2])
 	}
 }

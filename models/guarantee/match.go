@@ -12,22 +12,22 @@ type Pair struct{ Before, After int }
 
 // A matchItem describes a topic or a client by the attributes that identify it after a rename.
 type matchItem struct {
-	name          string
-	cluster       string
-	stem          string  // first word of the name; see stemOf
-	load          float64 // records per second at peak; for a group, its number of consumers
-	size          int64   // partitions of a topic, record size of a producer, processing time of a group
-	settings      string  // everything that guarantees depend on
-	producerNames string  // names of a topic's producers
-	groupNames    string  // names of a topic's groups
+	name                  string
+	clusterName           string
+	namePrefix            string  // first word of the name, such as "orders" for "orders-eu"
+	peakRateOrMemberCount float64 // records per second at peak; for a group, its number of consumers
+	sizeAttribute         int64   // partitions of a topic, record size of a producer, processing time of a group
+	settingsKey           string  // all settings that affect guarantees, as one comparable string
+	producerNames         string  // names of a topic's producers
+	groupNames            string  // names of a topic's groups
 }
 
-// A matchKey selects the attributes in which two items must be equal to be paired. An item whose
+// A matchKeyFunc selects the attributes in which two items must be equal to be paired. An item whose
 // key is the zero value is not paired by that key.
-type matchKey func(*matchItem) matchItem
+type matchKeyFunc func(*matchItem) matchItem
 
-// stemOf returns the first word of a name: "orders" for "orders-eu" and for "orders2".
-func stemOf(name string) string {
+// namePrefixOf returns the first word of a name: "orders" for "orders-eu" and for "orders2".
+func namePrefixOf(name string) string {
 	if end := strings.IndexAny(name, "-_.0123456789"); end > 0 {
 		return name[:end]
 	}
@@ -36,16 +36,16 @@ func stemOf(name string) string {
 
 // A matchSide holds the items of one scenario and the counterparts found for each.
 type matchSide struct {
-	items        []matchItem
-	counterparts [][]int
+	items              []matchItem
+	counterpartsByItem [][]int
 }
 
 func newMatchSide(items []matchItem) matchSide { return matchSide{items, make([][]int, len(items))} }
 
-// unpaired returns the indices of the items without a counterpart.
-func (s *matchSide) unpaired() []int {
+// unpairedIndices returns the indices of the items without a counterpart.
+func (s *matchSide) unpairedIndices() []int {
 	var out []int
-	for i, partners := range s.counterparts {
+	for i, partners := range s.counterpartsByItem {
 		if len(partners) == 0 {
 			out = append(out, i)
 		}
@@ -63,17 +63,17 @@ func newMatcher(before, after []matchItem) *matcher {
 	return &matcher{before: newMatchSide(before), after: newMatchSide(after)}
 }
 
-func (m *matcher) add(before, after int) {
-	m.before.counterparts[before] = append(m.before.counterparts[before], after)
-	m.after.counterparts[after] = append(m.after.counterparts[after], before)
+func (m *matcher) addPair(before, after int) {
+	m.before.counterpartsByItem[before] = append(m.before.counterpartsByItem[before], after)
+	m.after.counterpartsByItem[after] = append(m.after.counterpartsByItem[after], before)
 	m.pairs = append(m.pairs, Pair{before, after})
 }
 
-// pairBy pairs unpaired items one to one, by each key in turn. Items with equal keys are paired in
+// pairByKeys pairs unpaired items one to one, by each key in turn. Items with equal keys are paired in
 // their order.
-func (m *matcher) pairBy(keys ...matchKey) {
+func (m *matcher) pairByKeys(keys ...matchKeyFunc) {
 	for _, k := range keys {
-		before, after := m.before.unpaired(), m.after.unpaired()
+		before, after := m.before.unpairedIndices(), m.after.unpairedIndices()
 		if len(before) == 0 || len(after) == 0 {
 			return
 		}
@@ -86,68 +86,72 @@ func (m *matcher) pairBy(keys ...matchKey) {
 		for _, j := range after {
 			id := k(&m.after.items[j])
 			if queue := waiting[id]; len(queue) > 0 {
-				m.add(queue[0], j)
+				m.addPair(queue[0], j)
 				waiting[id] = queue[1:]
 			}
 		}
 	}
 }
 
-// pairParts pairs unpaired items with the items that they were split from or merged into, by each
-// test in turn.
-func (m *matcher) pairParts(tests ...partPredicate) {
+// pairSplitsAndMerges pairs each unpaired topic or client with the item that it was split from or
+// merged into. It tries the predicates in order.
+func (m *matcher) pairSplitsAndMerges(tests ...splitPredicate) {
 	for _, test := range tests {
-		pairParts(&m.before, &m.after, test, m.add)
-		pairParts(&m.after, &m.before, test, func(whole, part int) { m.add(part, whole) })
+		pairParts(&m.before, &m.after, test, m.addPair)
+		pairParts(&m.after, &m.before, test, func(whole, part int) { m.addPair(part, whole) })
 	}
 }
 
-// A splitSource is an item that may have been split into several parts.
+// A splitSource is a topic or client that may have been split into several smaller ones in the
+// other scenario.
 type splitSource struct {
 	*matchItem
-	successor *matchItem // the item's first counterpart; nil if it has none
-	lostLoad  float64    // load that the item's counterparts do not account for
-	// The load whose origin is not yet known: in total, and on the unpaired items with the same
-	// settings.
+	firstCounterpart *matchItem // the item's first counterpart; nil if it has none
+	unaccountedLoad  float64    // load that the item's counterparts do not account for
+	// unpairedLoad is the total load in the other scenario that has no known origin yet.
+	// unpairedLoadSameSettings counts only the unpaired items with the same settings as this one.
 	unpairedLoad, unpairedLoadSameSettings float64
 }
 
-// A partPredicate reports whether part was split off from w.
-type partPredicate func(w *splitSource, part *matchItem) bool
+// A splitPredicate reports whether the topic or client part was split off from w.
+type splitPredicate func(w *splitSource, part *matchItem) bool
 
-func pairParts(wholes, parts *matchSide, isPart partPredicate, add func(whole, part int)) {
-	open := parts.unpaired()
+func pairParts(wholes, parts *matchSide, isPart splitPredicate, add func(whole, part int)) {
+	open := parts.unpairedIndices()
 	if len(open) == 0 {
 		return
 	}
 	total, bySettings := 0.0, map[string]float64{}
 	for _, p := range open {
-		total += parts.items[p].load
-		bySettings[parts.items[p].settings] += parts.items[p].load
+		total += parts.items[p].peakRateOrMemberCount
+		bySettings[parts.items[p].settingsKey] += parts.items[p].peakRateOrMemberCount
 	}
 	var changed []splitSource // items that have lost load or were renamed
 	var indices []int
 	for i := range wholes.items {
 		it := &wholes.items[i]
-		w := splitSource{matchItem: it, lostLoad: it.load, unpairedLoadSameSettings: bySettings[it.settings]}
-		for _, p := range slices.Backward(wholes.counterparts[i]) {
-			w.successor = &parts.items[p]
-			w.lostLoad -= w.successor.load
+		w := splitSource{matchItem: it, unaccountedLoad: it.peakRateOrMemberCount, unpairedLoadSameSettings: bySettings[it.settingsKey]}
+		for _, p := range slices.Backward(wholes.counterpartsByItem[i]) {
+			w.firstCounterpart = &parts.items[p]
+			w.unaccountedLoad -= w.firstCounterpart.peakRateOrMemberCount
 		}
-		total += max(-w.lostLoad, 0)
-		if w.hasLostLoad() || w.successor != nil && w.successor.name != w.name {
+		total += max(-w.unaccountedLoad, 0)
+		if w.hasUnaccountedLoad() || w.firstCounterpart != nil && w.firstCounterpart.name != w.name {
 			changed, indices = append(changed, w), append(indices, i)
 		}
 	}
 	for i := range changed {
 		changed[i].unpairedLoad = total
 	}
-	// The largest parts are placed first, because small parts fit more sources.
-	slices.SortStableFunc(open, func(a, b int) int { return cmp.Compare(parts.items[b].load, parts.items[a].load) })
+	// Match the unpaired items with the highest load first, because a small item could have been
+	// split from more sources.
+	slices.SortStableFunc(open, func(a, b int) int {
+		return cmp.Compare(parts.items[b].peakRateOrMemberCount, parts.items[a].peakRateOrMemberCount)
+	})
 	for _, p := range open {
 		for i := range changed {
 			if isPart(&changed[i], &parts.items[p]) {
-				changed[i].lostLoad -= parts.items[p].load
+				changed[i].unaccountedLoad -= parts.items[p].peakRateOrMemberCount
 				add(indices[i], p)
 				break
 			}
@@ -155,90 +159,97 @@ func pairParts(wholes, parts *matchSide, isPart partPredicate, add func(whole, p
 	}
 }
 
-// loadTolerance returns the error allowed when the loads of parts are added up. Users round rates
-// when they split them, as in 100/s = 3 × 33/s.
-func (w *splitSource) loadTolerance() float64 { return 0.05 * w.load }
+// loadTolerance returns the error allowed when the rates of a split topic or client are summed and
+// compared with the original. Users round rates when they split them, as in 100/s = 3 × 33/s.
+func (w *splitSource) loadTolerance() float64 { return 0.05 * w.peakRateOrMemberCount }
 
-func (w *splitSource) hasLostLoad() bool { return w.lostLoad > w.loadTolerance() }
+func (w *splitSource) hasUnaccountedLoad() bool { return w.unaccountedLoad > w.loadTolerance() }
 
-// takesLoad reports whether part accounts for load that w has lost, and the unpaired items together
-// can account for all of that load.
-func takesLoad(w *splitSource, part *matchItem) bool {
-	return w.hasLostLoad() && part.load > 0 && part.load <= w.lostLoad+w.loadTolerance() && w.lostLoad <= w.unpairedLoad+w.loadTolerance()
+// explainsLoadDrop reports whether part may have been split off from w. The load of w must have
+// dropped by at least the load of part, and all unpaired items together must be large enough to
+// explain the whole drop.
+func explainsLoadDrop(w *splitSource, part *matchItem) bool {
+	return w.hasUnaccountedLoad() && part.peakRateOrMemberCount > 0 && part.peakRateOrMemberCount <= w.unaccountedLoad+w.loadTolerance() && w.unaccountedLoad <= w.unpairedLoad+w.loadTolerance()
 }
 
-// takesLoadWithSameSettings is like takesLoad, but considers only items with the same settings as
+// explainsLoadDropWithSameSettings is like explainsLoadDrop, but considers only items with the same settings as
 // w.
-func takesLoadWithSameSettings(w *splitSource, part *matchItem) bool {
-	return takesLoad(w, part) && w.settings == part.settings && w.lostLoad <= w.unpairedLoadSameSettings+w.loadTolerance()
+func explainsLoadDropWithSameSettings(w *splitSource, part *matchItem) bool {
+	return explainsLoadDrop(w, part) && w.settingsKey == part.settingsKey && w.unaccountedLoad <= w.unpairedLoadSameSettings+w.loadTolerance()
 }
 
-func takesLoadAndIsRelated(w *splitSource, part *matchItem) bool {
-	return takesLoad(w, part) && isRelated(w.matchItem, part)
+func explainsLoadDropAndIsRelated(w *splitSource, part *matchItem) bool {
+	return explainsLoadDrop(w, part) && haveSamePrefixOrClients(w.matchItem, part)
 }
 
-// takesAllLostLoad reports whether part has the same size as w and carries at least the load that w
-// has lost.
-func takesAllLostLoad(w *splitSource, part *matchItem) bool {
-	return w.hasLostLoad() && part.size == w.size && part.load >= w.lostLoad
+// explainsEntireLoadDrop reports whether part has the same size attribute as w, such as its
+// partition count, and a load at least as large as the drop in the load of w.
+func explainsEntireLoadDrop(w *splitSource, part *matchItem) bool {
+	return w.hasUnaccountedLoad() && part.sizeAttribute == w.sizeAttribute && part.peakRateOrMemberCount >= w.unaccountedLoad
 }
 
-// isRelatedSuccessor reports whether part is related to w, and w has either shrunk or been replaced
-// by several similar items, such as billing by billing-eu and billing-us. The loads need not add
-// up.
+// isRelatedSuccessor reports whether part has the same name prefix or clients as w and may have
+// replaced it. The load of w must have dropped, or w must have been replaced by several similar
+// items, such as billing by billing-eu and billing-us. The loads need not add up.
 func isRelatedSuccessor(w *splitSource, part *matchItem) bool {
-	first := w.successor
-	isTwin := first != nil && first.stem == part.stem && first.load == part.load && first.size == part.size
-	return isRelated(w.matchItem, part) && (w.hasLostLoad() || isTwin)
+	first := w.firstCounterpart
+	isTwin := first != nil && first.namePrefix == part.namePrefix && first.peakRateOrMemberCount == part.peakRateOrMemberCount && first.sizeAttribute == part.sizeAttribute
+	return haveSamePrefixOrClients(w.matchItem, part) && (w.hasUnaccountedLoad() || isTwin)
 }
 
-// isRelated reports whether two items have similar names or the same clients.
-func isRelated(a, b *matchItem) bool {
-	return a.stem == b.stem || a.producerNames != "" && a.producerNames == b.producerNames || a.groupNames != "" && a.groupNames == b.groupNames
+// haveSamePrefixOrClients reports whether two items have similar names or the same clients.
+func haveSamePrefixOrClients(a, b *matchItem) bool {
+	return a.namePrefix == b.namePrefix || a.producerNames != "" && a.producerNames == b.producerNames || a.groupNames != "" && a.groupNames == b.groupNames
 }
 
-// A MatchLevel specifies how much two topics must have in common to be paired.
-type MatchLevel uint8
+// A MatchStrictness specifies how much two topics must have in common to be paired.
+type MatchStrictness uint8
 
-// The match levels, the strictest first.
+// The values of MatchStrictness, from the strictest to the loosest.
 const (
-	SameName      MatchLevel = iota
-	SameWorkload             // also pairs topics with the same producers, or the same partitions and load
-	AnySimilarity            // also pairs by any single attribute, and finds splits and merges
+	SameName      MatchStrictness = iota
+	SameWorkload                  // also pairs topics with the same producers, or the same partitions and load
+	AnySimilarity                 // also pairs by any single attribute, and finds splits and merges
 )
 
 // MatchTopics pairs the topics of two scenarios. Only the topics at the given indices take part.
-func MatchTopics(before, after *Setup, from, to []int, level MatchLevel) []Pair {
-	m := newMatcher(selectItems(before.topicItems, from), selectItems(after.topicItems, to))
-	m.pairBy(
-		func(t *matchItem) matchItem { return matchItem{name: t.name, cluster: t.cluster} },
-		func(t *matchItem) matchItem { return matchItem{name: t.name, load: t.load, settings: t.settings} },
+func MatchTopics(before, after *Setup, from, to []int, level MatchStrictness) []Pair {
+	m := newMatcher(selectItems(before.topicMatchItems, from), selectItems(after.topicMatchItems, to))
+	m.pairByKeys(
+		func(t *matchItem) matchItem { return matchItem{name: t.name, clusterName: t.clusterName} },
+		func(t *matchItem) matchItem {
+			return matchItem{name: t.name, peakRateOrMemberCount: t.peakRateOrMemberCount, settingsKey: t.settingsKey}
+		},
 		func(t *matchItem) matchItem { return matchItem{name: t.name} },
 	)
 	if level >= SameWorkload {
-		m.pairBy(
+		m.pairByKeys(
 			func(t *matchItem) matchItem {
-				return matchItem{producerNames: t.producerNames, groupNames: t.groupNames, load: t.load, size: t.size, settings: t.settings}
+				return matchItem{producerNames: t.producerNames, groupNames: t.groupNames, peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute, settingsKey: t.settingsKey}
 			},
 			func(t *matchItem) matchItem {
-				return keyIf(t.producerNames != "", matchItem{producerNames: t.producerNames, load: t.load, size: t.size})
+				return matchKeyIf(t.producerNames != "", matchItem{producerNames: t.producerNames, peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute})
 			},
 			func(t *matchItem) matchItem { // a renamed series keeps its numbers: events-7 becomes orders-7
-				return matchItem{name: t.name[len(t.stem):], load: t.load, size: t.size, settings: t.settings}
+				return matchItem{name: t.name[len(t.namePrefix):], peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute, settingsKey: t.settingsKey}
 			},
-			func(t *matchItem) matchItem { return matchItem{load: t.load, size: t.size, settings: t.settings} },
+			func(t *matchItem) matchItem {
+				return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute, settingsKey: t.settingsKey}
+			},
 			func(t *matchItem) matchItem { return matchItem{producerNames: t.producerNames} },
-			func(t *matchItem) matchItem { return matchItem{load: t.load, size: t.size} },
+			func(t *matchItem) matchItem {
+				return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute}
+			},
 		)
 	}
 	if level >= AnySimilarity {
-		m.pairBy(
+		m.pairByKeys(
 			func(t *matchItem) matchItem { return matchItem{groupNames: t.groupNames} },
-			func(t *matchItem) matchItem { return matchItem{load: t.load} },
-			func(t *matchItem) matchItem { return matchItem{stem: t.stem} },
+			func(t *matchItem) matchItem { return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount} },
+			func(t *matchItem) matchItem { return matchItem{namePrefix: t.namePrefix} },
 		)
-		m.pairParts(takesLoadAndIsRelated, takesLoadWithSameSettings, takesLoad, isRelatedSuccessor, takesAllLostLoad)
-		m.pairBy(func(t *matchItem) matchItem { return matchItem{size: t.size} })
+		m.pairSplitsAndMerges(explainsLoadDropAndIsRelated, explainsLoadDropWithSameSettings, explainsLoadDrop, isRelatedSuccessor, explainsEntireLoadDrop)
+		m.pairByKeys(func(t *matchItem) matchItem { return matchItem{sizeAttribute: t.sizeAttribute} })
 	}
 	for i, p := range m.pairs {
 		m.pairs[i] = Pair{from[p.Before], to[p.After]}
@@ -246,7 +257,7 @@ func MatchTopics(before, after *Setup, from, to []int, level MatchLevel) []Pair 
 	return m.pairs
 }
 
-func keyIf(condition bool, id matchItem) matchItem {
+func matchKeyIf(condition bool, id matchItem) matchItem {
 	if condition {
 		return id
 	}
@@ -269,60 +280,68 @@ func matchClients(before, after *topicClients, topics []Pair) []Pair {
 		m := newMatcher(selectItems(before.items, from), selectItems(after.items, to))
 		match(m)
 		for _, p := range m.pairs {
-			all.add(from[p.Before], to[p.After])
+			all.addPair(from[p.Before], to[p.After])
 		}
 	}
 	byName := func(c *matchItem) matchItem { return matchItem{name: c.name} }
-	byWorkload := func(c *matchItem) matchItem { return matchItem{load: c.load, size: c.size} }
-	families := topicFamiliesOf(topics)
+	byWorkload := func(c *matchItem) matchItem {
+		return matchItem{peakRateOrMemberCount: c.peakRateOrMemberCount, sizeAttribute: c.sizeAttribute}
+	}
+	families := matchedTopicSetsOf(topics)
 	for _, family := range families {
-		within(before.itemsOfTopics(family.before), after.itemsOfTopics(family.after), func(m *matcher) {
-			m.pairBy(
-				func(c *matchItem) matchItem { return matchItem{name: c.name, load: c.load, size: c.size} },
-				func(c *matchItem) matchItem { return matchItem{load: c.load, size: c.size, settings: c.settings} },
+		within(before.itemIndicesOfTopics(family.oldTopicIndices), after.itemIndicesOfTopics(family.newTopicIndices), func(m *matcher) {
+			m.pairByKeys(
+				func(c *matchItem) matchItem {
+					return matchItem{name: c.name, peakRateOrMemberCount: c.peakRateOrMemberCount, sizeAttribute: c.sizeAttribute}
+				},
+				func(c *matchItem) matchItem {
+					return matchItem{peakRateOrMemberCount: c.peakRateOrMemberCount, sizeAttribute: c.sizeAttribute, settingsKey: c.settingsKey}
+				},
 				byName,
 			)
-			if len(family.before)+len(family.after) > 2 { // a client may use several parts of a topic
-				pairBySameName(&m.before, &m.after, m.add)
-				pairBySameName(&m.after, &m.before, func(whole, part int) { m.add(part, whole) })
+			if len(family.oldTopicIndices)+len(family.newTopicIndices) > 2 { // the topic was split or merged, so one client may use several of the topics
+				pairBySameName(&m.before, &m.after, m.addPair)
+				pairBySameName(&m.after, &m.before, func(whole, part int) { m.addPair(part, whole) })
 			}
-			m.pairParts(takesLoadWithSameSettings)
-			m.pairBy(byWorkload, func(c *matchItem) matchItem { return matchItem{stem: c.stem, settings: c.settings} }, func(c *matchItem) matchItem { return matchItem{stem: c.stem} })
-			m.pairParts(takesLoadAndIsRelated, takesLoad, isRelatedSuccessor)
+			m.pairSplitsAndMerges(explainsLoadDropWithSameSettings)
+			m.pairByKeys(byWorkload, func(c *matchItem) matchItem { return matchItem{namePrefix: c.namePrefix, settingsKey: c.settingsKey} }, func(c *matchItem) matchItem { return matchItem{namePrefix: c.namePrefix} })
+			m.pairSplitsAndMerges(explainsLoadDropAndIsRelated, explainsLoadDrop, isRelatedSuccessor)
 		})
 	}
-	// A client that is left over may have moved to another topic.
-	all.pairBy(byName)
+	// A client that is still unpaired may have moved to another topic, so match it by name across
+	// all topics.
+	all.pairByKeys(byName)
 	for _, t := range topics {
-		within(all.before.unpairedOf(before.itemsByTopic[t.Before]), all.after.unpairedOf(after.itemsByTopic[t.After]), func(m *matcher) {
-			m.pairBy(func(c *matchItem) matchItem { return matchItem{settings: c.settings} }, func(*matchItem) matchItem { return matchItem{size: 1} })
+		within(all.before.filterUnpaired(before.itemIndicesByTopic[t.Before]), all.after.filterUnpaired(after.itemIndicesByTopic[t.After]), func(m *matcher) {
+			m.pairByKeys(func(c *matchItem) matchItem { return matchItem{settingsKey: c.settingsKey} }, func(*matchItem) matchItem { return matchItem{sizeAttribute: 1} })
 		})
 	}
-	// An unpaired client may have been both moved and renamed, unless its topic is now in another
+	// A client that is still unpaired may have been both renamed and moved to another topic.
+	// Consider only old clients of paired topics, because an unpaired topic may now be in another
 	// scenario.
 	var from []int
 	for _, t := range topics {
-		from = append(from, all.before.unpairedOf(before.itemsByTopic[t.Before])...)
+		from = append(from, all.before.filterUnpaired(before.itemIndicesByTopic[t.Before])...)
 	}
-	within(slices.Compact(slices.Sorted(slices.Values(from))), all.after.unpaired(), func(m *matcher) { m.pairBy(byWorkload) })
+	within(slices.Compact(slices.Sorted(slices.Values(from))), all.after.unpairedIndices(), func(m *matcher) { m.pairByKeys(byWorkload) })
 	return all.pairs
 }
 
-// A topicFamily is a topic together with its counterpart, or with its parts after a split or before
-// a merge.
-type topicFamily struct{ before, after []int }
+// A matchedTopicSet holds the old and new topics that correspond to each other: one of each, or
+// several on one side after a split or a merge.
+type matchedTopicSet struct{ oldTopicIndices, newTopicIndices []int }
 
-func topicFamiliesOf(topics []Pair) []topicFamily {
-	var families []topicFamily
+func matchedTopicSetsOf(topics []Pair) []matchedTopicSet {
+	var families []matchedTopicSet
 	ofBefore, ofAfter := map[int]int{}, map[int]int{}
 	for _, t := range topics {
 		if i, split := ofBefore[t.Before]; split {
-			families[i].after, ofAfter[t.After] = append(families[i].after, t.After), i
+			families[i].newTopicIndices, ofAfter[t.After] = append(families[i].newTopicIndices, t.After), i
 		} else if i, merged := ofAfter[t.After]; merged {
-			families[i].before, ofBefore[t.Before] = append(families[i].before, t.Before), i
+			families[i].oldTopicIndices, ofBefore[t.Before] = append(families[i].oldTopicIndices, t.Before), i
 		} else {
 			ofBefore[t.Before], ofAfter[t.After] = len(families), len(families)
-			families = append(families, topicFamily{[]int{t.Before}, []int{t.After}})
+			families = append(families, matchedTopicSet{[]int{t.Before}, []int{t.After}})
 		}
 	}
 	return families
@@ -331,14 +350,14 @@ func topicFamiliesOf(topics []Pair) []topicFamily {
 // pairBySameName pairs each unpaired item of parts with the first item of wholes that has the same
 // name.
 func pairBySameName(wholes, parts *matchSide, add func(whole, part int)) {
-	for _, p := range parts.unpaired() {
+	for _, p := range parts.unpairedIndices() {
 		if w := slices.IndexFunc(wholes.items, func(it matchItem) bool { return it.name == parts.items[p].name }); w >= 0 {
 			add(w, p)
 		}
 	}
 }
 
-// unpairedOf returns those of the given indices whose items have no counterpart.
-func (s *matchSide) unpairedOf(indices []int) []int {
-	return slices.DeleteFunc(slices.Clone(indices), func(i int) bool { return len(s.counterparts[i]) > 0 })
+// filterUnpaired returns those of the given indices whose items have no counterpart.
+func (s *matchSide) filterUnpaired(indices []int) []int {
+	return slices.DeleteFunc(slices.Clone(indices), func(i int) bool { return len(s.counterpartsByItem[i]) > 0 })
 }

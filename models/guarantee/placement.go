@@ -9,17 +9,17 @@ import (
 // clusterTraits holds the properties of a cluster that guarantees depend on: its racks and the
 // failures that its controller quorum tolerates.
 type clusterTraits struct {
-	rackOf         []int // rack index of each broker
-	brokersPerRack []int // broker count per rack, largest first; empty if no broker has a rack
-	hasELR         bool
+	rackIndexByBroker         []int // rack index of each broker
+	brokersPerRack            []int // broker count per rack, largest first; empty if no broker has a rack
+	hasEligibleLeaderReplicas bool
 	// The number of arbitrary brokers, and of arbitrary racks, that can be down while the
 	// controllers keep their majority.
 	maxBrokersDown, maxRacksDown int
-	controllers                  int // number of dedicated controllers in the scenario
+	dedicatedControllerCount     int // number of dedicated controllers in the scenario
 }
 
 func clusterTraitsOf(c *scenario.Cluster) clusterTraits {
-	out := clusterTraits{maxBrokersDown: len(c.Brokers), hasELR: c.ELR, controllers: c.Controllers}
+	out := clusterTraits{maxBrokersDown: len(c.Brokers), hasEligibleLeaderReplicas: c.ELR, dedicatedControllerCount: c.Controllers}
 	if c.Controllers == 0 {
 		out.maxBrokersDown = (c.VoterCount() - 1) / 2
 	}
@@ -34,15 +34,15 @@ func clusterTraitsOf(c *scenario.Cluster) clusterTraits {
 	out.brokersPerRack = make([]int, len(racks))
 	for i := range c.Brokers {
 		rack := number[c.Brokers[i].Rack]
-		out.rackOf = append(out.rackOf, rack)
+		out.rackIndexByBroker = append(out.rackIndexByBroker, rack)
 		out.brokersPerRack[rack]++
 	}
-	slices.SortFunc(out.brokersPerRack, descending)
+	slices.SortFunc(out.brokersPerRack, compareDescending)
 	var voters []int // number of controller voters per rack
 	for _, rack := range slices.Compact(slices.Sorted(slices.Values(c.VoterRacks()))) {
 		voters = append(voters, c.VoterCountInRack(rack))
 	}
-	slices.SortFunc(voters, descending)
+	slices.SortFunc(voters, compareDescending)
 	for lost, all := 0, c.VoterCount(); out.maxRacksDown < len(voters); out.maxRacksDown++ {
 		if lost += voters[out.maxRacksDown]; 2*(all-lost) <= all {
 			break
@@ -51,7 +51,7 @@ func clusterTraitsOf(c *scenario.Cluster) clusterTraits {
 	return out
 }
 
-func descending(a, b int) int { return b - a }
+func compareDescending(a, b int) int { return b - a }
 
 // topicTraits holds the properties of a topic that guarantees depend on.
 type topicTraits struct {
@@ -60,9 +60,11 @@ type topicTraits struct {
 	uncleanElection           bool
 	flushesEachRecord         bool // each record is fsynced before it is acknowledged
 	hasManualAssignment       bool // the scenario assigns the replicas explicitly
-	// The largest number of arbitrary racks that together hold fewer than min ISR replicas of each
-	// partition, whose loss leaves min ISR replicas, and whose loss leaves one replica.
-	racksBelowMinISR, racksLeavingMinISR, racksLeavingOneReplica int
+	// These limits hold for any choice of racks and for every partition. The first is the most
+	// racks that together hold fewer than min ISR replicas. The second is the most racks that can
+	// fail while min ISR replicas remain. The third is the most racks that can fail while one
+	// replica remains.
+	maxRacksHoldingLessThanMinISR, maxRacksDownKeepingMinISR, maxRacksDownKeepingOneReplica int
 }
 
 func topicTraitsOf(t *scenario.Topic, c *clusterTraits) topicTraits {
@@ -76,13 +78,13 @@ func topicTraitsOf(t *scenario.Topic, c *clusterTraits) topicTraits {
 	held := maxReplicasInRacks(t, c)
 	for _, n := range held {
 		if n < out.effectiveMinISR() {
-			out.racksBelowMinISR++
+			out.maxRacksHoldingLessThanMinISR++
 		}
 		if n <= t.ReplicationFactor-out.effectiveMinISR() {
-			out.racksLeavingMinISR++
+			out.maxRacksDownKeepingMinISR++
 		}
 		if n < t.ReplicationFactor {
-			out.racksLeavingOneReplica++
+			out.maxRacksDownKeepingOneReplica++
 		}
 	}
 	return out
@@ -94,22 +96,22 @@ func maxReplicasInRacks(t *scenario.Topic, c *clusterTraits) []int {
 	if len(c.brokersPerRack) == 0 { // without racks, all replicas may be in the same one
 		return []int{t.ReplicationFactor}
 	}
-	held := make([]int, min(len(c.brokersPerRack), t.ReplicationFactor)) // replicas in a partition's 1, 2, … fullest racks together
+	held := make([]int, min(len(c.brokersPerRack), t.ReplicationFactor)) // element i counts a partition's replicas in its i+1 fullest racks
 	if t.Assignment == nil {
-		raiseToPrefixSums(held, stripedPlacement(c.brokersPerRack, t.ReplicationFactor))
+		raiseToPrefixSums(held, stripedReplicaCountsByRack(c.brokersPerRack, t.ReplicationFactor))
 	}
 	var racks, perRack []int
 	for _, replicas := range t.Assignment {
 		racks, perRack = racks[:0], perRack[:0]
 		for _, id := range replicas {
-			at := slices.Index(racks, c.rackOf[id-1])
+			at := slices.Index(racks, c.rackIndexByBroker[id-1])
 			if at < 0 {
 				at = len(racks)
-				racks, perRack = append(racks, c.rackOf[id-1]), append(perRack, 0)
+				racks, perRack = append(racks, c.rackIndexByBroker[id-1]), append(perRack, 0)
 			}
 			perRack[at]++
 		}
-		slices.SortFunc(perRack, descending)
+		slices.SortFunc(perRack, compareDescending)
 		raiseToPrefixSums(held, perRack)
 	}
 	return held
@@ -132,12 +134,12 @@ func raiseToPrefixSums(held, inRack []int) {
 	}
 }
 
-// stripedPlacement returns the number of a partition's replicas in each rack under Kafka's default
+// stripedReplicaCountsByRack returns the number of a partition's replicas in each rack under Kafka's default
 // placement, largest first. Kafka takes one broker from each rack in turn while the rack has
 // brokers left (metadata/.../placement/StripedReplicaPlacer.java). The starting rack decides which
 // racks get an extra replica, but not how many do. brokers holds the broker count per rack, largest
 // first.
-func stripedPlacement(brokers []int, replicaCount int) []int {
+func stripedReplicaCountsByRack(brokers []int, replicaCount int) []int {
 	held := make([]int, len(brokers))
 	for replicaCount > 0 {
 		for i := range held {
@@ -147,7 +149,7 @@ func stripedPlacement(brokers []int, replicaCount int) []int {
 			}
 		}
 	}
-	slices.SortFunc(held, descending)
+	slices.SortFunc(held, compareDescending)
 	return held
 }
 

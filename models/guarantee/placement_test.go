@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestStripedPlacementMatchesController checks that every partition placed by the controller model
-// has the replica counts per rack that the closed form predicts.
-func TestStripedPlacementMatchesController(t *testing.T) {
+// TestReplicaCountsByRackMatchControllerPlacement checks that every partition placed by the
+// simulated controller has the replica counts per rack that stripedReplicaCountsByRack calculates.
+func TestReplicaCountsByRackMatchControllerPlacement(t *testing.T) {
 	t.Parallel()
 	s := rng.New(1, "guarantee", "placement")
 	for range 300 {
@@ -26,14 +26,14 @@ func TestStripedPlacementMatchesController(t *testing.T) {
 		for _, rack := range racks {
 			brokers[slices.Index(names, rack)]++
 		}
-		slices.SortFunc(brokers, descending)
-		want := stripedPlacement(brokers, replicationFactor)
+		slices.SortFunc(brokers, compareDescending)
+		want := stripedReplicaCountsByRack(brokers, replicationFactor)
 		for _, replicas := range controller.PlaceReplicas(racks, 3*len(racks), replicationFactor, s.IntN) {
 			held := make([]int, len(names))
 			for _, id := range replicas {
 				held[slices.Index(names, racks[id-1])]++
 			}
-			slices.SortFunc(held, descending)
+			slices.SortFunc(held, compareDescending)
 			if !slices.Equal(held, want) {
 				t.Fatalf("%d copies on brokers in racks %v: %v has %v a rack, want %v", replicationFactor, racks, replicas, held, want)
 			}

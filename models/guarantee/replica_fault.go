@@ -12,14 +12,14 @@ import (
 // replicas of a partition. Times are measured from the start of the run, and scenario.Forever means
 // never.
 type ReplicaFault struct {
-	Kind            scenario.FaultKind // kind of the first fault
-	At, RestartAt   time.Duration      // when the fault starts, and when the last broker restarts
-	InSyncAt        time.Duration      // latest time at which all replicas are back in sync
-	StoppedBrokers  int                // number of brokers that are down at the same time
-	StoppedReplicas int                // maximum number of the partition's replicas that are down
-	MayHitLeader    bool               // the stopped replicas may include the leader
-	DestroysData    bool               // stopped replicas may restart without some of their records
-	IsCompound      bool               // anything other than a single outage of replicas that were all in sync
+	Kind                scenario.FaultKind // kind of the first fault
+	At, RestartAt       time.Duration      // when the fault starts, and when the last broker restarts
+	InSyncAt            time.Duration      // latest time at which all replicas are back in sync
+	StoppedBrokerCount  int                // number of brokers that are down at the same time
+	StoppedReplicaCount int                // maximum number of the partition's replicas that are down
+	MayAffectLeader     bool               // the stopped replicas may include the leader
+	DestroysData        bool               // stopped replicas may restart without some of their records
+	IsCompound          bool               // set unless the fault is one plain outage that starts with all replicas in sync
 }
 
 // MergeOverlapping merges each fault into the previous one if it starts before the replicas are
@@ -27,14 +27,14 @@ type ReplicaFault struct {
 func MergeOverlapping(faults []ReplicaFault) []ReplicaFault {
 	slices.SortStableFunc(faults, func(a, b ReplicaFault) int { return cmp.Compare(a.At, b.At) })
 	var merged []ReplicaFault
-	for _, h := range faults {
-		if len(merged) == 0 || h.At >= merged[len(merged)-1].InSyncAt {
-			merged = append(merged, h)
+	for _, rf := range faults {
+		if len(merged) == 0 || rf.At >= merged[len(merged)-1].InSyncAt {
+			merged = append(merged, rf)
 			continue
 		}
 		last := &merged[len(merged)-1]
-		last.RestartAt, last.InSyncAt, last.StoppedBrokers, last.StoppedReplicas = max(last.RestartAt, h.RestartAt), max(last.InSyncAt, h.InSyncAt), last.StoppedBrokers+h.StoppedBrokers, last.StoppedReplicas+h.StoppedReplicas
-		last.MayHitLeader, last.DestroysData, last.IsCompound = last.MayHitLeader || h.MayHitLeader, last.DestroysData || h.DestroysData, true
+		last.RestartAt, last.InSyncAt, last.StoppedBrokerCount, last.StoppedReplicaCount = max(last.RestartAt, rf.RestartAt), max(last.InSyncAt, rf.InSyncAt), last.StoppedBrokerCount+rf.StoppedBrokerCount, last.StoppedReplicaCount+rf.StoppedReplicaCount
+		last.MayAffectLeader, last.DestroysData, last.IsCompound = last.MayAffectLeader || rf.MayAffectLeader, last.DestroysData || rf.DestroysData, true
 	}
 	return merged
 }
@@ -47,30 +47,30 @@ func replicaFaultsOf(spec *scenario.Spec, topic int) []ReplicaFault {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		elsewhere := f.Target.Kind != scenario.NoTarget && f.Target.Cluster != t.Cluster
-		if !f.Kind.AffectsServers() || f.Target.Kind == scenario.TargetMember || elsewhere {
+		if !f.Kind.AffectsServers() || f.Target.Kind == scenario.TargetGroupMember || elsewhere {
 			continue
 		}
 		traits := f.Kind.Traits()
-		h := ReplicaFault{
-			Kind: f.Kind, At: f.At, RestartAt: scenario.Forever, InSyncAt: scenario.Forever, MayHitLeader: true, DestroysData: traits.DestroysData,
+		rf := ReplicaFault{
+			Kind: f.Kind, At: f.At, RestartAt: scenario.Forever, InSyncAt: scenario.Forever, MayAffectLeader: true, DestroysData: traits.DestroysData,
 			IsCompound: traits.Scope != scenario.AffectsBrokers || !traits.StopsTarget || f.Kind == scenario.RollingRestart || f.Move != nil,
 		}
-		h.StoppedBrokers, h.StoppedReplicas = countStopped(spec, f, t)
-		if spec.Clusters[t.Cluster].ReplacesBrokers() { // a broker that is down for any reason may be replaced by an empty one
-			h.DestroysData, h.IsCompound, h.StoppedReplicas = true, true, t.ReplicationFactor
+		rf.StoppedBrokerCount, rf.StoppedReplicaCount = countStoppedBrokersAndReplicas(spec, f, t)
+		if spec.Clusters[t.Cluster].HasAutomaticBrokerReplacement() { // a broker that is down for any reason may be replaced by an empty one
+			rf.DestroysData, rf.IsCompound, rf.StoppedReplicaCount = true, true, t.ReplicationFactor
 		}
 		switch {
 		case f.Process != nil:
-			h.StoppedReplicas, h.IsCompound = t.ReplicationFactor, true
+			rf.StoppedReplicaCount, rf.IsCompound = t.ReplicationFactor, true
 		case f.Duration < scenario.Forever/4 && f.Kind != scenario.RollingRestart:
-			h.RestartAt = f.At + f.Duration
-			h.InSyncAt = h.RestartAt + f.Duration + maxCatchUpTime
+			rf.RestartAt = f.At + f.Duration
+			rf.InSyncAt = rf.RestartAt + f.Duration + maxCatchUpTime
 		}
-		faults = append(faults, h)
+		faults = append(faults, rf)
 	}
 	if spec.HasDiskCapacityLimit() { // all disks may fill up, at any time
 		faults = append(faults, ReplicaFault{
-			Kind: scenario.BrokerCrash, RestartAt: scenario.Forever, InSyncAt: scenario.Forever, StoppedBrokers: t.ReplicationFactor, StoppedReplicas: t.ReplicationFactor, MayHitLeader: true, IsCompound: true,
+			Kind: scenario.BrokerCrash, RestartAt: scenario.Forever, InSyncAt: scenario.Forever, StoppedBrokerCount: t.ReplicationFactor, StoppedReplicaCount: t.ReplicationFactor, MayAffectLeader: true, IsCompound: true,
 		})
 	}
 	return MergeOverlapping(faults)
@@ -80,9 +80,9 @@ func replicaFaultsOf(spec *scenario.Spec, topic int) []ReplicaFault {
 // partitions. Replicating the records that it missed is assumed to take less time than it was down.
 const maxCatchUpTime = 10 * time.Minute
 
-// countStopped returns the maximum number of brokers that a fault stops at the same time, and the
+// countStoppedBrokersAndReplicas returns the maximum number of brokers that a fault stops at the same time, and the
 // maximum number of one partition's replicas on them.
-func countStopped(spec *scenario.Spec, f *scenario.Fault, t *scenario.Topic) (brokers, replicas int) {
+func countStoppedBrokersAndReplicas(spec *scenario.Spec, f *scenario.Fault, t *scenario.Topic) (brokers, replicas int) {
 	cluster := &spec.Clusters[t.Cluster]
 	switch kind := f.Target.Kind; {
 	case !f.Kind.Traits().StopsTarget, cluster.Controllers > 0 && (kind == scenario.TargetController || kind == scenario.TargetActiveController):
@@ -92,7 +92,7 @@ func countStopped(spec *scenario.Spec, f *scenario.Fault, t *scenario.Topic) (br
 	case kind == scenario.TargetRack && !spec.HasReplicaMoves():
 		c := clusterTraitsOf(cluster)
 		return c.brokersPerRack[0], maxReplicasInRacks(t, &c)[0]
-	case kind == scenario.TargetRack || kind == scenario.TargetEach || kind == scenario.TargetCluster:
+	case kind == scenario.TargetRack || kind == scenario.TargetEachBroker || kind == scenario.TargetCluster:
 		return len(cluster.Brokers), t.ReplicationFactor
 	}
 	return 1, 1

@@ -34,8 +34,8 @@ func DescribeRetention(spec *scenario.Spec) []Guarantee {
 			limits[i] += ", but compaction keeps only the latest record of each key"
 		}
 	}
-	l := newListBuilder()
-	for i, name := range collapseNames(names, limits, seriesPattern) {
+	l := newGuaranteeListBuilder()
+	for i, name := range collapseNamesToWildcards(names, limits, wildcardLastNumber) {
 		l.add("topic "+name, Guarantee{Kind: RetentionTime, Words: limits[i]})
 	}
 	return l.guarantees
@@ -47,7 +47,7 @@ func describeRetentionTime(t *scenario.Topic) string {
 	case d == scenario.Forever:
 		return "without a time limit"
 	case d >= day && d%day == 0:
-		return "for " + result.Plural(int(d/day), "day")
+		return "for " + result.FormatCount(int(d/day), "day")
 	default:
 		return "for " + formatDuration(d)
 	}
@@ -57,17 +57,17 @@ func describeRetentionSize(t *scenario.Topic) string {
 	if t.Config.RetentionBytes == scenario.Unbounded {
 		return "without a size limit"
 	}
-	return fmt.Sprintf("up to %s per partition in %s", result.FormatQuantity(float64(t.Config.RetentionBytes), "bytes"), result.Plural(t.Partitions, "partition"))
+	return fmt.Sprintf("up to %s per partition in %s", result.FormatQuantity(float64(t.Config.RetentionBytes), "bytes"), result.FormatCount(t.Partitions, "partition"))
 }
 
 // retentionChanges compares the retention limits of two topics. retention.bytes applies to each
 // partition, so a topic also retains less if it carries its load on fewer partitions.
 //
 // Source: the topic configs retention.ms and retention.bytes in Kafka's documentation.
-func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []delta {
-	var out []delta
+func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []guaranteeDelta {
+	var out []guaranteeDelta
 	add := func(kind string, weaker bool, setting string, describe func(*scenario.Topic) string) {
-		out = append(out, delta{weaker, Change{
+		out = append(out, guaranteeDelta{weaker, Change{
 			Kind: kind, Settings: []string{setting},
 			Description: fmt.Sprintf("records are retained %s (%s); before: %s", describe(after), setting, describe(before)),
 		}})
@@ -110,18 +110,19 @@ func compactionSetting(t *scenario.Topic) string {
 	return ""
 }
 
-// withCompaction adds any change in compaction to the changes of a topic's retention limits. The
+// addCompactionChange adds any change in compaction to the changes of a topic's retention limits. The
 // arguments was and is are the old and new results of compactionSetting.
-func withCompaction(limits []delta, was, is string) []delta {
+func addCompactionChange(limits []guaranteeDelta, was, is string) []guaranteeDelta {
 	switch {
 	case was == "" && is != "":
-		// cleanup.policy=compact also lifts the limits, which is no improvement if history is discarded.
-		return append(slices.DeleteFunc(limits, func(d delta) bool { return !d.isWeaker }), delta{true, Change{
+		// cleanup.policy=compact also removes the retention limits. Do not report that as stronger
+		// retention, because compaction discards older records.
+		return append(slices.DeleteFunc(limits, func(d guaranteeDelta) bool { return !d.isWeaker }), guaranteeDelta{true, Change{
 			Kind: Compaction, Settings: []string{is},
 			Description: "compaction discards all but the latest record of each key (" + is + "); before: every record was kept until retention deleted it",
 		}})
 	case was != "" && is == "":
-		return append(limits, delta{false, Change{Kind: Compaction, Description: "compaction no longer discards the earlier records of a key; before: " + was}})
+		return append(limits, guaranteeDelta{false, Change{Kind: Compaction, Description: "compaction no longer discards the earlier records of a key; before: " + was}})
 	}
 	return limits
 }

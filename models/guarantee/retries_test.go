@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestRetryGuaranteesHoldInBatchModel crashes, pauses and partitions leaders. Setups with a retry
-// guarantee must never duplicate or reorder records, and some setup without the guarantee must do
-// each.
+// TestRetryGuaranteesHoldInBatchModel crashes and pauses leaders and cuts them off from the
+// network. Setups with a retry guarantee must never duplicate or reorder records. Among the setups
+// without one, at least one must duplicate records and at least one must reorder them.
 func TestRetryGuaranteesHoldInBatchModel(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -48,9 +48,9 @@ faults: [{at: 6 s, kind: %s, duration: %d s}]
 		all := guarantee.ForScenario(spec)
 		for _, o := range r.Observations {
 			switch {
-			case o.Name == "records.duplicated.produced" && weakestLevel(all, guarantee.NoDuplicates) == 0:
+			case o.Name == "records.duplicated.produced" && weakestGuaranteeLevel(all, guarantee.NoDuplicates) == 0:
 				duplicated += o.Value
-			case o.Name == "records.out_of_order" && weakestLevel(all, guarantee.OrderedRetries) == 0:
+			case o.Name == "records.out_of_order" && weakestGuaranteeLevel(all, guarantee.OrderedRetries) == 0:
 				reordered += o.Value
 			case (o.Name == "records.duplicated.produced" || o.Name == "records.out_of_order") && o.Value > 0:
 				t.Errorf("seed %d, %s, %s, %s: %s is %.0f", i, client, config, fault, o.Name, o.Value)

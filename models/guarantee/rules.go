@@ -43,24 +43,25 @@ func ackedReplicasGuarantee(acks scenario.Acks, t *topicTraits) Guarantee {
 		}
 	}
 	if g.Words = "a record may have 1 replica when it is acknowledged, and is lost with that broker"; g.Level > 1 {
-		g.Words = fmt.Sprintf("at least %d replicas when a record is acknowledged, so that %s may be lost for good", g.Level, result.Plural(g.Level-1, "broker"))
+		g.Words = fmt.Sprintf("at least %d replicas when a record is acknowledged, so that %s may be lost for good", g.Level, result.FormatCount(g.Level-1, "broker"))
 	}
 	return g
 }
 
-// rackLossGuarantee returns the guarantee on how many racks can be lost permanently: as many as
-// together hold fewer replicas than an acknowledged record is certain to have.
+// rackLossGuarantee returns the guarantee on how many racks can be lost permanently without losing
+// an acknowledged record. The lost racks together must hold fewer replicas than such a record is
+// certain to have.
 func rackLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guarantee {
 	g := Guarantee{Kind: RackLossTolerance, Words: "a rack that is lost may take acknowledged records with it", Settings: acked.Settings}
 	if acked.Level < 2 {
 		return g
 	}
-	g.Level, g.Settings = t.racksBelowMinISR, append(slices.Clone(acked.Settings), placementSettings(t, c)...)
+	g.Level, g.Settings = t.maxRacksHoldingLessThanMinISR, append(slices.Clone(acked.Settings), placementSettings(t, c)...)
 	switch {
 	case len(c.brokersPerRack) == 0:
 		g.Words = noRacksText
 	case g.Level > 0:
-		g.Words = fmt.Sprintf("%s may be lost for good, and every acknowledged record is still there", result.Plural(g.Level, "rack"))
+		g.Words = fmt.Sprintf("%s may be lost for good, and every acknowledged record is still there", result.FormatCount(g.Level, "rack"))
 	}
 	return g
 }
@@ -95,9 +96,9 @@ func brokerOutageGuarantee(acks scenario.Acks, t *topicTraits, c *clusterTraits)
 // rackOutageGuarantee returns the guarantee on how many racks can be down while writes are
 // acknowledged.
 func rackOutageGuarantee(acks scenario.Acks, t *topicTraits, c *clusterTraits) Guarantee {
-	g := Guarantee{Kind: RackOutageTolerance, Level: t.racksLeavingOneReplica, Settings: []string{acksSetting(acks)}}
+	g := Guarantee{Kind: RackOutageTolerance, Level: t.maxRacksDownKeepingOneReplica, Settings: []string{acksSetting(acks)}}
 	if acks == scenario.AcksAll {
-		g.Level = t.racksLeavingMinISR
+		g.Level = t.maxRacksDownKeepingMinISR
 		g.Settings = append(g.Settings, minISRSetting(t))
 	}
 	g.Settings = append(g.Settings, placementSettings(t, c)...)
@@ -114,7 +115,7 @@ func finishOutageGuarantee(g Guarantee, quorumTolerance int, noun string, c *clu
 	limited := quorumTolerance < g.Level
 	if limited {
 		g.Level = quorumTolerance
-		g.Settings = []string{fmt.Sprintf("controllers=%d", c.controllers)}
+		g.Settings = []string{fmt.Sprintf("controllers=%d", c.dedicatedControllerCount)}
 	}
 	switch {
 	case g.Level > 0:
@@ -131,7 +132,7 @@ func countWithVerb(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun + " is"
 	}
-	return result.Plural(n, noun) + " are"
+	return result.FormatCount(n, noun) + " are"
 }
 
 // powerLossGuarantee returns the guarantee on whether one machine's memory may hold the only
@@ -149,7 +150,7 @@ func powerLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guar
 	case acked.Level < 2:
 		g.Words = "a machine that loses its power may take acknowledged records: its memory may have the only copy"
 		return g
-	case !c.hasELR:
+	case !c.hasEligibleLeaderReplicas:
 		g.Level, g.Settings = 1, []string{fmt.Sprintf(elr, false)}
 		g.Words = "the last replica in sync may lose its power, come back without its newest records, and lead"
 		return g
@@ -223,17 +224,17 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 
 // groupTraits holds the properties of a consumer group that guarantees depend on.
 type groupTraits struct {
-	commit                   scenario.CommitMode
+	commitMode               scenario.CommitMode
 	delivery                 scenario.Delivery
 	commitInterval           time.Duration // time between offset commits or state checkpoints
 	isStateful               bool
-	resetEarliest, resetNone bool          // auto.offset.reset is earliest, or none
+	resetEarliest, resetNone bool          // whether auto.offset.reset is "earliest" or "none", respectively
 	resetDuration            time.Duration // auto.offset.reset=by_duration
 }
 
 func groupTraitsOf(g *scenario.Group) groupTraits {
 	c := &g.Config
-	out := groupTraits{commit: g.Commit, delivery: g.Delivery, commitInterval: c.AutoCommitInterval, resetEarliest: c.ResetEarliest, resetNone: c.ResetNone, resetDuration: c.ResetDuration}
+	out := groupTraits{commitMode: g.Commit, delivery: g.Delivery, commitInterval: c.AutoCommitInterval, resetEarliest: c.ResetEarliest, resetNone: c.ResetNone, resetDuration: c.ResetDuration}
 	if g.State != nil {
 		out.isStateful, out.commitInterval = true, g.State.Checkpoint
 	}
@@ -254,12 +255,12 @@ func commitGuarantee(g *groupTraits) Guarantee {
 	case g.delivery == scenario.ExactlyOnce:
 		out.Level, out.Words = 3, "when a member dies nobody sees what it had written since its last commit, and that is done again: nothing is skipped or there twice"
 		out.Settings = []string{"delivery=exactly_once"}
-	case g.commit == scenario.CommitBeforeProcessing:
+	case g.commitMode == scenario.CommitBeforeProcessing:
 		out.Level, out.Words = 0, "when a member dies the records that it has taken and not processed are skipped"
 		if out.Settings = []string{"commit=before_processing"}; g.delivery == scenario.AtMostOnce {
 			out.Settings = []string{"delivery=at_most_once"}
 		}
-	case g.commit == scenario.CommitAfterEachPoll:
+	case g.commitMode == scenario.CommitAfterEachPoll:
 		out.Level, out.Words = 2, "when a member dies the records of its last poll are done again, and nothing is skipped"
 		out.Settings = []string{"commit=after_each_poll"}
 	default:

@@ -11,33 +11,33 @@ import (
 
 // A Setup indexes a scenario by topic, for comparison with another scenario.
 type Setup struct {
-	Spec       *scenario.Spec
-	clusters   []clusterTraits
-	topics     []topicTraits
-	topicItems []matchItem
+	Spec            *scenario.Spec
+	clusters        []clusterTraits
+	topics          []topicTraits
+	topicMatchItems []matchItem
 	// producers holds the scenario's producers, followed by one entry for each consumer group. A
 	// group's entry is set only if the group writes its output to a topic.
-	producers     []producerTraits
-	groups        []groupTraits
-	writes, reads topicClients
+	producers                   []producerTraits
+	groups                      []groupTraits
+	producerTopics, groupTopics topicClients
 }
 
 // topicClients lists each combination of a client and a topic that it writes to or reads from.
 type topicClients struct {
-	items                   []matchItem
-	clientIndex, topicIndex []int   // client and topic of each element of items
-	itemsByTopic            [][]int // indices into items, for each topic
+	items                               []matchItem
+	clientIndexByItem, topicIndexByItem []int   // client and topic of each element of items
+	itemIndicesByTopic                  [][]int // indices into items, for each topic
 }
 
-func (u *topicClients) add(client, topic int, it matchItem) {
-	u.itemsByTopic[topic] = append(u.itemsByTopic[topic], len(u.items))
-	u.items, u.clientIndex, u.topicIndex = append(u.items, it), append(u.clientIndex, client), append(u.topicIndex, topic)
+func (tc *topicClients) add(client, topic int, it matchItem) {
+	tc.itemIndicesByTopic[topic] = append(tc.itemIndicesByTopic[topic], len(tc.items))
+	tc.items, tc.clientIndexByItem, tc.topicIndexByItem = append(tc.items, it), append(tc.clientIndexByItem, client), append(tc.topicIndexByItem, topic)
 }
 
-func (u *topicClients) itemsOfTopics(topics []int) []int {
+func (tc *topicClients) itemIndicesOfTopics(topics []int) []int {
 	var all []int
 	for _, t := range topics {
-		all = append(all, u.itemsByTopic[t]...)
+		all = append(all, tc.itemIndicesByTopic[t]...)
 	}
 	return all
 }
@@ -45,7 +45,7 @@ func (u *topicClients) itemsOfTopics(topics []int) []int {
 // NewSetup indexes a scenario.
 func NewSetup(spec *scenario.Spec) *Setup {
 	s := &Setup{Spec: spec, producers: make([]producerTraits, len(spec.Producers)+len(spec.Groups))}
-	s.writes.itemsByTopic, s.reads.itemsByTopic = make([][]int, len(spec.Topics)), make([][]int, len(spec.Topics))
+	s.producerTopics.itemIndicesByTopic, s.groupTopics.itemIndicesByTopic = make([][]int, len(spec.Topics)), make([][]int, len(spec.Topics))
 	for i := range spec.Clusters {
 		s.clusters = append(s.clusters, clusterTraitsOf(&spec.Clusters[i]))
 	}
@@ -55,9 +55,9 @@ func NewSetup(spec *scenario.Spec) *Setup {
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		s.groups = append(s.groups, groupTraitsOf(g))
-		it := matchItem{name: g.Name, stem: stemOf(g.Name), load: float64(g.Members), size: int64(g.Processing.Time), settings: fmt.Sprint(s.groups[i])}
+		it := matchItem{name: g.Name, namePrefix: namePrefixOf(g.Name), peakRateOrMemberCount: float64(g.Members), sizeAttribute: int64(g.Processing.Time), settingsKey: fmt.Sprint(s.groups[i])}
 		for _, t := range g.Topics {
-			s.reads.add(i, t, it)
+			s.groupTopics.add(i, t, it)
 		}
 		if g.Writer != nil {
 			s.addProducer(len(spec.Producers)+i, g.Writer)
@@ -76,50 +76,51 @@ func (s *Setup) addProducer(index int, p *scenario.Producer) {
 		peak = max(peak, point.Rate)
 	}
 	it := matchItem{
-		name: p.Name, stem: stemOf(p.Name), load: roundLoad(float64(peak) / float64(len(p.TopicIndexes()))),
-		size: int64(p.RecordSize.Mean), settings: fmt.Sprint(s.producers[index]),
+		name: p.Name, namePrefix: namePrefixOf(p.Name), peakRateOrMemberCount: roundLoad(float64(peak) / float64(len(p.TopicIndexes()))),
+		sizeAttribute: int64(p.RecordSize.Mean), settingsKey: fmt.Sprint(s.producers[index]),
 	}
 	for _, t := range p.TopicIndexes() {
-		s.writes.add(index, t, it)
+		s.producerTopics.add(index, t, it)
 	}
 	if p.Standby != nil {
-		it.load = 0
-		s.writes.add(index, p.Standby.Topic, it)
+		it.peakRateOrMemberCount = 0
+		s.producerTopics.add(index, p.Standby.Topic, it)
 	}
 }
 
 func (s *Setup) addTopic(index int) {
 	t := &s.Spec.Topics[index]
 	s.topics = append(s.topics, topicTraitsOf(t, &s.clusters[t.Cluster]))
-	it := matchItem{name: t.Name, cluster: s.Spec.Clusters[t.Cluster].Name, stem: stemOf(t.Name), size: int64(t.Partitions)}
-	for _, u := range s.writes.itemsByTopic[index] {
-		it.load += s.writes.items[u].load
+	it := matchItem{name: t.Name, clusterName: s.Spec.Clusters[t.Cluster].Name, namePrefix: namePrefixOf(t.Name), sizeAttribute: int64(t.Partitions)}
+	for _, u := range s.producerTopics.itemIndicesByTopic[index] {
+		it.peakRateOrMemberCount += s.producerTopics.items[u].peakRateOrMemberCount
 	}
-	it.load = roundLoad(it.load)
-	name, settings := func(c *matchItem) string { return c.name }, func(c *matchItem) string { return c.settings }
-	it.producerNames, it.groupNames = s.writes.joinAttribute(index, name), s.reads.joinAttribute(index, name)
+	it.peakRateOrMemberCount = roundLoad(it.peakRateOrMemberCount)
+	name, settings := func(c *matchItem) string { return c.name }, func(c *matchItem) string { return c.settingsKey }
+	it.producerNames, it.groupNames = s.producerTopics.joinClientAttribute(index, name), s.groupTopics.joinClientAttribute(index, name)
 	traits := s.topics[index]
 	traits.clusterIndex = 0 // ignore the index, which depends on the order of the clusters
-	it.settings = fmt.Sprint(traits, t.Config.RetentionTime, t.Config.RetentionBytes, compactionSetting(t) != "", s.writes.joinAttribute(index, settings), s.reads.joinAttribute(index, settings))
-	s.topicItems = append(s.topicItems, it)
+	it.settingsKey = fmt.Sprint(traits, t.Config.RetentionTime, t.Config.RetentionBytes, compactionSetting(t) != "", s.producerTopics.joinClientAttribute(index, settings), s.groupTopics.joinClientAttribute(index, settings))
+	s.topicMatchItems = append(s.topicMatchItems, it)
 }
 
-// joinAttribute returns the distinct values of an attribute among the clients of a topic, sorted
+// joinClientAttribute returns the distinct values of an attribute among the clients of a topic, sorted
 // and separated by commas.
-func (u *topicClients) joinAttribute(topic int, attribute func(*matchItem) string) string {
-	values := make([]string, len(u.itemsByTopic[topic]))
-	for i, index := range u.itemsByTopic[topic] {
-		values[i] = attribute(&u.items[index])
+func (tc *topicClients) joinClientAttribute(topic int, attribute func(*matchItem) string) string {
+	values := make([]string, len(tc.itemIndicesByTopic[topic]))
+	for i, index := range tc.itemIndicesByTopic[topic] {
+		values[i] = attribute(&tc.items[index])
 	}
 	slices.Sort(values)
 	return strings.Join(slices.Compact(values), ",")
 }
 
-// roundLoad removes the floating-point error of sums, so that equal loads are equal keys.
+// roundLoad rounds a sum of rates to six decimals, so that floating-point error does not make equal
+// loads differ as map keys.
 func roundLoad(load float64) float64 { return math.Round(load*1e6) / 1e6 }
 
-// AllTopics returns the indices of all topics.
-func (s *Setup) AllTopics() []int {
+// AllTopicIndices returns the indices of all topics.
+func (s *Setup) AllTopicIndices() []int {
 	all := make([]int, len(s.topics))
 	for i := range all {
 		all[i] = i
@@ -142,6 +143,6 @@ func (s *Setup) writeGuarantees(p producerTraits, topic int) []Guarantee {
 	return append(writeGuaranteesFor(p.acks, t, &s.clusters[t.clusterIndex]), retryGuarantees(&p)...)
 }
 
-func readGuarantees(g *groupTraits) []Guarantee {
+func consumerGroupGuarantees(g *groupTraits) []Guarantee {
 	return []Guarantee{commitGuarantee(g), offsetResetGuarantee(g)}
 }

@@ -10,32 +10,34 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Feed is one producer's traffic into one topic, directly or through groups that forward it.
-type Feed struct {
-	Producer   *scenario.Producer // nil if the producer is unknown
-	Topic      int
-	RecordSize float64                              // mean record size in bytes after compression
-	Records    func(from, to time.Duration) float64 // expected number of records between two times
+// A ProducerTraffic is one producer's traffic into one topic, either direct or forwarded by
+// consumer groups.
+type ProducerTraffic struct {
+	Producer       *scenario.Producer // nil if the producer is unknown
+	TopicIndex     int
+	RecordSize     float64                              // mean record size in bytes after compression
+	RecordsBetween func(from, to time.Duration) float64 // expected number of records between two times
 }
 
-// Feeds returns the feeds of a topic for which the scenario specifies a rate.
-func Feeds(spec *scenario.Spec, topic int) (feeds []Feed) {
-	var follow func(f Feed, depth int)
-	follow = func(f Feed, depth int) {
-		if f.Topic == topic {
-			feeds = append(feeds, f)
+// TrafficIntoTopic returns the traffic of each producer whose records reach the topic. Producers
+// without a configured rate are omitted.
+func TrafficIntoTopic(spec *scenario.Spec, topic int) (feeds []ProducerTraffic) {
+	var follow func(pt ProducerTraffic, depth int)
+	follow = func(pt ProducerTraffic, depth int) {
+		if pt.TopicIndex == topic {
+			feeds = append(feeds, pt)
 		}
 		for i := range spec.Groups {
-			if g := &spec.Groups[i]; g.Forward != nil && depth < len(spec.Groups) && slices.Contains(g.Topics, f.Topic) {
-				forwarded := f
-				forwarded.Topic = *g.Forward
+			if g := &spec.Groups[i]; g.Forward != nil && depth < len(spec.Groups) && slices.Contains(g.Topics, pt.TopicIndex) {
+				forwarded := pt
+				forwarded.TopicIndex = *g.Forward
 				follow(forwarded, depth+1)
 			}
 		}
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		if p.Arrivals == scenario.AfterAck || p.Rate.Shape == 0 {
+		if p.Arrivals == scenario.SendAfterAck || p.Rate.Shape == 0 {
 			continue
 		}
 		var curve *workload.Curve // built on first use, because most producers feed other topics
@@ -47,25 +49,26 @@ func Feeds(spec *scenario.Spec, topic int) (feeds []Feed) {
 			return (until(to) - until(from)) / float64(len(p.TopicIndexes()))
 		}
 		for _, t := range p.TopicIndexes() {
-			follow(Feed{p, t, float64(p.RecordSize.Mean) * p.Config.CompressionRatio, records}, 0)
+			follow(ProducerTraffic{p, t, float64(p.RecordSize.Mean) * p.Config.CompressionRatio, records}, 0)
 		}
 	}
 	return feeds
 }
 
-// IsKeyed reports whether keys decide the partitions of the feed's records.
-func (f *Feed) IsKeyed() bool { return f.Producer != nil && f.Producer.Keys.Count > 0 }
+// IsKeyed reports whether the records are assigned to partitions by key.
+func (pt *ProducerTraffic) IsKeyed() bool { return pt.Producer != nil && pt.Producer.Keys.Count > 0 }
 
-// PartitionShares returns the share of the feed's records that each of its topic's partitions gets.
-func (f *Feed) PartitionShares(partitions int) []float64 {
-	if f.IsKeyed() {
-		return new(workload.PartitionShareCache).SharesFor(f.Producer.Keys, partitions)
+// RecordFractionByPartition returns the fraction of the records that each partition of the topic
+// receives.
+func (pt *ProducerTraffic) RecordFractionByPartition(partitions int) []float64 {
+	if pt.IsKeyed() {
+		return new(workload.PartitionFractionCache).RecordFractionsByPartition(pt.Producer.Keys, partitions)
 	}
 	return slices.Repeat([]float64{1 / float64(partitions)}, partitions)
 }
 
-// OversizeShare returns the share of a producer's records that are larger than a limit.
-func OversizeShare(p *scenario.Producer, limit unit.Bytes) float64 {
+// OversizeFraction returns the share of a producer's records that are larger than a limit.
+func OversizeFraction(p *scenario.Producer, limit unit.Bytes) float64 {
 	sizes := workload.NewSizeSampler(p.RecordSize)
 	return sizes.FractionAbove(limit)
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// MaxStreams is the maximum number of brokers that can share a Disk.
-const MaxStreams = 64
+// MaxBrokersPerDisk is the maximum number of brokers that can share a Disk.
+const MaxBrokersPerDisk = 64
 
 // The dirty fractions of available memory at which Linux starts background writeback
 // (vm.dirty_background_ratio), throttles writers (the midpoint), and blocks them (vm.dirty_ratio).
@@ -25,17 +25,17 @@ const (
 // Linux writes back pages that have been dirty for 30 s (vm.dirty_expire_centisecs) and checks for
 // them every 5 s (vm.dirty_writeback_centisecs).
 const (
-	dirtyExpiry   = 30 * time.Second
-	flusherPeriod = 5 * time.Second
-	// wakeupsUntilExpiry is the number of flusher wakeups before a dirty page is written back.
-	wakeupsUntilExpiry = int(dirtyExpiry / flusherPeriod)
+	dirtyPageExpiry = 30 * time.Second
+	flusherPeriod   = 5 * time.Second
+	// flusherWakeupsUntilPageExpiry is the number of flusher wakeups before a dirty page is written back.
+	flusherWakeupsUntilPageExpiry = int(dirtyPageExpiry / flusherPeriod)
 )
 
-// DirtyHeadroom returns how many bytes a machine can append beyond what its disk writes before
+// DirtyHeadroomBytes returns how many bytes a machine can append beyond what its disk writes before
 // Linux throttles the writers, given a steady load in bytes/s.
-func DirtyHeadroom(h *scenario.Hardware, load float64) float64 {
+func DirtyHeadroomBytes(h *scenario.Hardware, load float64) float64 {
 	memory := float64(h.PageCache)
-	return dirtyThrottleRatio*memory - min(dirtyBackgroundRatio*memory, load*dirtyExpiry.Seconds()/2)
+	return dirtyThrottleRatio*memory - min(dirtyBackgroundRatio*memory, load*dirtyPageExpiry.Seconds()/2)
 }
 
 // maxThrottlePause is the longest single pause that Linux imposes on a writer (MAX_PAUSE in
@@ -44,64 +44,65 @@ const maxThrottlePause = 200 * time.Millisecond
 
 // A Disk is a volume behind a write-back page cache. Appended bytes go to memory and become dirty.
 // They are written back when too many are dirty or when they expire, in the order in which each
-// stream (the log of one broker) appended them. Writeback is advanced in closed form on each call,
-// so it needs no events. A call with a time earlier than that of a previous call is treated as made
-// at the later time. A Disk holds no pointers, so copying it makes an independent snapshot.
+// broker appended them. Writeback is advanced in closed form on each call, so it needs no events. A
+// call with a time earlier than that of a previous call is treated as made at the later time. A
+// Disk holds no pointers, so copying it makes an independent snapshot.
 //
 // The model omits that the kernel writes back file by file rather than in append order, so in
-// reality a byte may be persisted before one appended a few seconds earlier. Streams that share a
-// disk are written back in proportion to their pending bytes.
+// reality a byte may be persisted before one appended a few seconds earlier. The logs of brokers
+// that share a disk are written back in proportion to their pending bytes.
 type Disk struct {
-	bucket            TokenBucket // counts bytes written; a byte read costs readCost
-	readCost          float64     // write rate divided by read rate
-	slowdown          float64     // factor ≥ 1 by which all disk operations are slowed
-	seekSeconds       float64     // seek time before each read
-	pageCacheBytes    float64     // page cache size for all streams together
-	streamCount       int
-	logs              [MaxStreams]stream
-	now               sim.Time
-	nextFlusherWakeup sim.Time // next time that the kernel flusher runs
-	foregroundWork    float64  // pending reads and fsyncs, as equivalent bytes written
-	throttledUntil    sim.Time // when the last throttled writer resumes
-	busyTime          time.Duration
+	throughputBucket         TokenBucket // limits write throughput; reads are converted to equivalent bytes written
+	writeToReadRateRatio     float64     // write rate divided by read rate
+	slowdownFactor           float64     // factor ≥ 1 by which all disk operations are slowed
+	seekSeconds              float64     // seek time before each read
+	pageCacheBytes           float64     // page cache size for all brokers on this disk together
+	brokerCount              int
+	logsByBroker             [MaxBrokersPerDisk]brokerLogStream
+	now                      sim.Time
+	nextFlusherWakeup        sim.Time // next time that the kernel flusher runs
+	pendingReadAndFsyncBytes float64  // pending reads and fsyncs, as equivalent bytes written
+	throttledUntil           sim.Time // when the last throttled writer resumes
+	busyTime                 time.Duration
 }
 
-// A stream is the log of one broker, tracked as byte positions in append order. Invariants: synced
-// ≤ writebackUpTo ≤ appended, and fsyncedAhead ≤ appended − synced.
-type stream struct {
-	appended      float64
-	writebackUpTo float64 // bytes below this position are scheduled for writeback
-	synced        float64 // bytes below this position are on disk
-	fsyncedAhead  float64 // bytes between synced and appended that an fsync has persisted
-	cacheBytes    float64 // this stream's share of the page cache
-	cacheStart    float64 // nothing below this position is cached, after a power loss
-	bytesWritten  float64 // total bytes written to disk
-	// appendedAtWakeups holds the value of appended at recent flusher wakeups, oldest first. Bytes
-	// below the first element are 30 s old at the next wakeup.
-	appendedAtWakeups [wakeupsUntilExpiry]float64
+// A brokerLogStream is all data that one broker appends to a disk, tracked as byte positions in
+// append order. Invariants: syncedUpTo ≤ writebackUpTo ≤ appendedBytes, and bytesFsyncedOutOfOrder
+// ≤ appendedBytes − syncedUpTo.
+type brokerLogStream struct {
+	appendedBytes          float64
+	writebackUpTo          float64 // bytes below this position are scheduled for writeback
+	syncedUpTo             float64 // bytes below this position are on disk
+	bytesFsyncedOutOfOrder float64 // bytes beyond syncedUpTo that an fsync has already persisted
+	cacheBytes             float64 // page cache size available to this broker
+	firstCacheablePosition float64 // nothing below this position is cached, after a power loss
+	bytesWritten           float64 // total bytes written to disk
+	// appendedBytesAtFlusherWakeups holds the value of appendedBytes at recent wakeups of the
+	// kernel flusher, oldest first. Bytes below the first element are 30 s old at the next wakeup.
+	appendedBytesAtFlusherWakeups [flusherWakeupsUntilPageExpiry]float64
 }
 
-// NewDisk returns an idle, empty disk for the given number of brokers with hardware h; the number
-// is 1 unless they share the disk. The flusher wakes at phase and then every 5 s. NewDisk panics if
-// h was not validated or there are more than MaxStreams brokers.
+// NewDisk returns an idle, empty disk with hardware h. brokers is the number of brokers that share
+// the disk, usually 1. The kernel flusher first wakes at time phase and then every 5 s. NewDisk
+// panics if h was not validated or there are more than MaxBrokersPerDisk brokers.
 func NewDisk(h *scenario.Hardware, brokers int, phase time.Duration) Disk {
-	if brokers < 1 || brokers > MaxStreams {
-		panic(fmt.Sprintf("host: a disk under %d brokers; it must be under 1 to %d", brokers, MaxStreams))
+	if brokers < 1 || brokers > MaxBrokersPerDisk {
+		panic(fmt.Sprintf("host: a disk under %d brokers; it must be under 1 to %d", brokers, MaxBrokersPerDisk))
 	}
 	if phase < 0 || phase >= flusherPeriod {
 		panic(fmt.Sprintf("host: flusher phase %v; it must be 0 to %v", phase, flusherPeriod))
 	}
 	d := Disk{
-		bucket:            NewTokenBucket(float64(h.DiskWrite), float64(h.DiskBurst), float64(h.DiskBurst-h.DiskWrite)*h.DiskCredit.Seconds()),
-		readCost:          float64(h.DiskWrite) / float64(h.DiskRead),
-		slowdown:          1,
-		seekSeconds:       h.DiskSeek.Seconds(),
-		pageCacheBytes:    float64(h.PageCache) * float64(brokers),
-		streamCount:       brokers,
-		nextFlusherWakeup: sim.Time(phase),
+		throughputBucket:     NewTokenBucket(float64(h.DiskWrite), float64(h.DiskBurst), float64(h.DiskBurst-h.DiskWrite)*h.DiskCredit.Seconds()),
+		writeToReadRateRatio: float64(h.DiskWrite) / float64(h.DiskRead),
+		slowdownFactor:       1,
+		seekSeconds:          h.DiskSeek.Seconds(),
+		pageCacheBytes:       float64(h.PageCache) * float64(brokers),
+		brokerCount:          brokers,
+		nextFlusherWakeup:    sim.Time(phase),
 	}
-	for i := range d.logs[:brokers] {
-		d.logs[i].cacheBytes = float64(h.PageCache)
+	for i := range d.logsByBroker[:brokers] {
+		d.logsByBroker[i].cacheBytes = float64(h.PageCache)
 	}
 	return d
 }
@@ -111,7 +112,7 @@ func NewDisk(h *scenario.Hardware, brokers int, phase time.Duration) Disk {
 // disk has made room at the dirty limit. The bytes count as appended at now.
 func (d *Disk) Append(now sim.Time, s int, b unit.Bytes) (done sim.Time) {
 	now = d.advance(now)
-	d.logs[s].appended += float64(b)
+	d.logsByBroker[s].appendedBytes += float64(b)
 	dirty := d.dirtyBytes()
 	d.startBackgroundWriteback(dirty)
 	done = now
@@ -128,15 +129,15 @@ func (d *Disk) Append(now sim.Time, s int, b unit.Bytes) (done sim.Time) {
 func (d *Disk) throttleWriter(now sim.Time, dirty, b float64) sim.Time {
 	limit := dirtyLimitRatio * d.pageCacheBytes
 	room := 2 * (limit - dirty) / (limit - dirtyThrottleRatio*d.pageCacheBytes)
-	share := time.Duration(math.MaxInt64)
-	if rate := room * d.currentWriteRate() / d.slowdown; rate > 0 {
-		share = ceilNanos(min(b/rate, maxThrottlePause.Seconds()))
+	pause := time.Duration(math.MaxInt64)
+	if rate := room * d.currentWriteRate() / d.slowdownFactor; rate > 0 {
+		pause = secondsToDurationCeil(min(b/rate, maxThrottlePause.Seconds()))
 	}
-	if share <= maxThrottlePause {
-		d.throttledUntil = max(d.throttledUntil, now).Add(share)
+	if pause <= maxThrottlePause {
+		d.throttledUntil = max(d.throttledUntil, now).Add(pause)
 	}
 	if dirty > limit {
-		d.throttledUntil = max(d.throttledUntil, now.Add(ceilNanos(d.writebackSeconds(dirty-limit))))
+		d.throttledUntil = max(d.throttledUntil, now.Add(secondsToDurationCeil(d.writebackSeconds(dirty-limit))))
 	}
 	return d.throttledUntil
 }
@@ -147,31 +148,31 @@ func (d *Disk) throttleWriter(now sim.Time, dirty, b float64) sim.Time {
 // should update it at done.
 func (d *Disk) Fsync(now sim.Time, s int, b unit.Bytes, latency time.Duration) (done sim.Time) {
 	now = d.advance(now)
-	st := &d.logs[s]
+	st := &d.logsByBroker[s]
 	amount := min(float64(b), st.dirtyBytes())
-	st.fsyncedAhead += amount
+	st.bytesFsyncedOutOfOrder += amount
 	st.bytesWritten += amount
 	if st.dirtyBytes() < byteTolerance {
 		st.markClean()
 	}
-	d.foregroundWork += d.contentionFactor() * (amount + latency.Seconds()*d.bucket.Base/d.slowdown)
-	return now.Add(ceilNanos(d.bucket.SecondsFor(d.foregroundWork) * d.slowdown))
+	d.pendingReadAndFsyncBytes += d.contentionFactor() * (amount + latency.Seconds()*d.throughputBucket.Base/d.slowdownFactor)
+	return now.Add(secondsToDurationCeil(d.throughputBucket.SecondsToSpend(d.pendingReadAndFsyncBytes) * d.slowdownFactor))
 }
 
 // Read reads b uncached bytes at now and returns when they are in memory. Reads queue behind other
 // reads and fsyncs, and run at half speed during writeback.
 func (d *Disk) Read(now sim.Time, b unit.Bytes) (done sim.Time) {
 	now = d.advance(now)
-	d.foregroundWork += d.contentionFactor() * (float64(b)*d.readCost + float64(d.seekSeconds*d.bucket.Base)/d.slowdown)
-	return now.Add(ceilNanos(d.bucket.SecondsFor(d.foregroundWork) * d.slowdown))
+	d.pendingReadAndFsyncBytes += d.contentionFactor() * (float64(b)*d.writeToReadRateRatio + float64(d.seekSeconds*d.throughputBucket.Base)/d.slowdownFactor)
+	return now.Add(secondsToDurationCeil(d.throughputBucket.SecondsToSpend(d.pendingReadAndFsyncBytes) * d.slowdownFactor))
 }
 
 // IsCached reports whether the byte at position in the log of broker s is in the page cache. The
 // cache holds the most recently appended bytes that fit, and nothing from before the last power
 // loss.
 func (d *Disk) IsCached(s int, position unit.Bytes) bool {
-	st := &d.logs[s]
-	return float64(position) >= max(st.cacheStart, st.appended-st.cacheBytes)
+	st := &d.logsByBroker[s]
+	return float64(position) >= max(st.firstCacheablePosition, st.appendedBytes-st.cacheBytes)
 }
 
 // SyncedUpTo returns the position in append order up to which the bytes of broker s are on disk at
@@ -179,27 +180,27 @@ func (d *Disk) IsCached(s int, position unit.Bytes) bool {
 // caller must track.
 func (d *Disk) SyncedUpTo(now sim.Time, s int) unit.Bytes {
 	d.advance(now)
-	return unit.Bytes(d.logs[s].synced)
+	return unit.Bytes(d.logsByBroker[s].syncedUpTo)
 }
 
 // BytesAppended returns the total number of bytes that broker s has appended.
-func (d *Disk) BytesAppended(s int) unit.Bytes { return unit.Bytes(d.logs[s].appended) }
+func (d *Disk) BytesAppended(s int) unit.Bytes { return unit.Bytes(d.logsByBroker[s].appendedBytes) }
 
 // DirtyBytes returns how many appended bytes of broker s are not yet on disk at now.
 func (d *Disk) DirtyBytes(now sim.Time, s int) unit.Bytes {
 	d.advance(now)
-	return unit.Bytes(math.Ceil(d.logs[s].dirtyBytes()))
+	return unit.Bytes(math.Ceil(d.logsByBroker[s].dirtyBytes()))
 }
 
 // LosePower drops the page cache of broker s at now: unsynced bytes are lost and nothing remains
 // cached. It returns the position up to which the broker's bytes survive. Later positions continue
 // from BytesAppended.
-func (d *Disk) LosePower(now sim.Time, s int) (survives unit.Bytes) {
-	survives = d.SyncedUpTo(now, s)
-	st := &d.logs[s]
+func (d *Disk) LosePower(now sim.Time, s int) (survivingBytes unit.Bytes) {
+	survivingBytes = d.SyncedUpTo(now, s)
+	st := &d.logsByBroker[s]
 	st.markClean()
-	st.cacheStart = st.appended
-	return survives
+	st.firstCacheablePosition = st.appendedBytes
+	return survivingBytes
 }
 
 // SetSlowdown makes the disk factor times slower than its profile from now on. A factor of 1
@@ -209,7 +210,7 @@ func (d *Disk) SetSlowdown(now sim.Time, factor float64) {
 		panic(fmt.Sprintf("host: a disk %g times slower; the factor must be at least 1", factor))
 	}
 	d.advance(now)
-	d.slowdown = factor
+	d.slowdownFactor = factor
 }
 
 // BusyTime returns the total time that the disk has been working up to now.
@@ -221,5 +222,5 @@ func (d *Disk) BusyTime(now sim.Time) time.Duration {
 // BytesWritten returns how many bytes of broker s have been written to disk by now.
 func (d *Disk) BytesWritten(now sim.Time, s int) unit.Bytes {
 	d.advance(now)
-	return unit.Bytes(d.logs[s].bytesWritten)
+	return unit.Bytes(d.logsByBroker[s].bytesWritten)
 }

@@ -13,11 +13,11 @@ import (
 // keeps a list of dirty chunks, and writes the oldest while too much is dirty or while a flusher
 // wakeup has found it dirty for 30 s.
 type naiveDisk struct {
-	chunks         []dirtyChunk
-	synced         float64
-	burstCredit    float64 // remaining burst credit in bytes
-	expiredBytes   float64 // bytes that the flusher has found expired
-	foregroundWork float64
+	chunks           []dirtyChunk
+	syncedBytes      float64
+	burstCredit      float64 // remaining burst credit in bytes
+	expiredBytes     float64 // bytes that the flusher has found expired
+	pendingReadBytes float64
 }
 
 type dirtyChunk struct {
@@ -33,13 +33,13 @@ func (n *naiveDisk) dirtyBytes() float64 {
 	return sum
 }
 
-const naiveTick = 200 * time.Microsecond
+const naiveDiskTickInterval = 200 * time.Microsecond
 
 func (n *naiveDisk) tick(now sim.Time, base, burst, capacity float64) {
-	if int64(now)%int64(flusherPeriod) < int64(naiveTick) {
+	if int64(now)%int64(flusherPeriod) < int64(naiveDiskTickInterval) {
 		n.expiredBytes = 0
 		for _, p := range n.chunks {
-			if now.Sub(p.dirtiedAt) >= dirtyExpiry {
+			if now.Sub(p.dirtiedAt) >= dirtyPageExpiry {
 				n.expiredBytes += p.bytes
 			}
 		}
@@ -48,18 +48,18 @@ func (n *naiveDisk) tick(now sim.Time, base, burst, capacity float64) {
 	if n.burstCredit > 0 {
 		rate = burst
 	}
-	seconds := naiveTick.Seconds()
+	seconds := naiveDiskTickInterval.Seconds()
 	wanted := max(n.expiredBytes, n.dirtyBytes()-100e6)
-	work := min(rate*seconds, wanted+n.foregroundWork)
+	work := min(rate*seconds, wanted+n.pendingReadBytes)
 	spent := work
-	if n.foregroundWork > 0 {
-		n.foregroundWork = max(0, n.foregroundWork-work)
+	if n.pendingReadBytes > 0 {
+		n.pendingReadBytes = max(0, n.pendingReadBytes-work)
 		work /= 2
 	}
 	work = min(work, max(0, wanted))
 	n.burstCredit = min(capacity, max(0, n.burstCredit+base*seconds-spent))
 	n.expiredBytes = max(0, n.expiredBytes-work)
-	n.synced += work
+	n.syncedBytes += work
 	for work > 0 {
 		w := min(work, n.chunks[0].bytes)
 		n.chunks[0].bytes -= w
@@ -93,7 +93,7 @@ func TestDiskMatchesTickSimulation(t *testing.T) {
 				if naive.expiredBytes > 0 || naive.dirtyBytes() > 100e6 {
 					cost *= 2
 				}
-				naive.foregroundWork += cost
+				naive.pendingReadBytes += cost
 			}
 			gap := random.ExpDuration(50 * time.Millisecond)
 			if random.Bernoulli(0.01) {
@@ -109,11 +109,12 @@ func TestDiskMatchesTickSimulation(t *testing.T) {
 		}
 		naive.tick(now, 100e6, 200e6, capacity)
 		lowest = min(lowest, naive.burstCredit)
-		now = now.Add(naiveTick)
-		worst = max(worst, float64(absDiff(d.SyncedUpTo(now, 0), unit.Bytes(naive.synced))))
+		now = now.Add(naiveDiskTickInterval)
+		worst = max(worst, float64(absDiff(d.SyncedUpTo(now, 0), unit.Bytes(naive.syncedBytes))))
 	}
-	// Each decision of naiveDisk is up to one tick late, or 40 kB at burst speed, and the next
-	// decision compensates. A tolerance of ten ticks is far below the effect of any wrong rule.
+	// naiveDisk makes each writeback decision up to one tick late, which is 40 kB at burst speed,
+	// and corrects the error at its next decision. The tolerance of ten ticks, 400 kB, is far below
+	// the error that a wrong writeback rule would cause.
 	if worst > 400e3 {
 		t.Errorf("synced positions differ by up to %.0f bytes", worst)
 	}

@@ -140,7 +140,7 @@ func TestReadsCompeteWithWriteback(t *testing.T) {
 	if done := d.Read(0, 2*unit.MB); done != sim.Time(10*time.Millisecond) {
 		t.Errorf("2 MB at 200 MB/s end at %d", done)
 	}
-	d.Append(second, 0, 120*unit.MB) // 30 MB above the threshold: 0.3 s of writeback
+	d.Append(second, 0, 120*unit.MB) // 30 MB above the writeback threshold, which takes 0.3 s to write
 	if done := d.Read(second, 2*unit.MB); done != second+sim.Time(20*time.Millisecond) {
 		t.Errorf("beside writing 2 MB end after %v, want twice 10 ms", done.Sub(second))
 	}
@@ -183,12 +183,13 @@ func TestPowerLossKeepsOnlySyncedBytes(t *testing.T) {
 	}
 }
 
-func TestBurstAndSlowDisk(t *testing.T) {
+func TestDiskSpeedFollowsBurstCreditAndSlowdown(t *testing.T) {
 	h := testHardware()
 	h.DiskBurst, h.DiskCredit = 300e6, time.Second
 	d := NewDisk(h, 1, 0)
 	d.Append(0, 0, 200*unit.MB)
-	// 100 MB too many at 300 MB/s while credit for a second of burst lasts.
+	// 100 MB are above the writeback threshold. They are written at the burst rate of 300 MB/s,
+	// because the credit lasts for one second.
 	if got := d.SyncedUpTo(sim.Time(100*time.Millisecond), 0); got < 30*unit.MB-1 || got > 30*unit.MB {
 		t.Errorf("synced %d after 0.1 s of burst, want 30 MB", got)
 	}
@@ -209,7 +210,7 @@ func TestBurstAndSlowDisk(t *testing.T) {
 func TestSharedDiskSplitsThroughputProportionally(t *testing.T) {
 	d := NewDisk(testHardware(), 2, 0)
 	d.Append(0, 0, 300*unit.MB)
-	d.Append(0, 1, 100*unit.MB) // 400 MB dirty of 2 GB: 200 MB above the threshold
+	d.Append(0, 1, 100*unit.MB) // 400 MB dirty in a 2 GB cache: 200 MB above the writeback threshold
 	first, other := d.SyncedUpTo(second, 0), d.SyncedUpTo(second, 1)
 	if total := first + other; total < 100*unit.MB-2 || total > 100*unit.MB {
 		t.Errorf("%d bytes in a second, want 100 MB", total)
@@ -231,7 +232,7 @@ func TestDiskInvariantsUnderRandomOperations(t *testing.T) {
 			h.DiskBurst, h.DiskCredit = 250e6, 2*time.Second
 		}
 		d := NewDisk(h, streams, random.UniformDuration(0, flusherPeriod))
-		polled := d // a snapshot that also gets extra queries between operations
+		polled := d // copy of the disk that is also queried between operations
 		now := sim.Time(0)
 		appended := make([]unit.Bytes, streams)
 		synced := make([]unit.Bytes, streams)
@@ -296,7 +297,7 @@ func TestDiskInvariantsUnderRandomOperations(t *testing.T) {
 
 func absDiff(a, b unit.Bytes) unit.Bytes { return max(a-b, b-a) }
 
-func TestLateRequestIsServedAtCurrentDiskTime(t *testing.T) {
+func TestDiskRequestWithPastTimestampIsServedNow(t *testing.T) {
 	d := NewDisk(testHardware(), 1, 0)
 	d.Append(0, 0, 10*unit.MB)
 	d.SyncedUpTo(second, 0)

@@ -1,5 +1,5 @@
 // Package host models the machine under a broker or a client as a set of shared resources: CPU
-// cores (Pool), network links (Link) and disks with a write-back page cache (Disk). Machines
+// cores (ServerPool), network links (Link) and disks with a write-back page cache (Disk). Machines
 // combines them for the brokers of a cluster.
 //
 // Each resource is a small flat value that allocates nothing and schedules no events. A request for

@@ -13,27 +13,27 @@ const maxWakeupCredit = 2800 * time.Microsecond
 // waits, and a process with a backlog catches up no faster than its share allows. The zero value is
 // not usable; call NewFairScheduler.
 type FairScheduler struct {
-	virtualRuntime   []time.Duration // CPU time charged to each process
-	runtimeWatermark time.Duration   // highest runtime that any process had when it was scheduled
+	virtualRuntimeByProcess []time.Duration // CPU time charged to each process
+	maxScheduledRuntime     time.Duration   // highest runtime that any process had when it was scheduled
 }
 
 // NewFairScheduler returns a scheduler for the given number of processes, none of which has run
 // yet.
 func NewFairScheduler(processes int) FairScheduler {
-	return FairScheduler{virtualRuntime: make([]time.Duration, processes)}
+	return FairScheduler{virtualRuntimeByProcess: make([]time.Duration, processes)}
 }
 
-// RecordRun charges work to a process that has been scheduled.
-func (s *FairScheduler) RecordRun(process int32, work time.Duration) {
+// ChargeCPUTime adds work to the CPU time of a process that has been scheduled.
+func (s *FairScheduler) ChargeCPUTime(process int32, work time.Duration) {
 	before := s.effectiveRuntime(process)
-	s.runtimeWatermark = max(s.runtimeWatermark, before)
-	s.virtualRuntime[process] = before + work
+	s.maxScheduledRuntime = max(s.maxScheduledRuntime, before)
+	s.virtualRuntimeByProcess[process] = before + work
 }
 
 // effectiveRuntime returns the CPU time of a process for scheduling purposes, with its head start
 // limited to maxWakeupCredit.
 func (s *FairScheduler) effectiveRuntime(process int32) time.Duration {
-	return max(s.virtualRuntime[process], s.runtimeWatermark-maxWakeupCredit)
+	return max(s.virtualRuntimeByProcess[process], s.maxScheduledRuntime-maxWakeupCredit)
 }
 
 // PickNext returns the index in waiting of the process that runs next. Ties go to the first.

@@ -8,9 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// simulateContendedCore runs one core for a minute. The greedy processes always have tasks, of
-// different lengths, and process 0 has occasional tasks. It returns the CPU time of each process
-// and the mean wait of process 0 per task.
+// simulateContendedCore runs one core for a minute. greedy is the number of processes that are
+// always busy, each with a different task length. Process 0 receives a task every gap on average.
+// The function returns the CPU time of each process and the mean wait of process 0 per task.
 func simulateContendedCore(greedy int, gap time.Duration) (cpuTime []time.Duration, waited time.Duration) {
 	const piece = 200 * time.Microsecond
 	draws := rng.New(1, "shares", "test")
@@ -33,7 +33,7 @@ func simulateContendedCore(greedy int, gap time.Duration) (cpuTime []time.Durati
 			pieces++
 			arrivals += draws.ExpDuration(gap)
 		}
-		scheduler.RecordRun(next, work)
+		scheduler.ChargeCPUTime(next, work)
 		cpuTime[next] += work
 		now += work
 	}
@@ -61,18 +61,18 @@ func TestBusyProcessesGetEqualCPUTime(t *testing.T) {
 	}
 }
 
-// TestSleepingProcessGetsLimitedCredit checks that a process that slept for a long time gets a head
+// TestWakingProcessGetsLimitedCPUHeadStart checks that a process that slept for a long time gets a head
 // start of only maxWakeupCredit.
-func TestSleepingProcessGetsLimitedCredit(t *testing.T) {
+func TestWakingProcessGetsLimitedCPUHeadStart(t *testing.T) {
 	scheduler := NewFairScheduler(2)
 	both := []int32{0, 1}
 	for range 10_000 {
 		scheduler.PickNext(both[1:])
-		scheduler.RecordRun(1, time.Millisecond)
+		scheduler.ChargeCPUTime(1, time.Millisecond)
 	}
 	ahead := time.Duration(0)
 	for scheduler.PickNext(both) == 0 {
-		scheduler.RecordRun(0, 100*time.Microsecond)
+		scheduler.ChargeCPUTime(0, 100*time.Microsecond)
 		ahead += 100 * time.Microsecond
 	}
 	if least, most := maxWakeupCredit, maxWakeupCredit+2*time.Millisecond; ahead < least || ahead > most {
@@ -82,11 +82,11 @@ func TestSleepingProcessGetsLimitedCredit(t *testing.T) {
 
 func TestSharedCoresAreBusyForAllBrokers(t *testing.T) {
 	m := NewMachines(colocatedBrokers())
-	if m.CPUGroupID(1) != 0 || m.CPUAvailableAt(5, 1) != 5 {
+	if m.SharedCPUID(1) != 0 || m.CPUAvailableAt(5, 1) != 5 {
 		t.Error("an idle machine is not free")
 	}
 	for range m.Hardware(0).Cores {
-		m.ServeBackground(0, 0, time.Second)
+		m.RunOnBackgroundThread(0, 0, time.Second)
 	}
 	if got, want := m.CPUAvailableAt(5, 1), sim.Time(time.Second); got != want {
 		t.Errorf("the other broker's processors are free at %d, want %d", got, want)

@@ -22,7 +22,7 @@ func TestGP2BurstDurationMatchesAWSDocs(t *testing.T) {
 		// Once its credit is used up, the volume runs at its baseline rate.
 		operations := bucket.MaxAmountIn(c.want)
 		bucket.Advance(c.want, operations)
-		if got, want := bucket.SecondsFor(3*c.gib), 1.0; bucket.credit > 1e-3 || math.Abs(got-want) > 1e-6 {
+		if got, want := bucket.SecondsToSpend(3*c.gib), 1.0; bucket.credit > 1e-3 || math.Abs(got-want) > 1e-6 {
 			t.Errorf("%g GiB, after the burst: level %g, a second's baseline takes %g s", c.gib, bucket.credit, got)
 		}
 		// An idle volume refills in capacity / baseline seconds.
@@ -33,14 +33,14 @@ func TestGP2BurstDurationMatchesAWSDocs(t *testing.T) {
 	}
 }
 
-func TestBucketTimeAndAmountAreInverse(t *testing.T) {
+func TestTokenBucketMaxAmountInInvertsSecondsToSpend(t *testing.T) {
 	random := rng.New(1, "bucket", "inverse")
 	for range 1000 {
 		base := 1 + 99*random.Float64()
 		bucket := NewTokenBucket(base, base*(1+random.Float64()), 1000*random.Float64())
 		bucket.Advance(0, bucket.credit*random.Float64())
 		amount := 5000 * random.Float64()
-		if got := bucket.MaxAmountIn(bucket.SecondsFor(amount)); math.Abs(got-amount) > 1e-9*amount {
+		if got := bucket.MaxAmountIn(bucket.SecondsToSpend(amount)); math.Abs(got-amount) > 1e-9*amount {
 			t.Fatalf("%+v: %g takes a time that allows %g", bucket, amount, got)
 		}
 	}
@@ -49,11 +49,11 @@ func TestBucketTimeAndAmountAreInverse(t *testing.T) {
 // TestLinkMatchesTickSimulation compares the closed-form Link with an independent simulation in 1
 // µs ticks, separately for small and large messages.
 func TestLinkMatchesTickSimulation(t *testing.T) {
-	t.Run("within a window", func(t *testing.T) { compareLinkWithTicks(t, 1, socketWindow) })
-	t.Run("larger", func(t *testing.T) { compareLinkWithTicks(t, socketWindow+1, 300_000) })
+	t.Run("within a window", func(t *testing.T) { compareLinkWithTickSimulation(t, 1, socketBufferSize) })
+	t.Run("larger", func(t *testing.T) { compareLinkWithTickSimulation(t, socketBufferSize+1, 300_000) })
 }
 
-func compareLinkWithTicks(t *testing.T, least, most unit.Bytes) {
+func compareLinkWithTickSimulation(t *testing.T, least, most unit.Bytes) {
 	t.Helper()
 	const (
 		base   = 100e6
@@ -111,8 +111,8 @@ func compareLinkWithTicks(t *testing.T, least, most unit.Bytes) {
 	}
 }
 
-// TestSmallMessagesInterleaveWithLargeOnes checks that a small message waits for one window of each
-// large message, and that no large message leaves earlier as a result.
+// TestSmallMessagesInterleaveWithLargeOnes checks that a small message waits for one socket buffer
+// of each large message, and that no large message leaves earlier as a result.
 func TestSmallMessagesInterleaveWithLargeOnes(t *testing.T) {
 	const rate = 1e9 // 1 byte per nanosecond
 	l := NewLink(rate, rate, 0)
@@ -121,16 +121,16 @@ func TestSmallMessagesInterleaveWithLargeOnes(t *testing.T) {
 			t.Errorf("large message %d leaves at %d, want %d", i, got, want)
 		}
 	}
-	turn := sim.Time(3 * socketWindow)
+	turn := sim.Time(3 * socketBufferSize)
 	if got := l.Send(0, 100); got != turn+100 {
 		t.Errorf("a small message leaves at %d, want %d", got, turn+100)
 	}
 	// The next small message arrives while two large ones are in flight, and queues behind earlier
 	// small ones.
-	if got := l.Send(1_000_000, 100); got != 1_000_000+2*sim.Time(socketWindow)+100 {
+	if got := l.Send(1_000_000, 100); got != 1_000_000+2*sim.Time(socketBufferSize)+100 {
 		t.Errorf("a second one leaves at %d", got)
 	}
-	if got := l.Send(1_000_000, 100); got != 1_000_000+2*sim.Time(socketWindow)+200 {
+	if got := l.Send(1_000_000, 100); got != 1_000_000+2*sim.Time(socketBufferSize)+200 {
 		t.Errorf("a third one leaves at %d", got)
 	}
 	if got := l.Send(2_990_000, 100); got != 2_990_000+10_000+300+100 {
@@ -144,7 +144,7 @@ func TestSmallMessagesInterleaveWithLargeOnes(t *testing.T) {
 	}
 }
 
-func TestReceiveDoesNotDelayTwice(t *testing.T) {
+func TestReceiveDoesNotAddTransmissionTimeTwice(t *testing.T) {
 	const rate = 1e9 // 1 byte per nanosecond
 	a, b := NewLink(rate, rate, 0), NewLink(rate, rate, 0)
 	sink := NewLink(rate, rate, 0)
@@ -185,8 +185,8 @@ func TestClusterThroughputMatchesPublishedSizing(t *testing.T) {
 			}
 		}
 		for i := range links {
-			// Allow for one extra record on a broker, sent G + r - 1 times, and for a nanosecond of
-			// rounding per message.
+			// Allow for one extra record on a broker, which is sent to each consumer group and each
+			// follower, and for a nanosecond of rounding per message.
 			slack := time.Duration(float64((groups+factor-1)*record)/93.75e6*1e9) + time.Microsecond
 			if d := (links[i].idleAt.Sub(0) - time.Second).Abs(); d > slack {
 				t.Errorf("%d groups: broker %d needs %v for a second at %g MB/s", groups, i, links[i].idleAt.Sub(0), want)
@@ -213,7 +213,7 @@ func TestClusterThroughputMatchesPublishedSizing(t *testing.T) {
 			}
 		}
 		for i := range brokers {
-			// The table rounds 214.3 to 215.
+			// Redpanda's published table rounds 214.3 MB/s up to 215, hence the tolerance.
 			if got := float64(machines.BytesAppended(i)) / 1e6; math.Abs(got-c.written) > 0.75 {
 				t.Errorf("%d nodes: %g MB/s appended on node %d, table %g", c.nodes, got, i, c.written)
 			}
@@ -226,7 +226,7 @@ func TestSampleDelayMatchesMedianAndP99(t *testing.T) {
 	for _, c := range []struct {
 		z    float64
 		want time.Duration
-	}{{0, time.Millisecond}, {z99, 3 * time.Millisecond}, {-z99, time.Millisecond / 3}, {1e6, time.Hour}} {
+	}{{0, time.Millisecond}, {normalQuantile99, 3 * time.Millisecond}, {-normalQuantile99, time.Millisecond / 3}, {1e6, time.Hour}} {
 		if got := SampleDelay(latency, c.z); (got - c.want).Abs() > 2 {
 			t.Errorf("delay at z = %g: %v, want %v", c.z, got, c.want)
 		}

@@ -13,28 +13,28 @@ import (
 // in cluster order. Brokers with the same hardware profile share the CPU, network or disk if the
 // profile marks it as shared, as for containers on one machine.
 type Machines struct {
-	brokers       []brokerResources
-	pools         []Pool // CPU core pools and thread pools
-	links         []Link
-	disks         []Disk
-	clientCPUTime []time.Duration // CPU time used by clients, for each pool
+	brokers             []brokerResources
+	pools               []ServerPool // CPU core pools and thread pools
+	links               []Link
+	disks               []Disk
+	clientCPUTimeByPool []time.Duration // CPU time used by clients, for each pool
 }
 
 // brokerResources identifies the CPU, thread pools, links and disk that one broker uses.
 type brokerResources struct {
-	hardware                                 scenario.Hardware
-	cpuPool, networkThreadPool, ioThreadPool int // indices into Machines.pools
-	inLink, outLink                          int // indices into Machines.links
-	diskIndex, streamIndex                   int // index into Machines.disks, and stream on that disk
-	firstBrokerOnCPU                         int // lowest broker index that shares these cores
-	hasDedicatedCPU, hasDedicatedNetwork     bool
-	backgroundSlowdown                       float64 // factor by which constant background CPU load slows work
-	faultSlowdown                            float64 // factor by which a fault slows this broker's work; normally 1
-	baselineCPUShare                         float64 // fraction of the CPU that brokers use even when idle
-	bytesIn, bytesOut                        unit.Bytes
+	hardware                                                scenario.Hardware
+	cpuPoolIndex, networkThreadPoolIndex, ioThreadPoolIndex int // indices into Machines.pools
+	inboundLinkIndex, outboundLinkIndex                     int // indices into Machines.links
+	diskIndex, logIndexOnDisk                               int // index into Machines.disks, and of this broker's log on that disk
+	firstBrokerSharingCPU                                   int // lowest broker index that shares these cores
+	hasDedicatedCPU, hasDedicatedNetwork                    bool
+	backgroundCPUSlowdownFactor                             float64 // factor by which constant background CPU load slows work
+	faultCPUSlowdownFactor                                  float64 // factor by which an injected fault slows this broker's CPU work; normally 1
+	baselineCPUFraction                                     float64 // fraction of the CPU that brokers use even when idle
+	bytesIn, bytesOut                                       unit.Bytes
 }
 
-// NewMachines returns idle machines with full burst credit for the given brokers. Until SetThreads
+// NewMachines returns idle machines with full burst credit for the given brokers. Until SetThreadCounts
 // is called, each thread pool has one thread per core.
 func NewMachines(brokers []scenario.Broker) Machines {
 	var m Machines
@@ -47,26 +47,26 @@ func NewMachines(brokers []scenario.Broker) Machines {
 func (m *Machines) addBroker(brokers []scenario.Broker, b int) {
 	h := brokers[b].Hardware
 	first, sharers, place := scenario.BrokersWithSameHardware(brokers, b)
-	next := brokerResources{hardware: *h, faultSlowdown: 1, hasDedicatedCPU: !h.CPUShared, hasDedicatedNetwork: !h.NetworkShared}
+	next := brokerResources{hardware: *h, faultCPUSlowdownFactor: 1, hasDedicatedCPU: !h.CPUShared, hasDedicatedNetwork: !h.NetworkShared}
 	switch {
 	case h.CPUShared && first < b:
-		next.cpuPool, next.firstBrokerOnCPU = m.brokers[first].cpuPool, first
+		next.cpuPoolIndex, next.firstBrokerSharingCPU = m.brokers[first].cpuPoolIndex, first
 	default:
-		next.cpuPool, next.firstBrokerOnCPU = m.addPool(h.Cores), b
+		next.cpuPoolIndex, next.firstBrokerSharingCPU = m.addPool(h.Cores), b
 	}
-	next.networkThreadPool = m.addPool(h.Cores)
-	next.ioThreadPool = m.addPool(h.Cores)
+	next.networkThreadPoolIndex = m.addPool(h.Cores)
+	next.ioThreadPoolIndex = m.addPool(h.Cores)
 	switch {
 	case h.NetworkShared && first < b:
-		next.inLink, next.outLink = m.brokers[first].inLink, m.brokers[first].outLink
+		next.inboundLinkIndex, next.outboundLinkIndex = m.brokers[first].inboundLinkIndex, m.brokers[first].outboundLinkIndex
 	default:
 		link := NewLink(h.NetworkBase, h.NetworkBurst, h.NetworkCredit)
 		m.links = append(m.links, link, link)
-		next.inLink, next.outLink = len(m.links)-2, len(m.links)-1
+		next.inboundLinkIndex, next.outboundLinkIndex = len(m.links)-2, len(m.links)-1
 	}
 	switch {
 	case h.DiskShared && first < b:
-		next.diskIndex, next.streamIndex = m.brokers[first].diskIndex, place
+		next.diskIndex, next.logIndexOnDisk = m.brokers[first].diskIndex, place
 	case h.DiskShared:
 		m.disks = append(m.disks, NewDisk(h, sharers, 0))
 		next.diskIndex = len(m.disks) - 1
@@ -74,29 +74,29 @@ func (m *Machines) addBroker(brokers []scenario.Broker, b int) {
 		m.disks = append(m.disks, NewDisk(h, 1, 0))
 		next.diskIndex = len(m.disks) - 1
 	}
-	cores, used := float64(h.Cores), h.BackgroundCPU(sharers)
+	cores, used := float64(h.Cores), h.BackgroundCPUCores(sharers)
 	if used >= cores {
 		panic(fmt.Sprintf("host: %g of %g processors always in use", used, cores))
 	}
-	next.baselineCPUShare = (used - h.CPUOther) / cores
-	next.backgroundSlowdown = cores / (cores - used)
+	next.baselineCPUFraction = (used - h.CPUOther) / cores
+	next.backgroundCPUSlowdownFactor = cores / (cores - used)
 	m.brokers = append(m.brokers, next)
 }
 
 func (m *Machines) addPool(servers int) int {
-	m.pools = append(m.pools, NewPool(servers))
-	m.clientCPUTime = append(m.clientCPUTime, 0)
+	m.pools = append(m.pools, NewServerPool(servers))
+	m.clientCPUTimeByPool = append(m.clientCPUTimeByPool, 0)
 	return len(m.pools) - 1
 }
 
-// SetThreads sets num.network.threads and num.io.threads for every broker. It must be called before
+// SetThreadCounts sets num.network.threads and num.io.threads for every broker. It must be called before
 // any work is served. The counts are capped at the number of cores, because a thread needs a core
 // to do work.
-func (m *Machines) SetThreads(network, io int) {
+func (m *Machines) SetThreadCounts(network, io int) {
 	for i := range m.brokers {
 		b := &m.brokers[i]
-		m.pools[b.networkThreadPool] = NewPool(min(network, b.hardware.Cores))
-		m.pools[b.ioThreadPool] = NewPool(min(io, b.hardware.Cores))
+		m.pools[b.networkThreadPoolIndex] = NewServerPool(min(network, b.hardware.Cores))
+		m.pools[b.ioThreadPoolIndex] = NewServerPool(min(io, b.hardware.Cores))
 	}
 }
 
@@ -113,114 +113,114 @@ func (m *Machines) SetFlusherPhase(b int, phase time.Duration) {
 // Hardware returns the hardware profile of broker b. The caller must not modify it.
 func (m *Machines) Hardware(b int) *scenario.Hardware { return &m.brokers[b].hardware }
 
-// RequestCost returns the CPU time that broker b needs for a request that receives or sends bytes.
+// RequestCPUTime returns the CPU time that broker b needs for a request that receives or sends bytes.
 // It is based on the profile's CPUPerRequest and CPUPerMB, and is increased for the CPU taken by
 // the brokers' background work and the rest of the machine.
-func (m *Machines) RequestCost(b int, bytes unit.Bytes) time.Duration {
-	x := &m.brokers[b]
-	perByte := float64(x.hardware.CPUPerMB) / float64(unit.MB)
-	return time.Duration(x.faultSlowdown * x.backgroundSlowdown * (float64(x.hardware.CPUPerRequest) + float64(perByte*float64(bytes))))
+func (m *Machines) RequestCPUTime(b int, bytes unit.Bytes) time.Duration {
+	res := &m.brokers[b]
+	perByte := float64(res.hardware.CPUPerMB) / float64(unit.MB)
+	return time.Duration(res.faultCPUSlowdownFactor * res.backgroundCPUSlowdownFactor * (float64(res.hardware.CPUPerRequest) + float64(perByte*float64(bytes))))
 }
 
-// ThreadTimeDivisor splits the CPU time for a request's bytes: 1/ThreadTimeDivisor is spent on the
-// network and I/O threads that handle the request, and the rest runs outside them.
-// models/batch/network_machines.go gives the reason.
-const ThreadTimeDivisor = 4
+// RequestThreadCPUDivisor splits the CPU time for a request's bytes. One part in
+// RequestThreadCPUDivisor is spent on the network and I/O threads that handle the request, and the
+// rest runs outside them. models/batch/network_machines.go gives the reason.
+const RequestThreadCPUDivisor = 4
 
 // RequestThreadTime returns how long the network and I/O threads work on a large request on an idle
 // machine.
 func RequestThreadTime(h *scenario.Hardware, bytes unit.Bytes) time.Duration {
-	return max(1, h.CPUPerRequest+time.Duration(float64(h.CPUPerMB)*float64(bytes)/float64(unit.MB)/ThreadTimeDivisor))
+	return max(1, h.CPUPerRequest+time.Duration(float64(h.CPUPerMB)*float64(bytes)/float64(unit.MB)/RequestThreadCPUDivisor))
 }
 
 // CPUSlowdown returns the factor, at least 1, by which background load and faults lengthen the
-// RequestCost of broker b.
+// RequestCPUTime of broker b.
 func (m *Machines) CPUSlowdown(b int) float64 {
-	return m.brokers[b].faultSlowdown * m.brokers[b].backgroundSlowdown
+	return m.brokers[b].faultCPUSlowdownFactor * m.brokers[b].backgroundCPUSlowdownFactor
 }
 
-// ServeNetwork runs work on a network thread and a core of broker b.
-func (m *Machines) ServeNetwork(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
-	x := &m.brokers[b]
-	return ServeBoth(&m.pools[x.networkThreadPool], &m.pools[x.cpuPool], now, work)
+// RunOnNetworkThread runs work on a network thread and a core of broker b.
+func (m *Machines) RunOnNetworkThread(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
+	res := &m.brokers[b]
+	return ServeOnBothPools(&m.pools[res.networkThreadPoolIndex], &m.pools[res.cpuPoolIndex], now, work)
 }
 
-// ServeIO runs work on an I/O thread (request handler) and a core of broker b.
-func (m *Machines) ServeIO(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
-	x := &m.brokers[b]
-	return ServeBoth(&m.pools[x.ioThreadPool], &m.pools[x.cpuPool], now, work)
+// RunOnIOThread runs work on an I/O thread (request handler) and a core of broker b.
+func (m *Machines) RunOnIOThread(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
+	res := &m.brokers[b]
+	return ServeOnBothPools(&m.pools[res.ioThreadPoolIndex], &m.pools[res.cpuPoolIndex], now, work)
 }
 
-// ServeBackground runs work on a core of broker b, on behalf of a background thread such as a
+// RunOnBackgroundThread runs work on a core of broker b, on behalf of a background thread such as a
 // replica fetcher or log recovery.
-func (m *Machines) ServeBackground(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
-	return m.pools[m.brokers[b].cpuPool].Serve(now, work)
+func (m *Machines) RunOnBackgroundThread(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
+	return m.pools[m.brokers[b].cpuPoolIndex].Serve(now, work)
 }
 
 // CPUIdleTime returns the idle time of broker b's cores up to now, summed over the cores.
 func (m *Machines) CPUIdleTime(now sim.Time, b int) time.Duration {
-	cpu := &m.pools[m.brokers[b].cpuPool]
-	return time.Duration(cpu.Servers())*time.Duration(now) - cpu.BusyTime(now)
+	cpu := &m.pools[m.brokers[b].cpuPoolIndex]
+	return time.Duration(cpu.ServerCount())*time.Duration(now) - cpu.BusyTime(now)
 }
 
 // CPUAvailableAt returns when a core of broker b is next idle, or now if one is idle already.
 func (m *Machines) CPUAvailableAt(now sim.Time, b int) sim.Time {
-	return m.pools[m.brokers[b].cpuPool].AvailableAt(now)
+	return m.pools[m.brokers[b].cpuPoolIndex].AvailableAt(now)
 }
 
-// CPUGroupID identifies the set of cores that broker b runs on. It is the index of the first broker
+// SharedCPUID identifies the set of cores that broker b runs on. It is the index of the first broker
 // on those cores.
-func (m *Machines) CPUGroupID(b int) int { return m.brokers[b].firstBrokerOnCPU }
+func (m *Machines) SharedCPUID(b int) int { return m.brokers[b].firstBrokerSharingCPU }
 
-// ServeClient runs work for a client that shares the cores of broker b. Background load slows the
+// RunColocatedClientWork runs work for a client that shares the cores of broker b. Background load slows the
 // work as it does a request, but the work does not count towards the broker's utilization.
-func (m *Machines) ServeClient(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
-	pool := m.brokers[b].cpuPool
-	work = time.Duration(m.brokers[b].backgroundSlowdown * float64(work))
-	m.clientCPUTime[pool] += work
+func (m *Machines) RunColocatedClientWork(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
+	pool := m.brokers[b].cpuPoolIndex
+	work = time.Duration(m.brokers[b].backgroundCPUSlowdownFactor * float64(work))
+	m.clientCPUTimeByPool[pool] += work
 	return m.pools[pool].Serve(now, work)
 }
 
 // Send queues bytes on broker b's outgoing link at now and returns when the last byte has left.
 func (m *Machines) Send(now sim.Time, b int, bytes unit.Bytes) (departure sim.Time) {
-	x := &m.brokers[b]
-	x.bytesOut += bytes
-	return m.links[x.outLink].Send(now, bytes)
+	res := &m.brokers[b]
+	res.bytesOut += bytes
+	return m.links[res.outboundLinkIndex].Send(now, bytes)
 }
 
 // Receive accepts bytes whose last byte reaches broker b's incoming link at now, and returns when
 // all have been received. See Link.Receive.
 func (m *Machines) Receive(now sim.Time, b int, bytes unit.Bytes) (arrival sim.Time) {
-	x := &m.brokers[b]
-	x.bytesIn += bytes
-	return m.links[x.inLink].Receive(now, bytes)
+	res := &m.brokers[b]
+	res.bytesIn += bytes
+	return m.links[res.inboundLinkIndex].Receive(now, bytes)
 }
 
 // Append adds bytes to broker b's log. See Disk.Append.
 func (m *Machines) Append(now sim.Time, b int, bytes unit.Bytes) (done sim.Time) {
-	x := &m.brokers[b]
-	return m.disks[x.diskIndex].Append(now, x.streamIndex, bytes)
+	res := &m.brokers[b]
+	return m.disks[res.diskIndex].Append(now, res.logIndexOnDisk, bytes)
 }
 
 // Fsync forces bytes of one of broker b's files to disk. z is a standard normal draw for the
 // device's response time. See Disk.Fsync.
 func (m *Machines) Fsync(now sim.Time, b int, bytes unit.Bytes, z float64) (done sim.Time) {
-	x := &m.brokers[b]
-	return m.disks[x.diskIndex].Fsync(now, x.streamIndex, bytes, SampleDelay(x.hardware.Fsync, z))
+	res := &m.brokers[b]
+	return m.disks[res.diskIndex].Fsync(now, res.logIndexOnDisk, bytes, SampleDelay(res.hardware.Fsync, z))
 }
 
 // SyncAll forces all dirty bytes of broker b to disk, as a clean shutdown does. z is a standard
 // normal draw for the device's response time.
 func (m *Machines) SyncAll(now sim.Time, b int, z float64) (done sim.Time) {
-	x := &m.brokers[b]
-	return m.Fsync(now, b, m.disks[x.diskIndex].DirtyBytes(now, x.streamIndex), z)
+	res := &m.brokers[b]
+	return m.Fsync(now, b, m.disks[res.diskIndex].DirtyBytes(now, res.logIndexOnDisk), z)
 }
 
 // IsCached reports whether the byte at position, counted as by BytesAppended, is in broker b's page
 // cache. See Disk.IsCached.
 func (m *Machines) IsCached(b int, position unit.Bytes) bool {
-	x := &m.brokers[b]
-	return m.disks[x.diskIndex].IsCached(x.streamIndex, position)
+	res := &m.brokers[b]
+	return m.disks[res.diskIndex].IsCached(res.logIndexOnDisk, position)
 }
 
 // Read reads uncached bytes of broker b's log and returns when they are in memory. See Disk.Read.
@@ -231,15 +231,15 @@ func (m *Machines) Read(now sim.Time, b int, bytes unit.Bytes) (done sim.Time) {
 // BytesAppended returns the total number of bytes that broker b has appended, which is also the
 // position of its next byte.
 func (m *Machines) BytesAppended(b int) unit.Bytes {
-	x := &m.brokers[b]
-	return m.disks[x.diskIndex].BytesAppended(x.streamIndex)
+	res := &m.brokers[b]
+	return m.disks[res.diskIndex].BytesAppended(res.logIndexOnDisk)
 }
 
 // SyncedUpTo returns the position up to which broker b's bytes would survive a power loss at now.
 // See Disk.SyncedUpTo.
 func (m *Machines) SyncedUpTo(now sim.Time, b int) unit.Bytes {
-	x := &m.brokers[b]
-	return m.disks[x.diskIndex].SyncedUpTo(now, x.streamIndex)
+	res := &m.brokers[b]
+	return m.disks[res.diskIndex].SyncedUpTo(now, res.logIndexOnDisk)
 }
 
 // SetDiskSlowdown makes broker b's disk factor times slower than its profile from now on; 1
@@ -250,17 +250,19 @@ func (m *Machines) SetDiskSlowdown(now sim.Time, b int, factor float64) {
 
 // SetCPUSlowdown makes all further CPU work of broker b factor times slower; 1 restores normal
 // speed.
-func (m *Machines) SetCPUSlowdown(b int, factor float64) { m.brokers[b].faultSlowdown = factor }
+func (m *Machines) SetCPUSlowdown(b int, factor float64) {
+	m.brokers[b].faultCPUSlowdownFactor = factor
+}
 
 // CrashProcess kills the process of broker b at now and drops the work that its threads were
 // running or had queued. The page cache survives, and the kernel still sends the bytes that it has
 // queued.
 func (m *Machines) CrashProcess(now sim.Time, b int) {
-	x := &m.brokers[b]
-	m.pools[x.networkThreadPool].DropQueued(now)
-	m.pools[x.ioThreadPool].DropQueued(now)
-	if x.hasDedicatedCPU {
-		m.pools[x.cpuPool].DropQueued(now)
+	res := &m.brokers[b]
+	m.pools[res.networkThreadPoolIndex].DropQueued(now)
+	m.pools[res.ioThreadPoolIndex].DropQueued(now)
+	if res.hasDedicatedCPU {
+		m.pools[res.cpuPoolIndex].DropQueued(now)
 	}
 }
 
@@ -269,10 +271,10 @@ func (m *Machines) CrashProcess(now sim.Time, b int) {
 // survive.
 func (m *Machines) LosePower(now sim.Time, b int) (survives unit.Bytes) {
 	m.CrashProcess(now, b)
-	x := &m.brokers[b]
-	if x.hasDedicatedNetwork {
-		m.links[x.inLink].DropQueued(now)
-		m.links[x.outLink].DropQueued(now)
+	res := &m.brokers[b]
+	if res.hasDedicatedNetwork {
+		m.links[res.inboundLinkIndex].DropQueued(now)
+		m.links[res.outboundLinkIndex].DropQueued(now)
 	}
-	return m.disks[x.diskIndex].LosePower(now, x.streamIndex)
+	return m.disks[res.diskIndex].LosePower(now, res.logIndexOnDisk)
 }

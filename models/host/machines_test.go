@@ -24,9 +24,9 @@ func colocatedBrokers() []scenario.Broker {
 
 func TestContainersShareTheirMachine(t *testing.T) {
 	m := NewMachines(colocatedBrokers())
-	m.SetThreads(3, 8)
+	m.SetThreadCounts(3, 8)
 	for b, want := range []sim.Time{10, 10, 20} { // the machine has two cores
-		if _, end := m.ServeIO(0, b, 10); end != want {
+		if _, end := m.RunOnIOThread(0, b, 10); end != want {
 			t.Errorf("broker %d: work ends at %d, want %d", b, end, want)
 		}
 	}
@@ -39,7 +39,7 @@ func TestContainersShareTheirMachine(t *testing.T) {
 	if got := m.SyncedUpTo(second, 0); got < 100*unit.MB-1 || got > 100*unit.MB {
 		t.Errorf("broker 0: synced %d", got)
 	}
-	if got := m.Usage(second, 2).BusyTime[DiskTime]; got != time.Second {
+	if got := m.Usage(second, 2).BusyTime[DiskBusyTime]; got != time.Second {
 		t.Errorf("the disk under broker 2 was busy for %v, want the second that broker 0 needed", got)
 	}
 	m.Append(second, 1, unit.MB)
@@ -58,7 +58,7 @@ func TestDedicatedMachinesDoNotInterfere(t *testing.T) {
 	}
 	m := NewMachines(brokers)
 	for b := range 3 {
-		if _, end := m.ServeIO(0, b, 10); end != 10 {
+		if _, end := m.RunOnIOThread(0, b, 10); end != 10 {
 			t.Errorf("broker %d: work ends at %d, want 10", b, end)
 		}
 		if got := m.Send(0, b, 100); got != 100 {
@@ -66,35 +66,35 @@ func TestDedicatedMachinesDoNotInterfere(t *testing.T) {
 		}
 	}
 	m.CrashProcess(5, 1)
-	if _, end := m.ServeIO(5, 1, 10); end != 15 {
+	if _, end := m.RunOnIOThread(5, 1, 10); end != 15 {
 		t.Errorf("after a crash at 5 work ends at %d, want 15", end)
 	}
 }
 
-func TestRequestCostIncludesBackgroundLoad(t *testing.T) {
+func TestRequestCPUTimeIncludesBackgroundLoad(t *testing.T) {
 	h := testHardware()
 	h.Cores, h.CPUPerMB, h.CPUPerRequest = 2, 6*time.Millisecond, 60*time.Microsecond
 	m := NewMachines([]scenario.Broker{{Hardware: h}})
-	if got, want := m.RequestCost(0, 500*unit.KB), 3060*time.Microsecond; (got - want).Abs() > 1 {
+	if got, want := m.RequestCPUTime(0, 500*unit.KB), 3060*time.Microsecond; (got - want).Abs() > 1 {
 		t.Errorf("cost of a request of 500 KB: %v, want %v", got, want)
 	}
-	h.CPUIdle = 0.5 // a quarter of the CPU, so work takes 4/3 as long
+	h.CPUIdle = 0.5 // idle load takes 1/4 of the two cores, so work takes 4/3 as long
 	m = NewMachines([]scenario.Broker{{Hardware: h}})
-	if got, want := m.RequestCost(0, 500*unit.KB), 4080*time.Microsecond; (got - want).Abs() > 1 {
+	if got, want := m.RequestCPUTime(0, 500*unit.KB), 4080*time.Microsecond; (got - want).Abs() > 1 {
 		t.Errorf("cost beside background work: %v, want %v", got, want)
 	}
 	shared := colocatedBrokers()
-	shared[0].Hardware.CPUIdle = 0.5 // for each of three brokers: 3/4 of the two cores
-	if got := NewMachines(shared).brokers[2].baselineCPUShare; math.Abs(got-0.75) > 1e-12 {
+	shared[0].Hardware.CPUIdle = 0.5 // three brokers at 0.5 idle cores each use 3/4 of the two cores
+	if got := NewMachines(shared).brokers[2].baselineCPUFraction; math.Abs(got-0.75) > 1e-12 {
 		t.Errorf("%g of shared processors are always in use, want 0.75", got)
 	}
-	shared[0].Hardware.CPUOther = 0.25 // another 1/8 of the CPU: all work takes eight times as long
+	shared[0].Hardware.CPUOther = 0.25 // other processes take 1/8 of the CPU, leaving 1/8, so work takes 8 times as long
 	busy := NewMachines(shared)
 	busy.brokers[0].hardware.CPUPerRequest = time.Millisecond
-	if got, want := busy.RequestCost(0, 0), 8*time.Millisecond; (got - want).Abs() > 1 {
+	if got, want := busy.RequestCPUTime(0, 0), 8*time.Millisecond; (got - want).Abs() > 1 {
 		t.Errorf("cost beside the rest of the machine: %v, want %v", got, want)
 	}
-	if _, end := busy.ServeClient(0, 0, 10); end != 80 {
+	if _, end := busy.RunColocatedClientWork(0, 0, 10); end != 80 {
 		t.Errorf("a client's work of 10 ends at %d, want 80", end)
 	}
 	// CPU utilization is 100 % when the machine is saturated and 25 % when it is idle.
@@ -102,8 +102,8 @@ func TestRequestCostIncludesBackgroundLoad(t *testing.T) {
 	if got := idle.Utilization(CPU, Usage{}); math.Abs(got-0.25) > 1e-9 {
 		t.Errorf("utilization of an idle machine: %g, want 0.25", got)
 	}
-	m.ServeIO(second, 0, time.Second)
-	m.ServeIO(second, 0, time.Second)
+	m.RunOnIOThread(second, 0, time.Second)
+	m.RunOnIOThread(second, 0, time.Second)
 	if got := m.Usage(2*second, 0).Utilization(CPU, idle); math.Abs(got-1) > 1e-9 {
 		t.Errorf("utilization of a saturated machine: %g, want 1", got)
 	}
@@ -115,14 +115,14 @@ func TestCPUUsageCountsOnlyBrokerWork(t *testing.T) {
 	h := testHardware()
 	h.Cores, h.CPUOther = 2, 0.5
 	m := NewMachines([]scenario.Broker{{Hardware: h}})
-	m.ServeIO(0, 0, time.Duration(float64(time.Second)*m.CPUSlowdown(0)))
-	m.ServeClient(0, 0, time.Second)
+	m.RunOnIOThread(0, 0, time.Duration(float64(time.Second)*m.CPUSlowdown(0)))
+	m.RunColocatedClientWork(0, 0, time.Second)
 	if got := m.Usage(2*second, 0).Utilization(CPU, Usage{}); math.Abs(got-0.25) > 1e-9 {
 		t.Errorf("utilization %g, want 0.25: a second's work in two seconds of two processors", got)
 	}
 }
 
-func TestUsageCountsBytes(t *testing.T) {
+func TestUsageCountsNetworkAndDiskBytesPerBroker(t *testing.T) {
 	m := NewMachines(colocatedBrokers())
 	m.Send(0, 1, 1000)
 	m.Receive(0, 1, 500)
@@ -141,10 +141,10 @@ func TestMachinesDoNotAllocate(t *testing.T) {
 	now := sim.Time(0)
 	if got := testing.AllocsPerRun(1000, func() {
 		now += sim.Time(time.Millisecond)
-		work := m.RequestCost(1, unit.MB)
-		m.ServeNetwork(now, 1, work)
-		m.ServeIO(now, 1, work)
-		m.ServeBackground(now, 2, work)
+		work := m.RequestCPUTime(1, unit.MB)
+		m.RunOnNetworkThread(now, 1, work)
+		m.RunOnIOThread(now, 1, work)
+		m.RunOnBackgroundThread(now, 2, work)
 		m.Send(now, 1, unit.MB)
 		m.Receive(now, 2, unit.MB)
 		m.Append(now, 1, unit.MB)
@@ -197,11 +197,11 @@ func BenchmarkProduceRequest(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		now += sim.Time(2 * time.Millisecond)
-		cost := m.RequestCost(1, 100*unit.KB)
+		cost := m.RequestCPUTime(1, 100*unit.KB)
 		m.Receive(now, 1, 100*unit.KB)
-		m.ServeIO(now, 1, cost)
+		m.RunOnIOThread(now, 1, cost)
 		m.Append(now, 1, 100*unit.KB)
-		m.ServeNetwork(now, 1, cost)
+		m.RunOnNetworkThread(now, 1, cost)
 		m.Send(now, 1, 1000)
 	}
 }

@@ -7,44 +7,44 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// MaxServers is the maximum number of servers in a Pool.
-const MaxServers = 128
+// MaxServersPerPool is the maximum number of CPU cores or threads in a ServerPool.
+const MaxServersPerPool = 128
 
-// A Pool is a set of identical servers, such as CPU cores or threads, with one first-come,
-// first-served queue. It is exact for requests that arrive in time order. A Pool holds no pointers,
-// so copying it makes an independent snapshot.
-type Pool struct {
-	freeAt       [MaxServers]sim.Time // binary min-heap of the times at which each server becomes free
-	servers      int
-	assignedTime time.Duration // total work assigned to servers, including unfinished work
+// A ServerPool is a set of identical servers in the sense of queueing theory, such as CPU cores or
+// threads, with one first-come, first-served queue. It is exact for requests that arrive in time
+// order. A ServerPool holds no pointers, so copying it makes an independent snapshot.
+type ServerPool struct {
+	serverFreeAtHeap [MaxServersPerPool]sim.Time // binary min-heap of the times at which each server becomes free
+	serverCount      int
+	assignedTime     time.Duration // total work assigned to servers, including unfinished work
 }
 
-// NewPool returns an idle pool. It panics unless servers is 1 to MaxServers.
-func NewPool(servers int) Pool {
-	if servers < 1 || servers > MaxServers {
-		panic(fmt.Sprintf("host: a pool of %d servers; it must have 1 to %d", servers, MaxServers))
+// NewServerPool returns an idle pool. It panics unless servers is 1 to MaxServersPerPool.
+func NewServerPool(servers int) ServerPool {
+	if servers < 1 || servers > MaxServersPerPool {
+		panic(fmt.Sprintf("host: a pool of %d servers; it must have 1 to %d", servers, MaxServersPerPool))
 	}
-	return Pool{servers: servers}
+	return ServerPool{serverCount: servers}
 }
 
-// Servers returns the number of servers in the pool.
-func (p *Pool) Servers() int { return p.servers }
+// ServerCount returns the number of servers in the pool.
+func (p *ServerPool) ServerCount() int { return p.serverCount }
 
 // AvailableAt returns when work submitted at now would start, which is now if a server is idle.
-func (p *Pool) AvailableAt(now sim.Time) sim.Time { return max(now, p.freeAt[0]) }
+func (p *ServerPool) AvailableAt(now sim.Time) sim.Time { return max(now, p.serverFreeAtHeap[0]) }
 
 // Serve assigns work that arrives at now to the first server to become free, and returns its start
 // and end times. It panics if work is negative.
-func (p *Pool) Serve(now sim.Time, work time.Duration) (start, end sim.Time) {
+func (p *ServerPool) Serve(now sim.Time, work time.Duration) (start, end sim.Time) {
 	start = p.AvailableAt(now)
 	end = start.Add(work)
 	p.occupyServer(start, end, work)
 	return start, end
 }
 
-// ServeBoth runs work that needs a server from each pool at the same time, such as a thread and a
+// ServeOnBothPools runs work that needs a server from each pool at the same time, such as a thread and a
 // core. The work starts when both are available. A server that waits for the other counts as busy.
-func ServeBoth(p, q *Pool, now sim.Time, work time.Duration) (start, end sim.Time) {
+func ServeOnBothPools(p, q *ServerPool, now sim.Time, work time.Duration) (start, end sim.Time) {
 	start = max(p.AvailableAt(now), q.AvailableAt(now))
 	end = start.Add(work)
 	p.occupyServer(p.AvailableAt(now), end, work)
@@ -53,7 +53,7 @@ func ServeBoth(p, q *Pool, now sim.Time, work time.Duration) (start, end sim.Tim
 }
 
 // occupyServer marks the first server to become free as busy during the interval [from, until).
-func (p *Pool) occupyServer(from, until sim.Time, work time.Duration) {
+func (p *ServerPool) occupyServer(from, until sim.Time, work time.Duration) {
 	if work < 0 {
 		panic(fmt.Sprintf("host: work of %v", work))
 	}
@@ -61,26 +61,26 @@ func (p *Pool) occupyServer(from, until sim.Time, work time.Duration) {
 	hole := 0
 	for {
 		child := 2*hole + 1
-		if child >= p.servers {
+		if child >= p.serverCount {
 			break
 		}
-		if child+1 < p.servers && p.freeAt[child+1] < p.freeAt[child] {
+		if child+1 < p.serverCount && p.serverFreeAtHeap[child+1] < p.serverFreeAtHeap[child] {
 			child++
 		}
-		if p.freeAt[child] >= until {
+		if p.serverFreeAtHeap[child] >= until {
 			break
 		}
-		p.freeAt[hole] = p.freeAt[child]
+		p.serverFreeAtHeap[hole] = p.serverFreeAtHeap[child]
 		hole = child
 	}
-	p.freeAt[hole] = until
+	p.serverFreeAtHeap[hole] = until
 }
 
 // BusyTime returns the busy time up to now, summed over all servers. The utilization of an interval
-// is the increase in BusyTime divided by the interval's length and by Servers.
-func (p *Pool) BusyTime(now sim.Time) time.Duration {
+// is the increase in BusyTime divided by the interval's length and by ServerCount.
+func (p *ServerPool) BusyTime(now sim.Time) time.Duration {
 	busy := p.assignedTime
-	for _, free := range p.freeAt[:p.servers] {
+	for _, free := range p.serverFreeAtHeap[:p.serverCount] {
 		if free > now {
 			busy -= free.Sub(now)
 		}
@@ -89,9 +89,9 @@ func (p *Pool) BusyTime(now sim.Time) time.Duration {
 }
 
 // DropQueued discards all running and queued work at now, as happens when the machine fails.
-func (p *Pool) DropQueued(now sim.Time) {
+func (p *ServerPool) DropQueued(now sim.Time) {
 	p.assignedTime = p.BusyTime(now)
-	for i := range p.servers {
-		p.freeAt[i] = min(p.freeAt[i], now)
+	for i := range p.serverCount {
+		p.serverFreeAtHeap[i] = min(p.serverFreeAtHeap[i], now)
 	}
 }

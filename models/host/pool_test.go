@@ -10,44 +10,45 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A queueModel is a queueing system with Poisson arrivals and one Pool, driven by the event engine.
+// A queueModel is a queueing system with Poisson arrivals and one ServerPool, driven by the event
+// engine.
 type queueModel struct {
-	servers         int
-	offeredLoad     float64 // arrivals per mean service time, for all servers together
-	deterministic   bool    // service times are constant instead of exponential
-	rejectsWhenBusy bool    // arrivals leave if every server is busy
-	arrivalCount    int
-	seed            uint64
+	serverCount            int
+	offeredLoad            float64 // arrivals per mean service time, for all servers together
+	hasConstantServiceTime bool    // service times are constant instead of exponential
+	rejectsWhenBusy        bool    // arrivals leave if every server is busy
+	arrivalCount           int
+	seed                   uint64
 }
 
 // queueStats holds the results of a queue simulation, per batch of equally many arrivals.
 type queueStats struct {
 	meanWait, meanSojourn            []float64 // batch means, in units of the mean service time
 	waitedFraction, rejectedFraction []float64 // fractions of each batch's arrivals
-	meanInSystem                     []float64 // time-averaged number of requests in the system
+	meanRequestsInSystem             []float64 // time-averaged number of requests in the system
 }
 
 const (
-	meanServiceTime = time.Millisecond
-	batchCount      = 30
+	meanServiceTime   = time.Millisecond
+	arrivalBatchCount = 30
 )
 
 // run simulates the queue from an empty start and discards the first batch as warm-up.
 func (q queueModel) run() queueStats {
 	var engine sim.Engine
-	pool := NewPool(q.servers)
+	pool := NewServerPool(q.serverCount)
 	arrivals, services := rng.New(q.seed, "queue", "arrivals"), rng.New(q.seed, "queue", "services")
 	gap := time.Duration(float64(meanServiceTime) / q.offeredLoad)
-	perBatch := q.arrivalCount / batchCount
+	perBatch := q.arrivalCount / arrivalBatchCount
 	var s queueStats
 	var wait, sojourn, waited, lost float64
 	begun := sim.Time(0)
 	engine.Schedule(0, 1, 0, 0)
-	for n := 1; n <= perBatch*(batchCount+1); n++ {
+	for n := 1; n <= perBatch*(arrivalBatchCount+1); n++ {
 		event, _ := engine.Next()
 		now := event.At
 		work := meanServiceTime
-		if !q.deterministic {
+		if !q.hasConstantServiceTime {
 			work = services.ExpDuration(meanServiceTime)
 		}
 		if q.rejectsWhenBusy && pool.AvailableAt(now) > now {
@@ -65,10 +66,10 @@ func (q queueModel) run() queueStats {
 				k := float64(perBatch)
 				s.meanWait, s.meanSojourn = append(s.meanWait, wait/k), append(s.meanSojourn, sojourn/k)
 				s.waitedFraction, s.rejectedFraction = append(s.waitedFraction, waited/k), append(s.rejectedFraction, lost/k)
-				// Little's law converts the arrivals' time in the system into the mean number in
-				// the system. The error at the batch boundaries is included in the variance between
-				// batches.
-				s.meanInSystem = append(s.meanInSystem, sojourn*meanServiceTime.Seconds()/now.Sub(begun).Seconds())
+				// Little's law converts the total time that requests spent in the system into the
+				// mean number of requests in it. Requests that straddle two batches cause a small
+				// error, which the variance between batches includes.
+				s.meanRequestsInSystem = append(s.meanRequestsInSystem, sojourn*meanServiceTime.Seconds()/now.Sub(begun).Seconds())
 			}
 			wait, sojourn, waited, lost, begun = 0, 0, 0, 0, now
 		}
@@ -98,19 +99,19 @@ func checkBatchMeans(t *testing.T, what string, batchMeans []float64, want, prec
 	}
 }
 
-// TestPoolMatchesQueueingTheory compares Pool with the closed forms (T8) in Kleinrock, Queueing
-// Systems, volume 1 (1975), chapters 3 and 5 (M/M/1, M/M/m, M/M/m/m, M/G/1).
+// TestPoolMatchesQueueingTheory compares ServerPool with the closed forms (T8) in Kleinrock,
+// Queueing Systems, volume 1 (1975), chapters 3 and 5 (M/M/1, M/M/m, M/M/m/m, M/G/1).
 func TestPoolMatchesQueueingTheory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("millions of arrivals")
 	}
 	t.Run("M/M/1 at 0.9", func(t *testing.T) {
-		s := queueModel{servers: 1, offeredLoad: 0.9, arrivalCount: 3_000_000, seed: 1}.run()
-		checkBatchMeans(t, "mean number in the system", s.meanInSystem, 9, 0.1)
+		s := queueModel{serverCount: 1, offeredLoad: 0.9, arrivalCount: 3_000_000, seed: 1}.run()
+		checkBatchMeans(t, "mean number in the system", s.meanRequestsInSystem, 9, 0.1)
 		checkBatchMeans(t, "mean sojourn in service times", s.meanSojourn, 10, 0.1)
 	})
 	t.Run("M/D/1 at 0.9", func(t *testing.T) {
-		s := queueModel{servers: 1, offeredLoad: 0.9, deterministic: true, arrivalCount: 3_000_000, seed: 1}.run()
+		s := queueModel{serverCount: 1, offeredLoad: 0.9, hasConstantServiceTime: true, arrivalCount: 3_000_000, seed: 1}.run()
 		// Little's law: Lq = arrival rate × mean wait.
 		for i := range s.meanWait {
 			s.meanWait[i] *= 0.9
@@ -118,24 +119,24 @@ func TestPoolMatchesQueueingTheory(t *testing.T) {
 		checkBatchMeans(t, "mean number waiting", s.meanWait, 4.05, 0.1)
 	})
 	t.Run("Erlang C, 10 servers, 8 erlangs", func(t *testing.T) {
-		s := queueModel{servers: 10, offeredLoad: 8, arrivalCount: 3_000_000, seed: 1}.run()
+		s := queueModel{serverCount: 10, offeredLoad: 8, arrivalCount: 3_000_000, seed: 1}.run()
 		checkBatchMeans(t, "share that waits", s.waitedFraction, 0.4091801508, 0.03)
 		// The mean wait in an M/M/m queue is C / (m - load) service times, where C is the Erlang C
 		// probability.
 		checkBatchMeans(t, "mean wait", s.meanWait, 0.4091801508/2, 0.05)
 	})
 	t.Run("Erlang B, 10 servers, 5 erlangs", func(t *testing.T) {
-		s := queueModel{servers: 10, offeredLoad: 5, rejectsWhenBusy: true, arrivalCount: 3_000_000, seed: 1}.run()
+		s := queueModel{serverCount: 10, offeredLoad: 5, rejectsWhenBusy: true, arrivalCount: 3_000_000, seed: 1}.run()
 		checkBatchMeans(t, "share that is lost", s.rejectedFraction, 0.01838457034, 0.05)
 	})
 }
 
-// TestPoolIsFirstComeFirstServed compares Pool with a naive implementation that searches a plain
-// list for the first free server.
+// TestPoolIsFirstComeFirstServed compares ServerPool with a naive implementation that searches a
+// plain list for the first free server.
 func TestPoolIsFirstComeFirstServed(t *testing.T) {
 	random := rng.New(1, "pool", "twin")
 	for servers := 1; servers <= 20; servers++ {
-		pool := NewPool(servers)
+		pool := NewServerPool(servers)
 		naive := make([]sim.Time, servers)
 		now, given := sim.Time(0), time.Duration(0)
 		for range 2000 {
@@ -157,7 +158,7 @@ func TestPoolIsFirstComeFirstServed(t *testing.T) {
 }
 
 func TestPoolBusyTimeCountsOnlyElapsedWork(t *testing.T) {
-	pool := NewPool(2)
+	pool := NewServerPool(2)
 	pool.Serve(0, 10)
 	pool.Serve(0, 30)
 	pool.Serve(5, 10) // this request starts at time 10
@@ -178,26 +179,26 @@ func TestPoolBusyTimeCountsOnlyElapsedWork(t *testing.T) {
 	}
 }
 
-func TestServeBothNeedsThreadAndCore(t *testing.T) {
+func TestRequestWaitsForBothThreadAndCore(t *testing.T) {
 	// With two threads on four cores, the third request waits for a thread although a core is idle.
 	// Another thread pool may use that core meanwhile.
-	threads, others, processors := NewPool(2), NewPool(4), NewPool(4)
+	threads, others, processors := NewServerPool(2), NewServerPool(4), NewServerPool(4)
 	for i, want := range []sim.Time{0, 0, 10, 10} {
-		if start, _ := ServeBoth(&threads, &processors, 0, 10); start != want {
+		if start, _ := ServeOnBothPools(&threads, &processors, 0, 10); start != want {
 			t.Errorf("request %d begins at %d, want %d", i, start, want)
 		}
 	}
 	// Four requests hold the four cores: two until time 10, and two reserved until time 20.
-	if start, _ := ServeBoth(&others, &processors, 5, 10); start != 10 {
+	if start, _ := ServeOnBothPools(&others, &processors, 5, 10); start != 10 {
 		t.Errorf("a request of another pool begins at %d, want 10", start)
 	}
 }
 
 func TestPoolPanicsOnInvalidArguments(t *testing.T) {
 	for name, f := range map[string]func(){
-		"no servers":       func() { NewPool(0) },
-		"too many servers": func() { NewPool(MaxServers + 1) },
-		"negative work":    func() { p := NewPool(1); p.Serve(0, -1) },
+		"no servers":       func() { NewServerPool(0) },
+		"too many servers": func() { NewServerPool(MaxServersPerPool + 1) },
+		"negative work":    func() { p := NewServerPool(1); p.Serve(0, -1) },
 	} {
 		if !panics(f) {
 			t.Errorf("%s: no panic", name)

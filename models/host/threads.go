@@ -15,23 +15,23 @@ type ThreadUsage struct {
 
 // ThreadPoolUsage holds the work of one thread pool, summed over its threads.
 type ThreadPoolUsage struct {
-	BusyTime   time.Duration
-	QueuedTime time.Duration // time until a thread is free, multiplied by MaxRunning
-	MaxRunning int           // number of threads that can have a core at the same time
+	BusyTime          time.Duration
+	QueuedTime        time.Duration // time until a thread is free, multiplied by MaxRunningThreads
+	MaxRunningThreads int           // number of threads that can have a core at the same time
 }
 
 // ThreadUsage returns the work of broker b's threads up to now.
 func (m *Machines) ThreadUsage(now sim.Time, b int) ThreadUsage {
-	work := func(p *Pool) ThreadPoolUsage {
-		return ThreadPoolUsage{p.BusyTime(now), p.AvailableAt(now).Sub(now) * time.Duration(p.Servers()), p.Servers()}
+	work := func(p *ServerPool) ThreadPoolUsage {
+		return ThreadPoolUsage{p.BusyTime(now), p.AvailableAt(now).Sub(now) * time.Duration(p.ServerCount()), p.ServerCount()}
 	}
-	return ThreadUsage{now, work(&m.pools[m.brokers[b].ioThreadPool]), work(&m.pools[m.brokers[b].networkThreadPool])}
+	return ThreadUsage{now, work(&m.pools[m.brokers[b].ioThreadPoolIndex]), work(&m.pools[m.brokers[b].networkThreadPoolIndex])}
 }
 
-// IdleFraction returns the fraction of span, the time since the earlier sample, for which a pool
-// with the given number of threads was idle.
-func (w ThreadPoolUsage) IdleFraction(earlier ThreadPoolUsage, span time.Duration, threads int) float64 {
-	return IdleThreadFraction(float64(w.BusyTime-earlier.BusyTime)/float64(max(span, 1))/float64(w.MaxRunning), w.MaxRunning, threads)
+// IdleFraction returns the fraction of time that a pool with the given number of threads was idle
+// between the snapshot earlier and this one. elapsed is the time between the two snapshots.
+func (u ThreadPoolUsage) IdleFraction(earlier ThreadPoolUsage, elapsed time.Duration, threads int) float64 {
+	return IdleThreadFraction(float64(u.BusyTime-earlier.BusyTime)/float64(max(elapsed, 1))/float64(u.MaxRunningThreads), u.MaxRunningThreads, threads)
 }
 
 // IdleThreadFraction returns the fraction of a pool's threads that are idle at the given CPU

@@ -13,7 +13,7 @@ import (
 // Source: Amazon EBS user guide, "I/O credits and burst performance" (gp2). EC2 documents the same
 // rule for instance networks, without giving the bucket size.
 type TokenBucket struct {
-	Base, Peak float64 // Base > 0, Peak ≥ Base
+	Base, Peak float64 // sustained and burst rate per second; 0 < Base ≤ Peak
 	Capacity   float64 // maximum credit; 0 exactly when Peak = Base
 	credit     float64 // current credit, from 0 to Capacity
 }
@@ -37,9 +37,9 @@ func (b *TokenBucket) BurstSeconds() float64 {
 	return b.credit / (b.Peak - b.Base)
 }
 
-// SecondsFor returns how many seconds it takes to spend amount at full speed: at Peak while credit
+// SecondsToSpend returns how many seconds it takes to spend amount at full speed: at Peak while credit
 // lasts, then at Base.
-func (b *TokenBucket) SecondsFor(amount float64) float64 {
+func (b *TokenBucket) SecondsToSpend(amount float64) float64 {
 	burst := b.BurstSeconds()
 	atPeak := burst * b.Peak
 	if amount <= atPeak {
@@ -49,7 +49,7 @@ func (b *TokenBucket) SecondsFor(amount float64) float64 {
 }
 
 // MaxAmountIn returns the most that can be spent in the given number of seconds. It is the inverse
-// of SecondsFor.
+// of SecondsToSpend.
 func (b *TokenBucket) MaxAmountIn(seconds float64) float64 {
 	burst := b.BurstSeconds()
 	if seconds <= burst {

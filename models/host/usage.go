@@ -15,7 +15,7 @@ const (
 	CPU Resource = iota
 	NetworkIn
 	NetworkOut
-	DiskTime
+	DiskBusyTime
 	resourceCount
 )
 
@@ -28,7 +28,7 @@ func (r Resource) String() string {
 		return "network in"
 	case NetworkOut:
 		return "network out"
-	case DiskTime:
+	case DiskBusyTime:
 		return "disk"
 	case resourceCount:
 	}
@@ -48,21 +48,22 @@ type Usage struct {
 // Usage returns the resource usage of broker b up to now.
 func (m *Machines) Usage(now sim.Time, b int) Usage {
 	x := &m.brokers[b]
-	cpu := &m.pools[x.cpuPool]
-	busy := float64(max(0, cpu.BusyTime(now)-m.clientCPUTime[x.cpuPool])) / float64(cpu.Servers())
-	// Undo the slowdown from background load, because that load is added separately.
-	busy = busy/x.backgroundSlowdown + float64(x.baselineCPUShare*float64(now))
+	cpu := &m.pools[x.cpuPoolIndex]
+	busy := float64(max(0, cpu.BusyTime(now)-m.clientCPUTimeByPool[x.cpuPoolIndex])) / float64(cpu.ServerCount())
+	// Remove the slowdown that background CPU load caused in the busy time, because the background
+	// load is added as a separate term.
+	busy = busy/x.backgroundCPUSlowdownFactor + float64(x.baselineCPUFraction*float64(now))
 	disk := &m.disks[x.diskIndex]
-	usage := Usage{At: now, BytesIn: x.bytesIn, BytesOut: x.bytesOut, BytesWritten: disk.BytesWritten(now, x.streamIndex)}
+	usage := Usage{At: now, BytesIn: x.bytesIn, BytesOut: x.bytesOut, BytesWritten: disk.BytesWritten(now, x.logIndexOnDisk)}
 	usage.BusyTime[CPU] = time.Duration(busy)
-	usage.BusyTime[NetworkIn] = m.links[x.inLink].BusyTime(now)
-	usage.BusyTime[NetworkOut] = m.links[x.outLink].BusyTime(now)
-	usage.BusyTime[DiskTime] = disk.BusyTime(now)
+	usage.BusyTime[NetworkIn] = m.links[x.inboundLinkIndex].BusyTime(now)
+	usage.BusyTime[NetworkOut] = m.links[x.outboundLinkIndex].BusyTime(now)
+	usage.BusyTime[DiskBusyTime] = disk.BusyTime(now)
 	return usage
 }
 
-// Utilization returns the fraction of the time since the earlier sample for which the resource was
-// busy, from 0 to 1. It returns 0 if no time has passed.
+// Utilization returns the fraction of time, from 0 to 1, for which resource r was busy between the
+// snapshot earlier and u. It returns 0 if no time has passed.
 func (u Usage) Utilization(r Resource, earlier Usage) float64 {
 	if u.At <= earlier.At {
 		return 0

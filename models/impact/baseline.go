@@ -18,23 +18,24 @@ import (
 // A Baseline holds the latency and lag of a topic's clients when there is no fault. It is shared,
 // so callers must not modify it.
 type Baseline struct {
-	ProduceLatency   []*stats.Sketch // produce.latency in ns, per producer of the topic
-	DeliveryLatency  []*stats.Sketch // delivery.latency in ns, per group, with instant processing
-	LagTime          []*stats.Sketch // lag.time in ns, per group
-	MeanLag          []float64       // mean lag.records of one partition, per group
-	UnreplicatedTail TailDistribution
+	ProduceLatency        []*stats.Sketch // produce.latency in ns, per producer of the topic
+	DeliveryLatency       []*stats.Sketch // delivery.latency in ns, per group, with instant processing
+	LagTime               []*stats.Sketch // lag.time in ns, per group
+	MeanLagRecordsByGroup []float64       // mean lag.records of one partition, per group
+	UnreplicatedRecords   PendingRecordsDistribution
 
-	unreadTails []TailDistribution // per group, the records of a partition that are written but not yet consumed
+	unconsumedRecordsByGroup []PendingRecordsDistribution // per group, the records of a partition that are written but not yet consumed
 }
 
 const (
-	// baselineRuns and baselineDuration set how much fault-free time is simulated. Several runs are
-	// needed because periodic timers have a different phase in each.
-	baselineRuns       = 4
-	baselineDuration   = 15 * time.Second
-	baselinePartitions = 4
-	// baselineMaxLog2Rate is the highest load step at which a baseline is simulated. Rates above
-	// 2^baselineMaxLog2Rate records/s per partition fill batches in the same way.
+	// baselineRunCount and baselineDuration set how much time is simulated without faults. Several
+	// runs are needed because periodic timers have a different phase in each run.
+	baselineRunCount       = 4
+	baselineDuration       = 15 * time.Second
+	baselinePartitionCount = 4
+	// baselineMaxLog2Rate caps the load at which a baseline (a run without faults) is simulated, at
+	// 2^baselineMaxLog2Rate records/s per partition. Higher rates fill producer batches in the same
+	// way.
 	baselineMaxLog2Rate = 12
 )
 
@@ -44,22 +45,22 @@ func (s *Sampler) Baseline(ctx context.Context, topic int, rate unit.Rate, utili
 	return s.sampleBaseline(ctx, topic, rate, utilization, ReassignmentTraffic{})
 }
 
-// DuringReassignment returns the latency and lag of a topic's clients on brokers that send or
+// LatencyDuringReassignment returns the latency and lag of a topic's clients on brokers that send or
 // receive reassigned replicas.
-func (s *Sampler) DuringReassignment(ctx context.Context, topic int, rate unit.Rate, traffic ReassignmentTraffic) (Baseline, error) {
+func (s *Sampler) LatencyDuringReassignment(ctx context.Context, topic int, rate unit.Rate, traffic ReassignmentTraffic) (Baseline, error) {
 	return s.sampleBaseline(ctx, topic, rate, 0, traffic.rounded())
 }
 
 func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate, utilization float64, traffic ReassignmentTraffic) (Baseline, error) {
-	clients := &s.topics[topic]
-	load := clients.log2Rate(rate * unit.Rate(clients.simulatedInstanceShare()))
-	k := sampleKey{topic: topic, warmup: baselineWarmup, healthyPartitions: min(baselinePartitions, s.spec.Topics[topic].Partitions), isRateSensitive: true, utilizationPercent: roundUtilization(utilization), log2Rate: min(int(math.Round(load)), baselineMaxLog2Rate)}
+	clients := &s.topicClientsByIndex[topic]
+	load := clients.log2Rate(rate * unit.Rate(clients.simulatedProducerFraction()))
+	k := sampleKey{topicIndex: topic, warmup: baselineWarmup, healthyPartitions: min(baselinePartitionCount, s.spec.Topics[topic].Partitions), isRateSensitive: true, utilizationPercent: roundUtilization(utilization), log2Rate: min(int(math.Round(load)), baselineMaxLog2Rate)}
 	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic), func(ctx context.Context) (*Baseline, error) {
 		spec := s.reducedSpec(&k)
-		spec.Replications, spec.Duration = baselineRuns, baselineWarmup+baselineDuration
+		spec.Replications, spec.Duration = baselineRunCount, baselineWarmup+baselineDuration
 		description := "a quiet day"
 		if traffic.Rate > 0 {
-			addBallastReassignment(spec, traffic)
+			addFillerTopicReassignment(spec, traffic)
 			description = "writes beside a move"
 		}
 		return s.baselines.get(ctx, fmt.Sprint(cacheKey(spec), traffic), func(ctx context.Context) (*Baseline, error) {
@@ -73,23 +74,24 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 	if err != nil {
 		return Baseline{}, err
 	}
-	return b.scaledFor(float64(rate/k.rate()), clients), nil
+	return b.expandedForClients(float64(rate/k.rate()), clients), nil
 }
 
-// scaledFor expands a baseline that has one entry per kind of client to one entry per client in c.
-// It multiplies the lag and the frequency of in-flight batches by factor.
-func (b *Baseline) scaledFor(factor float64, c *topicClients) Baseline {
-	scaled := Baseline{UnreplicatedTail: b.UnreplicatedTail}
-	scaled.UnreplicatedTail.probabilityScale = factor
-	for _, kind := range c.kindByProducer {
+// expandedForClients returns a copy of b with one entry per client in c; b has one entry per
+// distinct client configuration. The mean lag and the probability of in-flight records are
+// multiplied by factor.
+func (b *Baseline) expandedForClients(factor float64, c *topicClients) Baseline {
+	scaled := Baseline{UnreplicatedRecords: b.UnreplicatedRecords}
+	scaled.UnreplicatedRecords.probabilityScale = factor
+	for _, kind := range c.configIndexByProducer {
 		scaled.ProduceLatency = append(scaled.ProduceLatency, b.ProduceLatency[kind])
 	}
-	for _, kind := range c.kindByGroup {
+	for _, kind := range c.configIndexByGroup {
 		scaled.DeliveryLatency, scaled.LagTime = append(scaled.DeliveryLatency, b.DeliveryLatency[kind]), append(scaled.LagTime, b.LagTime[kind])
-		scaled.MeanLag = append(scaled.MeanLag, b.MeanLag[kind]*factor)
-		unread := b.unreadTails[kind]
+		scaled.MeanLagRecordsByGroup = append(scaled.MeanLagRecordsByGroup, b.MeanLagRecordsByGroup[kind]*factor)
+		unread := b.unconsumedRecordsByGroup[kind]
 		unread.probabilityScale = factor
-		scaled.unreadTails = append(scaled.unreadTails, unread)
+		scaled.unconsumedRecordsByGroup = append(scaled.unconsumedRecordsByGroup, unread)
 	}
 	return scaled
 }
@@ -97,7 +99,7 @@ func (b *Baseline) scaledFor(factor float64, c *topicClients) Baseline {
 // A baselineRun is the result of one fault-free run of a reduced scenario.
 type baselineRun struct {
 	result   result.Replication
-	inFlight []batch.InFlight // indexed by partition
+	inFlight []batch.InFlightRecords // indexed by partition
 }
 
 func runRecordingInFlight(ctx context.Context, runner *batch.Runner, i int) (baselineRun, error) {
@@ -107,19 +109,19 @@ func runRecordingInFlight(ctx context.Context, runner *batch.Runner, i int) (bas
 
 // mergeBaselineRuns combines the runs of a reduced scenario into a Baseline.
 func mergeBaselineRuns(spec *scenario.Spec, runs []baselineRun) *Baseline {
-	for i := range runs { // clients use only the first topic; a second one is reassignment ballast
+	for i := range runs { // drop the second topic, which only generates reassignment traffic
 		runs[i].inFlight = runs[i].inFlight[:spec.Topics[0].Partitions]
 	}
-	b := &Baseline{UnreplicatedTail: tailDistributionOf(runs, func(u *batch.InFlight) []batch.InFlightSpan { return u.Unreplicated })}
+	b := &Baseline{UnreplicatedRecords: pendingRecordsDistributionOf(runs, func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnreplicatedIntervals })}
 	for i := range spec.Producers {
-		b.ProduceLatency = append(b.ProduceLatency, mergedDistribution(runs, "produce.latency"+tally.Label("producer", spec.Producers[i].Name)))
+		b.ProduceLatency = append(b.ProduceLatency, mergedDistribution(runs, "produce.latency"+tally.FormatLabel("producer", spec.Producers[i].Name)))
 	}
 	for i := range spec.Groups {
-		label := tally.Label("group", spec.Groups[i].Name)
+		label := tally.FormatLabel("group", spec.Groups[i].Name)
 		b.DeliveryLatency = append(b.DeliveryLatency, mergedDistribution(runs, "delivery.latency"+label))
 		b.LagTime = append(b.LagTime, mergedDistribution(runs, "lag.time"+label))
-		b.MeanLag = append(b.MeanLag, mergedDistribution(runs, "lag.records"+label).Mean()/float64(spec.Topics[0].Partitions))
-		b.unreadTails = append(b.unreadTails, tailDistributionOf(runs, func(u *batch.InFlight) []batch.InFlightSpan { return u.Unprocessed[i] }))
+		b.MeanLagRecordsByGroup = append(b.MeanLagRecordsByGroup, mergedDistribution(runs, "lag.records"+label).Mean()/float64(spec.Topics[0].Partitions))
+		b.unconsumedRecordsByGroup = append(b.unconsumedRecordsByGroup, pendingRecordsDistributionOf(runs, func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnprocessedIntervalsByGroup[i] }))
 	}
 	return b
 }

@@ -7,7 +7,7 @@ import (
 
 // BenchmarkOutcomes measures the cost of looking up cached samples.
 func BenchmarkOutcomes(b *testing.B) {
-	sampler := NewSampler(mustParse(b, lowLoadScenario), Options{SampleCount: 12, Workers: 1})
+	sampler := NewSampler(mustParse(b, lowLoadScenario), Options{SamplesPerIncident: 12, Workers: 1})
 	incident := crashIncident(0, 100, time.Hour)
 	if _, err := sampler.Outcomes(b.Context(), incident, 0); err != nil {
 		b.Fatal(err)

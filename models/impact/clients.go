@@ -12,14 +12,14 @@ import (
 )
 
 // topicClients describes the producers and consumer groups of one topic. Clients with the same
-// configuration are merged into one kind.
+// configuration are merged into one entry.
 type topicClients struct {
-	producerKinds     []scenario.Producer // instances and peak rates are summed per kind
-	kindByProducer    []int               // for each producer of the topic, an index into producerKinds
-	producerInstances int                 // total over all producers
-	groupKinds        []scenario.Group
-	kindByGroup       []int         // for each group of the topic, an index into groupKinds
-	maxRequestTimeout time.Duration // longest wait of any client for an unresponsive broker
+	distinctProducers      []scenario.Producer // one per configuration, with instances and peak rates summed
+	configIndexByProducer  []int               // for each producer of the topic, an index into distinctProducers
+	producerInstances      int                 // total over all producers
+	distinctConsumerGroups []scenario.Group
+	configIndexByGroup     []int         // for each group of the topic, an index into distinctConsumerGroups
+	maxRequestTimeout      time.Duration // longest wait of any client for an unresponsive broker
 	// maxMetadataAge is the longest time that any producer goes without refreshing its metadata
 	// when no request fails.
 	maxMetadataAge time.Duration
@@ -57,24 +57,24 @@ func (c *topicClients) addProducer(p scenario.Producer) {
 	p.Name, p.Topic, p.Topics, p.Standby, p.Settings, p.Options = "", 0, nil, nil, nil, nil
 	p.Config.BufferMemory, p.Config.BufferRecords = scenario.Unbounded, scenario.Unbounded
 	p.Config.MaxBlock, p.Config.DeliveryTimeout, p.Config.Quota = scenario.Forever, scenario.Forever, scenario.Quota{}
-	if p.Arrivals == scenario.PerServiceCall { // a reduced scenario has no service requests to publish from
-		p.Arrivals = scenario.Poisson
+	if p.Arrivals == scenario.SendPerServiceCall { // the scaled-down scenario has no service calls that could publish records
+		p.Arrivals = scenario.PoissonArrivals
 	}
 	if p.Keys.Count > 0 {
 		p.Keys = scenario.KeyDistribution{Count: evenSpreadKeyCount}
 	}
-	kind := slices.IndexFunc(c.producerKinds, func(o scenario.Producer) bool {
+	kind := slices.IndexFunc(c.distinctProducers, func(o scenario.Producer) bool {
 		o.Instances, o.Rate = p.Instances, p.Rate
 		return reflect.DeepEqual(o, p)
 	})
 	if kind < 0 {
-		kind = len(c.producerKinds)
-		c.producerKinds = append(c.producerKinds, p)
+		kind = len(c.distinctProducers)
+		c.distinctProducers = append(c.distinctProducers, p)
 	} else {
-		c.producerKinds[kind].Instances += p.Instances
-		c.producerKinds[kind].Rate.Peak += p.Rate.Peak
+		c.distinctProducers[kind].Instances += p.Instances
+		c.distinctProducers[kind].Rate.Peak += p.Rate.Peak
 	}
-	c.kindByProducer = append(c.kindByProducer, kind)
+	c.configIndexByProducer = append(c.configIndexByProducer, kind)
 	c.producerInstances += p.Instances
 	c.maxRequestTimeout = max(c.maxRequestTimeout, p.Config.RequestTimeout+p.Config.RequestOverhead)
 	c.maxMetadataAge = max(c.maxMetadataAge, p.Config.MetadataMaxAge)
@@ -89,14 +89,14 @@ func (c *topicClients) addGroup(g scenario.Group) {
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "", 0, []int{0}, 0, nil, nil
 	g.Startup, g.Forward, g.Writer, g.State, g.Nodes = 0, nil, nil, nil, nil
 	g.Concurrency, g.MembersAreConsumers = 0, false
-	g.Processing = scenario.Processing{Distribution: scenario.FixedTime, Threads: 1}
+	g.Processing = scenario.Processing{Distribution: scenario.FixedDistribution, Threads: 1}
 	g.Config.SessionTimeout, g.Config.Quota = unreachableSessionTimeout, scenario.Quota{}
-	kind := slices.IndexFunc(c.groupKinds, func(o scenario.Group) bool { return reflect.DeepEqual(o, g) })
+	kind := slices.IndexFunc(c.distinctConsumerGroups, func(o scenario.Group) bool { return reflect.DeepEqual(o, g) })
 	if kind < 0 {
-		kind = len(c.groupKinds)
-		c.groupKinds = append(c.groupKinds, g)
+		kind = len(c.distinctConsumerGroups)
+		c.distinctConsumerGroups = append(c.distinctConsumerGroups, g)
 	}
-	c.kindByGroup = append(c.kindByGroup, kind)
+	c.configIndexByGroup = append(c.configIndexByGroup, kind)
 	c.maxRequestTimeout = max(c.maxRequestTimeout, g.Config.RequestTimeout)
 }
 
@@ -109,43 +109,43 @@ func peakRate(c *scenario.RateCurve) unit.Rate {
 	return peak
 }
 
-// simulatedInstanceShare returns the fraction of the producer instances that a reduced scenario
+// simulatedProducerFraction returns the fraction of the producer instances that a reduced scenario
 // contains.
-func (c *topicClients) simulatedInstanceShare() float64 {
+func (c *topicClients) simulatedProducerFraction() float64 {
 	return min(1, maxProducerInstances/float64(max(1, c.producerInstances)))
 }
 
-// log2Rate converts a rate in records/s per partition to a fractional load step (its base-2
-// logarithm), no lower than the lowest step that is simulated for these clients.
+// log2Rate returns the base-2 logarithm of a rate in records/s per partition. The result is never
+// below that of the lowest rate that is simulated for these clients.
 func (c *topicClients) log2Rate(rate unit.Rate) float64 {
-	return max(float64(minLog2Rate-c.largeRecordSteps()), math.Log2(float64(rate)))
+	return max(float64(minLog2Rate-c.rateHalvingsForLargeRecords()), math.Log2(float64(rate)))
 }
 
-// largeRecordSteps returns by how many steps minLog2Rate must be lowered so that it sends at most 1
-// MiB/s to a partition. Otherwise large records would keep the disks of a lightly loaded scenario
-// busy.
-func (c *topicClients) largeRecordSteps() int {
+// rateHalvingsForLargeRecords returns how often the lowest simulated rate, 2^minLog2Rate records/s,
+// must be halved so that a partition receives at most 1 MiB/s. Otherwise large records would keep
+// the disks of a lightly loaded scenario busy.
+func (c *topicClients) rateHalvingsForLargeRecords() int {
 	largest := unit.Bytes(0)
-	for i := range c.producerKinds {
-		largest = max(largest, c.producerKinds[i].RecordSize.Mean)
+	for i := range c.distinctProducers {
+		largest = max(largest, c.distinctProducers[i].RecordSize.Mean)
 	}
 	return bits.Len64(uint64(max(largest-1, 0) / (unit.MiB >> minLog2Rate)))
 }
 
-// hasAcksLeader reports whether any producer uses acks=1.
-func (c *topicClients) hasAcksLeader() bool {
-	return slices.ContainsFunc(c.producerKinds, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
+// hasAcksOneProducer reports whether any producer uses acks=1.
+func (c *topicClients) hasAcksOneProducer() bool {
+	return slices.ContainsFunc(c.distinctProducers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
 }
 
-// hasAcksAll reports whether any producer uses acks=all.
-func (c *topicClients) hasAcksAll() bool {
-	return slices.ContainsFunc(c.producerKinds, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksAll })
+// hasAcksAllProducer reports whether any producer uses acks=all.
+func (c *topicClients) hasAcksAllProducer() bool {
+	return slices.ContainsFunc(c.distinctProducers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksAll })
 }
 
 // canAvoidSlowPartitions reports whether any producer sends records without keys, and therefore
 // chooses partitions itself, while not using acks=all.
 func (c *topicClients) canAvoidSlowPartitions() bool {
-	return slices.ContainsFunc(c.producerKinds, func(p scenario.Producer) bool {
+	return slices.ContainsFunc(c.distinctProducers, func(p scenario.Producer) bool {
 		return p.Keys.Count == 0 && p.Config.Acks != scenario.AcksAll
 	})
 }

@@ -34,10 +34,10 @@ faults: [{at: 8 s, target: broker 1, %s}]
 `, seed, strings.Join(placed, ", "), keys, client, client, fault)
 }
 
-// TestReducedScenarioMatchesFullCluster checks that broker faults sampled with four replica-holding
-// brokers match 10 runs of a full cluster with another seed. The means may differ by 5 % of the
-// reference plus four standard errors. One comparison in ten thousand would exceed that by chance,
-// and the seeds are fixed.
+// TestReducedScenarioMatchesFullCluster compares broker faults simulated on a scaled-down cluster,
+// where four brokers hold replicas, with 10 runs of the full cluster with another seed. The means
+// may differ by 5 % of the full cluster's mean plus four standard errors. One comparison in ten
+// thousand would exceed that by chance, and the seeds are fixed.
 func TestReducedScenarioMatchesFullCluster(t *testing.T) {
 	if testing.Short() {
 		t.Skip("nine brokers are simulated batch by batch")
@@ -52,7 +52,7 @@ func TestReducedScenarioMatchesFullCluster(t *testing.T) {
 			reference := fullClusterOutcomes(t, fullClusterScenario(c.client, c.keys, c.fault, 99), 10)
 			spec := mustParse(t, fullClusterScenario(c.client, c.keys, c.fault, 3))
 			sampler := NewSampler(spec, Options{Workers: 2})
-			incident := Incident{Topic: 0, Faults: spec.Faults, Brokers: 1, Rate: unit.Rate(20), Classes: []PlacementClass{leaderAffected, followerAffected}}
+			incident := Incident{TopicIndex: 0, Faults: spec.Faults, AffectedBrokerCount: 1, RatePerPartition: unit.Rate(20), PlacementClasses: []PlacementClass{leaderAffectedPlacement, followerAffectedPlacement}}
 			sampled := make([][]Outcome, 2)
 			for i := range sampler.SampleCount() {
 				outcomes, err := sampler.Outcomes(t.Context(), incident, i)
@@ -68,7 +68,7 @@ func TestReducedScenarioMatchesFullCluster(t *testing.T) {
 				checkMeansAgree(t, class+", no reads (s)", reference[k], sampled[k], meanConsumerWait)
 				checkMeansAgree(t, class+", no leader (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.Leaderless.Seconds() })
 				checkMeansAgree(t, class+", a copy less (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.UnderReplicated.Seconds() })
-				checkMeansAgree(t, class+", records lost", reference[k], sampled[k], func(o *Outcome) float64 { return o.LostAcked + o.UnreplicatedTail.Mean() })
+				checkMeansAgree(t, class+", records lost", reference[k], sampled[k], func(o *Outcome) float64 { return o.LostAckedRecords + o.UnreplicatedRecords.Mean() })
 			}
 		})
 	}
@@ -84,7 +84,7 @@ func fullClusterOutcomes(t *testing.T, text string, runs int) [2][]Outcome {
 		t.Fatal(err)
 	}
 	var outcomes [2][]Outcome
-	identity := &timeline{warmup: incidentWarmup, instants: []time.Duration{0}, offsets: make([]time.Duration, 3)}
+	identity := &timeline{warmup: incidentWarmup, faultEventTimes: []time.Duration{0}, cumulativeSkippedTimes: make([]time.Duration, 3)}
 	runner := model.NewRunner()
 	for i := range runs {
 		view, err := runner.MeasureImpact(t.Context(), i)
@@ -98,7 +98,7 @@ func fullClusterOutcomes(t *testing.T, text string, runs int) [2][]Outcome {
 			}
 		}
 		for k := range classes {
-			outcomes[k] = append(outcomes[k], mergePartitions(classes[k], identity, 0))
+			outcomes[k] = append(outcomes[k], mergePartitionImpacts(classes[k], identity, 0))
 		}
 	}
 	return outcomes
@@ -107,8 +107,8 @@ func fullClusterOutcomes(t *testing.T, text string, runs int) [2][]Outcome {
 // meanConsumerWait returns the mean record wait, in seconds, over the consumers of the first group.
 func meanConsumerWait(o *Outcome) float64 {
 	sum := 0.0
-	for _, r := range o.Groups[0].RecordWaits {
-		sum += (r.To - r.From).Seconds() / float64(len(o.Groups[0].RecordWaits))
+	for _, r := range o.Groups[0].DeliveryDelays {
+		sum += (r.To - r.From).Seconds() / float64(len(o.Groups[0].DeliveryDelays))
 	}
 	return sum
 }
@@ -133,11 +133,11 @@ func checkMeansAgree(t *testing.T, what string, reference, sampled []Outcome, me
 }
 
 // Mean returns the expected number of records.
-func (t *TailDistribution) Mean() float64 {
+func (d *PendingRecordsDistribution) Mean() float64 {
 	sum, before := 0.0, 0.0
-	for i, chance := range t.cumulative {
-		chance = min(1, chance*t.probabilityScale)
-		sum += (chance - before) * float64(t.recordCounts[i])
+	for i, chance := range d.cumulativeProbabilities {
+		chance = min(1, chance*d.probabilityScale)
+		sum += (chance - before) * float64(d.recordCounts[i])
 		before = chance
 	}
 	return sum

@@ -19,18 +19,18 @@ import (
 type GroupBaseline struct {
 	DeliveryLatency *stats.Sketch // delivery.latency in ns
 	LagTime         *stats.Sketch // lag.time in ns
-	LagRecords      *stats.Sketch // lag.records, summed over Members members
-	CommittedLag    *stats.Sketch // lag.committed, summed over Members members
-	Members         float64
+	LagRecords      *stats.Sketch // lag.records, summed over MemberCount consumers
+	CommittedLag    *stats.Sketch // lag.committed, summed over MemberCount consumers
+	MemberCount     float64
 }
 
 const (
-	groupBaselineRuns         = 4
+	groupBaselineRunCount     = 4
 	baselineWarmup            = 2 * time.Second // time for clients to reach all partitions
 	groupBaselineDuration     = 6 * time.Second
 	groupBaselineRecordBudget = 1_000_000 // fewer runs are made if they would exceed this many records
-	groupBaselineMembers      = 3         // at most the real number; each gets the real per-member rate
-	maxPartitionsPerMember    = 4         // the records of any further partitions are folded into these
+	groupBaselineMemberCount  = 3         // consumers simulated at most; each gets its full-scenario rate
+	maxPartitionsPerMember    = 4         // a consumer's whole load is spread over at most this many partitions
 	// autoscaledUtilization is the assumed fraction of time for which the members of an autoscaled
 	// group are busy.
 	autoscaledUtilization = 0.8
@@ -40,15 +40,15 @@ const (
 // rounded to steps of a factor of √2 and capped at maxRate, because the members might not keep up
 // with more than the scenario's peak load.
 func (s *Sampler) GroupBaseline(ctx context.Context, topic, group int, rate, maxRate unit.Rate, utilization float64) (*GroupBaseline, error) {
-	step := roundGroupRate(rate, maxRate)
-	return s.groupBaselinesByRequest.get(ctx, fmt.Sprint(topic, group, float64(step), roundUtilization(utilization)), func(ctx context.Context) (*GroupBaseline, error) {
-		spec, scale := s.groupBaselineSpec(topic, group, step, roundUtilization(utilization))
+	roundedRate := roundGroupRate(rate, maxRate)
+	return s.groupBaselinesByRequest.get(ctx, fmt.Sprint(topic, group, float64(roundedRate), roundUtilization(utilization)), func(ctx context.Context) (*GroupBaseline, error) {
+		spec, scale := s.groupBaselineSpec(topic, group, roundedRate, roundUtilization(utilization))
 		r, err := s.simulateGroupBaseline(ctx, spec)
 		if err != nil || scale == 1 {
 			return r, err
 		}
 		scaled := *r
-		scaled.Members /= scale
+		scaled.MemberCount /= scale
 		return &scaled, nil
 	})
 }
@@ -70,11 +70,11 @@ func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec
 		if err != nil {
 			return nil, err
 		}
-		label := tally.Label("group", spec.Groups[0].Name)
+		label := tally.FormatLabel("group", spec.Groups[0].Name)
 		return &GroupBaseline{
 			DeliveryLatency: mergedDistribution(runs, "delivery.latency"+label), LagTime: mergedDistribution(runs, "lag.time"+label),
 			LagRecords: mergedDistribution(runs, "lag.records"+label), CommittedLag: mergedDistribution(runs, "lag.committed"+label),
-			Members: float64(spec.Groups[0].Members),
+			MemberCount: float64(spec.Groups[0].Members),
 		}, nil
 	})
 }
@@ -85,19 +85,19 @@ func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec
 func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilization int) (reduced *scenario.Spec, scale float64) {
 	t := s.spec.Topics[topic]
 	g := s.spec.Groups[group]
-	active := s.activeMembers(topic, group, rate)
+	active := s.activeMemberCount(topic, group, rate)
 	share := float64(t.Partitions) / active
 	perMember := min(maxPartitionsPerMember, int(math.Ceil(share)))
 	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active))) // brokers get no more load than in the full scenario
 	brokers := t.ReplicationFactor
 	t.Name, t.Cluster, t.Settings, t.Assignment, t.Partitions = "topic", 0, nil, nil, perMember*members
-	k := sampleKey{topic: topic, utilizationPercent: utilization, isRateSensitive: true}
+	k := sampleKey{topicIndex: topic, utilizationPercent: utilization, isRateSensitive: true}
 	totalRate := rate * unit.Rate(share*float64(members))
 	duration := max(groupBaselineDuration, s.longestTransaction(topic, &g))
 	runs := groupBaselineRecordBudget / (float64(totalRate) * (baselineWarmup + duration).Seconds())
 	scale = max(1, 1/runs)
 	spec := &scenario.Spec{
-		Name: "rest", Source: "slice", Warmup: baselineWarmup, Duration: baselineWarmup + duration, Drain: time.Minute, Replications: min(max(1, int(runs)), groupBaselineRuns),
+		Name: "rest", Source: "slice", Warmup: baselineWarmup, Duration: baselineWarmup + duration, Drain: time.Minute, Replications: min(max(1, int(runs)), groupBaselineRunCount),
 		Seed:      rng.DeriveSeed(s.spec.Seed, k.faultHash()),
 		Clusters:  []scenario.Cluster{s.reducedCluster(s.spec.Topics[topic].Cluster, brokers, utilization)},
 		Topics:    []scenario.Topic{t},
@@ -106,7 +106,7 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	// Producers fill a batch for one partition and then move on to another, so the size of the
 	// bursts that reach a member depends on the rate of each producer instance.
 	for i := range spec.Producers {
-		spec.Producers[i].Instances = max(1, int(math.Round(float64(s.topics[topic].producerKinds[i].Instances*members)/active)))
+		spec.Producers[i].Instances = max(1, int(math.Round(float64(s.topicClientsByIndex[topic].distinctProducers[i].Instances*members)/active)))
 	}
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "group", 0, []int{0}, members, nil, nil
 	g.Forward, g.Writer, g.State, g.Nodes, g.Startup, g.Config = nil, nil, nil, nil, 0, withLongPollFetch(g.Config)
@@ -122,29 +122,31 @@ func (s *Sampler) longestTransaction(topic int, g *scenario.Group) (longest time
 		return 0
 	}
 	checkInterval := s.spec.Clusters[s.spec.Topics[topic].Cluster].Config.TransactionCheckInterval
-	for _, p := range s.topics[topic].producerKinds {
+	for _, p := range s.topicClientsByIndex[topic].distinctProducers {
 		longest = max(longest, min(p.CommitEvery, p.Config.TransactionTimeout+checkInterval))
 	}
 	return longest
 }
 
-// simulatedMemberCount returns groupBaselineMembers, or twice as many if rounding to a whole number
-// of producer instances would change whether one instance writes faster than a consumer can
-// process. A producer writes to one partition at a time, so that comparison decides how many
-// records wait.
+// simulatedMemberCount returns how many consumers of a group are simulated: normally
+// groupBaselineMemberCount. The producer instances are scaled down with the consumers and rounded
+// to a whole number, which changes the rate per instance. If the rounding changes whether one
+// instance outpaces one consumer, twice as many consumers are simulated. This matters because a
+// producer writes to one partition at a time, so records queue up if it outpaces that partition's
+// consumer.
 func (s *Sampler) simulatedMemberCount(topic, group int, rate unit.Rate, active float64) int {
-	instances, work := float64(max(1, s.topics[topic].producerInstances)), &s.spec.Groups[group].Processing
+	instances, work := float64(max(1, s.topicClientsByIndex[topic].producerInstances)), &s.spec.Groups[group].Processing
 	ratePerInstance := float64(rate) * float64(s.spec.Topics[topic].Partitions) / instances
-	clients := instances * groupBaselineMembers / active
+	clients := instances * groupBaselineMemberCount / active
 	overloads := func(rate float64) bool { return rate*work.Time.Seconds() > float64(max(1, work.Threads)) }
 	if overloads(ratePerInstance) != overloads(ratePerInstance*clients/max(1, math.Round(clients))) {
-		return 2 * groupBaselineMembers
+		return 2 * groupBaselineMemberCount
 	}
-	return groupBaselineMembers
+	return groupBaselineMemberCount
 }
 
-// activeMembers returns how many members have work at the given rate per partition.
-func (s *Sampler) activeMembers(topic, group int, rate unit.Rate) float64 {
+// activeMemberCount returns how many members have work at the given rate per partition.
+func (s *Sampler) activeMemberCount(topic, group int, rate unit.Rate) float64 {
 	g, partitions := &s.spec.Groups[group], float64(s.spec.Topics[topic].Partitions)
 	members := float64(g.Members)
 	if g.Autoscaler != nil {

@@ -17,7 +17,7 @@ import (
 // as in GroupBaseline. A member that receives more records than can be simulated is never idle.
 func (s *Sampler) IdleProbability(ctx context.Context, topic, group int, rate, maxRate unit.Rate) (float64, error) {
 	step := roundGroupRate(rate, maxRate)
-	return s.idleByRequest.get(ctx, fmt.Sprint(topic, group, float64(step)), func(ctx context.Context) (float64, error) {
+	return s.idleProbabilitiesByRequest.get(ctx, fmt.Sprint(topic, group, float64(step)), func(ctx context.Context) (float64, error) {
 		spec, scale := s.groupBaselineSpec(topic, group, step, 0)
 		if scale > 1 {
 			return 0, nil
@@ -46,16 +46,17 @@ func idleFraction(runs []baselineRun, spec *scenario.Spec) float64 {
 	return idle.Seconds() / total.Seconds()
 }
 
-// idleTime returns how long the member that owns partitions has nothing to consume and receives
-// nothing before its pending fetch times out. On average, half of fetchMaxWait has already elapsed.
-func idleTime(partitions []batch.InFlight, end, fetchMaxWait time.Duration) time.Duration {
-	stages := []batch.InFlightSpan{{Span: batch.Interval{From: end, To: end}}}
+// idleTime returns the total time in which the consumer of the given partitions has no records to
+// process and its pending fetch will time out empty. On average, a pending fetch has already waited
+// for half of fetchMaxWait.
+func idleTime(partitions []batch.InFlightRecords, end, fetchMaxWait time.Duration) time.Duration {
+	busyIntervals := []batch.InFlightInterval{{Span: batch.Interval{From: end, To: end}}}
 	for i := range partitions {
-		stages = append(stages, partitions[i].Unprocessed[0]...)
+		busyIntervals = append(busyIntervals, partitions[i].UnprocessedIntervalsByGroup[0]...)
 	}
-	slices.SortFunc(stages, func(a, b batch.InFlightSpan) int { return cmp.Compare(a.Span.From, b.Span.From) })
+	slices.SortFunc(busyIntervals, func(a, b batch.InFlightInterval) int { return cmp.Compare(a.Span.From, b.Span.From) })
 	idle, since := time.Duration(0), baselineWarmup
-	for _, x := range stages {
+	for _, x := range busyIntervals {
 		if gap := min(x.Span.From, end) - since; gap > fetchMaxWait {
 			idle += gap - fetchMaxWait/2
 		} else if gap > 0 {

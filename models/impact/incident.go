@@ -16,18 +16,19 @@ import (
 
 // An Incident is a sequence of faults as it affects one topic of the full scenario.
 type Incident struct {
-	Topic int // index into Spec.Topics of the full scenario
-	// Faults are in chronological order, and At is relative to the start of the first one. Their
-	// broker numbers are local to the incident, 1..Brokers. When many brokers fail in the same way,
-	// as in a rack, the lowest-numbered few represent all of them in Classes; the rest are included
-	// because clients that contact an arbitrary broker may pick a dead one. TargetEach means all
-	// brokers outside the incident.
-	Faults      []scenario.Fault
-	Brokers     int              // number of brokers that the faults affect
-	Rate        unit.Rate        // records/s per partition
-	Utilization float64          // fraction of the brokers' busiest resource used by other load
-	Classes     []PlacementClass // placements of the topic's affected partitions
-	LedShare    float64          // fraction of the topic's partitions led by the affected brokers; 0 if unknown
+	TopicIndex int // index into Spec.Topics of the full scenario
+	// Faults are in chronological order, and their start times are relative to the first fault.
+	// Their brokers are numbered within the incident, from 1 to AffectedBrokerCount. When many
+	// brokers fail in the same way, as in a rack outage, PlacementClasses mentions only the
+	// lowest-numbered few. The other brokers still need faults, because a client that contacts an
+	// arbitrary broker may pick a dead one. TargetEach means all brokers that the incident does not
+	// affect.
+	Faults                 []scenario.Fault
+	AffectedBrokerCount    int              // number of brokers that the faults affect
+	RatePerPartition       unit.Rate        // records/s per partition
+	Utilization            float64          // fraction of the brokers' busiest resource used by other load
+	PlacementClasses       []PlacementClass // placements of the topic's affected partitions
+	AffectedLeaderFraction float64          // fraction of the topic's partitions led by the affected brokers; 0 if unknown
 	// LogAge is how long the topic had been accumulating records when the first fault started. A
 	// partition whose last replica is destroyed loses all of them.
 	LogAge time.Duration
@@ -39,7 +40,8 @@ type Incident struct {
 // does not matter, the caller lists those on the incident's brokers first, in ascending order.
 type PlacementClass string // one byte per replica: "\x01\x00\x00" is led by the incident's broker 1
 
-// An Outcome is the effect of one simulated incident on a partition of one placement class.
+// An Outcome is the effect of one simulated incident on a partition with a given replica placement
+// (see PlacementClass).
 type Outcome struct {
 	ProduceStall Span           // longest wait of a record for its acknowledgement
 	Groups       []GroupOutcome // one per consumer group of the topic
@@ -47,38 +49,40 @@ type Outcome struct {
 	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
 
 	ISRShrinkDelay time.Duration // time until the ISR lost a replica and UnderReplicated began
-	Failover       time.Duration // time until a new leader was registered; 0 if none was needed
+	FailoverTime   time.Duration // time until a new leader was registered; 0 if none was needed
 
-	// UnreplicatedTail is the distribution of acknowledged records that are lost with the leader,
-	// in addition to LostAcked. Each partition of the class draws from it independently.
-	UnreplicatedTail TailDistribution
+	// UnreplicatedRecords is the distribution of the number of acknowledged records that only the
+	// leader had when it failed. They are lost in addition to LostAckedRecords. The number is drawn
+	// independently for each partition.
+	UnreplicatedRecords PendingRecordsDistribution
 
-	// Counts of records, elections and ISR changes, averaged over the partitions of the class.
-	LostAcked, Truncated, Phantom, Duplicated                float64
-	LostAcksZero                                             float64 // lost records that were sent with acks=0
-	CleanElections, UncleanElections, ISRShrinks, ISRExpands float64
+	// Counts of records, elections and ISR changes, averaged over the partitions with this replica
+	// placement.
+	LostAckedRecords, TruncatedRecords, PhantomRecords, DuplicatedRecords float64
+	LostAcksZero                                                          float64 // lost records that were sent with acks=0
+	CleanElections, UncleanElections, ISRShrinks, ISRExpands              float64
 }
 
 // A GroupOutcome is the effect of an incident on the consumers of one group. Its slices have one
 // entry per consumer, because consumers recover independently: one finds the new leader at once,
 // another only after its back-off.
 type GroupOutcome struct {
-	RecordWaits []Span // longest time from offering a record until it is consumed, with instant processing
-	FetchStalls []Span // time without any fetch response, whether or not records were waiting
-	VisibleLags []Span // final part of each wait, in which the records showed as lag; may be empty
-	OutOfOrder  float64
+	DeliveryDelays      []Span // longest time from offering a record until it is consumed, with instant processing
+	FetchStalls         []Span // time without any fetch response, whether or not records were waiting
+	VisibleLagIntervals []Span // the end of each delay, during which the records count as lag; may be empty
+	OutOfOrderRecords   float64
 
-	// UnreadTail is the distribution of records that were not yet consumed when the leader became
-	// unresponsive. Each partition of the class draws from it independently. The records wait until
-	// the fetch stall ends.
-	UnreadTail TailDistribution
+	// UnconsumedRecords is the distribution of the number of records that were not yet consumed
+	// when the leader became unresponsive. The number is drawn independently for each partition.
+	// The records wait until the fetch stall ends.
+	UnconsumedRecords PendingRecordsDistribution
 }
 
 // A Span is a time interval relative to the start of the first fault. An empty span has From == To,
-// and a span that never ends has To == scenarios.Forever.
+// and a span that never ends has To == scenario.Forever.
 type Span struct{ From, To time.Duration }
 
-// length returns the duration of s, or scenarios.Forever if s never ends.
+// length returns the duration of s, or scenario.Forever if s never ends.
 func (s Span) length() time.Duration {
 	if s.To == scenario.Forever {
 		return s.To

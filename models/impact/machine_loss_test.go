@@ -14,8 +14,8 @@ func TestSyncedRecordsSurviveMachineLoss(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const rate = 10
-	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SampleCount: 4, Workers: 2})
-	powerOutage := Incident{Topic: 0, Brokers: 3, Rate: rate, Classes: []PlacementClass{"\x01\x02\x03"}, LogAge: 12 * time.Hour}
+	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SamplesPerIncident: 4, Workers: 2})
+	powerOutage := Incident{TopicIndex: 0, AffectedBrokerCount: 3, RatePerPartition: rate, PlacementClasses: []PlacementClass{"\x01\x02\x03"}, LogAge: 12 * time.Hour}
 	for node := 1; node <= 3; node++ {
 		powerOutage.Faults = append(powerOutage.Faults, scenario.Fault{
 			At: 12 * time.Hour, Kind: scenario.MachineLoss, Duration: time.Minute, Target: scenario.Target{Kind: scenario.TargetBroker, Node: node},
@@ -26,7 +26,7 @@ func TestSyncedRecordsSurviveMachineLoss(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if lost := outcomes[0].Truncated; lost < 20*rate || lost > 40*rate {
+		if lost := outcomes[0].TruncatedRecords; lost < 20*rate || lost > 40*rate {
 			t.Errorf("%.0f records truncated, want those of some 30 s: 300", lost)
 		}
 	}

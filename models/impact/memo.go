@@ -27,13 +27,13 @@ type memoEntry[T any] struct {
 // the next caller, or one that is waiting, computes the value again.
 func (m *memo[T]) get(ctx context.Context, key string, compute func(context.Context) (T, error)) (T, error) {
 	for {
-		e, created := m.reserve(key)
+		e, created := m.getOrCreateEntry(key)
 		if created {
 			e.err = bug.Catch(func() (err error) { // a panic must not leave other callers waiting
 				e.value, err = compute(ctx)
 				return err
 			})
-			m.publish(key, e)
+			m.completeEntry(key, e)
 			return e.value, e.err
 		}
 		select {
@@ -47,9 +47,9 @@ func (m *memo[T]) get(ctx context.Context, key string, compute func(context.Cont
 	}
 }
 
-// reserve returns the entry for key. If created is true, the entry is new and the caller must
+// getOrCreateEntry returns the entry for key. If created is true, the entry is new and the caller must
 // compute its value.
-func (m *memo[T]) reserve(key string) (e *memoEntry[T], created bool) {
+func (m *memo[T]) getOrCreateEntry(key string) (e *memoEntry[T], created bool) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	e, ok := m.entries[key]
@@ -63,9 +63,9 @@ func (m *memo[T]) reserve(key string) (e *memoEntry[T], created bool) {
 	return e, !ok
 }
 
-// publish wakes the callers that wait for an entry, and removes the entry if its computation was
+// completeEntry wakes the callers that wait for an entry, and removes the entry if its computation was
 // canceled.
-func (m *memo[T]) publish(key string, e *memoEntry[T]) {
+func (m *memo[T]) completeEntry(key string, e *memoEntry[T]) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	if isCanceled(e.err) {

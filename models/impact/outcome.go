@@ -9,67 +9,69 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// outcomePerGroup returns the effect of a sample on a placement class, with one GroupOutcome for
-// each entry of kindByGroup.
-func (set *sampleSet) outcomePerGroup(view *batch.FaultImpact, class PlacementClass, t *timeline, kindByGroup []int) Outcome {
-	o := set.outcomePerGroupKind(view, class, t)
+// outcomePerGroup returns the effect of one simulated incident on the partitions with the given
+// replica placement. The result has one GroupOutcome per consumer group of the topic.
+func (set *incidentSampleSet) outcomePerGroup(measured *batch.FaultImpact, class PlacementClass, t *timeline, kindByGroup []int) Outcome {
+	o := set.outcomePerGroupConfig(measured, class, t)
 	kinds := o.Groups
 	o.Groups = make([]GroupOutcome, len(kindByGroup))
 	for g, kind := range kindByGroup {
 		o.Groups[g] = kinds[kind]
-		o.Groups[g].RecordWaits, o.Groups[g].FetchStalls = slices.Clone(kinds[kind].RecordWaits), slices.Clone(kinds[kind].FetchStalls)
-		o.Groups[g].VisibleLags = slices.Clone(kinds[kind].VisibleLags)
+		o.Groups[g].DeliveryDelays, o.Groups[g].FetchStalls = slices.Clone(kinds[kind].DeliveryDelays), slices.Clone(kinds[kind].FetchStalls)
+		o.Groups[g].VisibleLagIntervals = slices.Clone(kinds[kind].VisibleLagIntervals)
 	}
 	return o
 }
 
-// outcomePerGroupKind returns the effect of a sample on a placement class, with one GroupOutcome
-// per kind of group.
-func (set *sampleSet) outcomePerGroupKind(view *batch.FaultImpact, class PlacementClass, t *timeline) Outcome {
+// outcomePerGroupConfig returns the effect of one simulated incident on the partitions with the
+// given replica placement. The result has one GroupOutcome per distinct consumer group
+// configuration.
+func (set *incidentSampleSet) outcomePerGroupConfig(measured *batch.FaultImpact, class PlacementClass, t *timeline) Outcome {
 	first := 0
-	for _, c := range set.key.classes {
+	for _, c := range set.key.placementClasses {
 		if c == class {
 			break
 		}
-		first += set.key.partitionsInClass(c)
+		first += set.key.partitionCountForPlacement(c)
 	}
-	return mergePartitions(view.Partitions[first:first+set.key.partitionsInClass(class)], t, float64(set.key.rate()))
+	return mergePartitionImpacts(measured.Partitions[first:first+set.key.partitionCountForPlacement(class)], t, float64(set.key.rate()))
 }
 
-// mergePartitions combines the partitions of one class into an Outcome. It takes the maximum of the
-// times, because all partitions share one failover, and the mean of the counts.
-func mergePartitions(partitions []batch.PartitionImpact, t *timeline, rate float64) Outcome {
+// mergePartitionImpacts combines partitions with the same replica placement into one Outcome.
+// Counts are averaged. For durations it takes the maximum, because all the partitions share one
+// failover.
+func mergePartitionImpacts(partitions []batch.PartitionImpact, t *timeline, rate float64) Outcome {
 	var o Outcome
 	share := 1 / float64(len(partitions))
 	o.Groups = make([]GroupOutcome, len(partitions[0].Groups))
 	for i := range partitions {
 		p := &partitions[i]
-		o.ProduceStall = longerSpan(o.ProduceStall, t.incidentSpan(p.Stall))
+		o.ProduceStall = longerInterval(o.ProduceStall, t.toIncidentInterval(p.LongestWriteStall))
 		o.Leaderless = max(o.Leaderless, t.stateDuration(p, p.Leaderless, func(s batch.PartitionState) bool { return s.Leaderless }))
 		o.UnderReplicated = max(o.UnderReplicated, t.stateDuration(p, p.UnderReplicated, func(s batch.PartitionState) bool { return s.UnderReplicated }))
 		o.UnderMinISR = max(o.UnderMinISR, t.stateDuration(p, p.UnderMinISR, func(s batch.PartitionState) bool { return s.UnderMinISR }))
 		o.Unavailable = max(o.Unavailable, t.stateDuration(p, p.Unavailable, func(s batch.PartitionState) bool { return s.Unavailable }))
-		if p.FirstShrinkAt > t.warmup {
-			o.ISRShrinkDelay = max(o.ISRShrinkDelay, t.incidentTime(p.FirstShrinkAt-t.warmup))
+		if p.FirstISRShrinkAt > t.warmup {
+			o.ISRShrinkDelay = max(o.ISRShrinkDelay, t.toIncidentTime(p.FirstISRShrinkAt-t.warmup))
 		}
-		if p.Failover > 0 {
-			o.Failover = max(o.Failover, p.Failover+t.skippedTimeInState(p, func(s batch.PartitionState) bool { return s.Leaderless }))
+		if p.FailoverTime > 0 {
+			o.FailoverTime = max(o.FailoverTime, p.FailoverTime+t.skippedTimeInState(p, func(s batch.PartitionState) bool { return s.Leaderless }))
 		}
-		acked, truncated := t.scaledLosses(p, rate)
-		o.LostAcked += share * acked
-		o.Truncated += share * truncated
+		acked, truncated := t.extrapolatedLosses(p, rate)
+		o.LostAckedRecords += share * acked
+		o.TruncatedRecords += share * truncated
 		o.LostAcksZero += share * float64(p.LostUnconfirmed)
-		o.Phantom += share * float64(p.Phantom)
-		o.Duplicated += share * float64(p.Duplicated)
+		o.PhantomRecords += share * float64(p.FailedButWritten)
+		o.DuplicatedRecords += share * float64(p.Duplicated)
 		o.CleanElections += share * float64(p.CleanElections)
 		o.UncleanElections += share * float64(p.UncleanElections)
 		o.ISRShrinks += share * float64(p.ISRShrinks)
 		o.ISRExpands += share * float64(p.ISRExpands)
 		for g := range p.Groups {
-			o.Groups[g].RecordWaits = append(o.Groups[g].RecordWaits, t.incidentSpan(p.Groups[g].LongestWait))
-			o.Groups[g].FetchStalls = append(o.Groups[g].FetchStalls, t.incidentSpan(p.Groups[g].LongestFetchGap))
-			o.Groups[g].VisibleLags = append(o.Groups[g].VisibleLags, t.visibleLag(&p.Groups[g], p.Stall))
-			o.Groups[g].OutOfOrder += share * float64(p.Groups[g].OutOfOrder)
+			o.Groups[g].DeliveryDelays = append(o.Groups[g].DeliveryDelays, t.toIncidentInterval(p.Groups[g].LongestDeliveryDelay))
+			o.Groups[g].FetchStalls = append(o.Groups[g].FetchStalls, t.toIncidentInterval(p.Groups[g].LongestFetchGap))
+			o.Groups[g].VisibleLagIntervals = append(o.Groups[g].VisibleLagIntervals, t.visibleLag(&p.Groups[g], p.LongestWriteStall))
+			o.Groups[g].OutOfOrderRecords += share * float64(p.Groups[g].OutOfOrderRecords)
 		}
 	}
 	return o
@@ -82,17 +84,17 @@ const minReportedWait = 100 * time.Millisecond
 // maxHealthyResponseGap is the longest time between two responses from a healthy partition.
 const maxHealthyResponseGap = time.Second
 
-// incidentSpan converts a gap from simulated time to incident time. A gap that never ends keeps its
-// open end.
-func (t *timeline) incidentSpan(g batch.Interval) Span {
+// toIncidentInterval converts a gap in a client's progress from the simulation's clock, which skips
+// long waits, to the incident's clock. A gap that never ends keeps its open end.
+func (t *timeline) toIncidentInterval(g batch.Interval) Span {
 	if g.To-g.From < minReportedWait {
 		return Span{}
 	}
 	// A gap begins at the last response, shortly before the fault that caused it.
 	from := max(0, g.From-t.warmup)
-	span := Span{max(0, t.incidentTime(from+maxHealthyResponseGap)-maxHealthyResponseGap), scenario.Forever}
+	span := Span{max(0, t.toIncidentTime(from+maxHealthyResponseGap)-maxHealthyResponseGap), scenario.Forever}
 	if g.To != scenario.Forever {
-		span.To = t.incidentTime(g.To - t.warmup)
+		span.To = t.toIncidentTime(g.To - t.warmup)
 	}
 	return span
 }
@@ -101,58 +103,59 @@ func (t *timeline) incidentSpan(g batch.Interval) Span {
 // Records buffered in a producer during a stall do not show as lag, even if an earlier record of
 // the partition does.
 func (t *timeline) visibleLag(read *batch.GroupImpact, stall batch.Interval) Span {
-	if t.incidentSpan(read.LongestWait) == (Span{}) {
+	if t.toIncidentInterval(read.LongestDeliveryDelay) == (Span{}) {
 		return Span{}
 	}
-	from := read.LongestWait.To - read.VisibleLag
-	if t.incidentSpan(stall) != (Span{}) && stall.From < read.LongestWait.To {
-		from = max(from, min(stall.To, read.LongestWait.To))
+	from := read.LongestDeliveryDelay.To - read.DelayVisibleAsLag
+	if t.toIncidentInterval(stall) != (Span{}) && stall.From < read.LongestDeliveryDelay.To {
+		from = max(from, min(stall.To, read.LongestDeliveryDelay.To))
 	}
-	return Span{t.incidentTime(max(0, from-t.warmup)), t.incidentTime(read.LongestWait.To - t.warmup)}
+	return Span{t.toIncidentTime(max(0, from-t.warmup)), t.toIncidentTime(read.LongestDeliveryDelay.To - t.warmup)}
 }
 
-// stateDuration converts the simulated time that a partition spent in a state to incident time. It
-// returns scenarios.Forever if the partition is still in that state at the end of the run.
+// stateDuration returns how long a partition is in a state during the incident: the simulated
+// duration plus the time that the simulation skipped. It returns scenario.Forever if the partition
+// is still in the state at the end of the run.
 func (t *timeline) stateDuration(p *batch.PartitionImpact, simulated time.Duration, inState func(batch.PartitionState) bool) time.Duration {
-	if inState(p.States[len(p.States)-1]) {
+	if inState(p.StatesAtFaultBoundaries[len(p.StatesAtFaultBoundaries)-1]) {
 		return scenario.Forever
 	}
 	return max(0, simulated+t.skippedTimeInState(p, inState))
 }
 
-// skippedTimeInState returns how much longer a partition is in a state in the incident than in the
-// simulation. It sums the time cut from each wait at whose end the partition was still in that
-// state.
+// skippedTimeInState returns how much of a partition's time in a state the simulation skipped. The
+// simulation shortens long waits between fault events. The skipped part of a wait counts if the
+// partition was still in the state when the wait ended.
 func (t *timeline) skippedTimeInState(p *batch.PartitionImpact, inState func(batch.PartitionState) bool) time.Duration {
 	sum := time.Duration(0)
-	for i := 1; i < len(p.States)-1; i++ {
-		if inState(p.States[i]) {
-			sum += t.offsets[i] - t.offsets[i-1]
+	for i := 1; i < len(p.StatesAtFaultBoundaries)-1; i++ {
+		if inState(p.StatesAtFaultBoundaries[i]) {
+			sum += t.cumulativeSkippedTimes[i] - t.cumulativeSkippedTimes[i-1]
 		}
 	}
 	return sum
 }
 
-// scaledLosses returns the numbers of acknowledged records that were lost and truncated. For each
-// shortened wait, it applies the loss ratio measured a few seconds before the end of the wait to
-// the skipped time, at rate records/s.
-func (t *timeline) scaledLosses(p *batch.PartitionImpact, rate float64) (acked, truncated float64) {
+// extrapolatedLosses returns the numbers of acknowledged records that were lost and truncated,
+// including those in time that the simulation skipped. For the skipped part of each wait, it
+// assumes rate records/s and the loss ratio measured a few seconds before the wait ended.
+func (t *timeline) extrapolatedLosses(p *batch.PartitionImpact, rate float64) (acked, truncated float64) {
 	acked, truncated = float64(p.LostAcked), float64(p.Truncated)
-	for i, lost := range p.SteadyLosses {
+	for i, lost := range p.SteadyStateLosses {
 		if i > 0 && t.hasMachineLossAt(i) { // a machine loss only destroys unsynced records
 			continue
 		}
 		if lost.Generated == 0 {
 			continue
 		}
-		skippedRecords := t.skippedBefore(i).Seconds() * rate
+		skippedRecords := t.timeSkippedBeforeEvent(i).Seconds() * rate
 		acked += skippedRecords * float64(lost.LostAcked) / float64(lost.Generated)
 		truncated += skippedRecords * float64(lost.Truncated) / float64(lost.Generated)
 	}
 	return max(0, acked), max(0, truncated)
 }
 
-func longerSpan(a, b Span) Span {
+func longerInterval(a, b Span) Span {
 	if b.To-b.From > a.To-a.From {
 		return b
 	}
@@ -161,23 +164,23 @@ func longerSpan(a, b Span) Span {
 
 // durationFields returns pointers to the durations of o, so that they can be updated in a loop.
 func (o *Outcome) durationFields() []*time.Duration {
-	return []*time.Duration{&o.Leaderless, &o.UnderReplicated, &o.UnderMinISR, &o.Unavailable, &o.ISRShrinkDelay, &o.Failover}
+	return []*time.Duration{&o.Leaderless, &o.UnderReplicated, &o.UnderMinISR, &o.Unavailable, &o.ISRShrinkDelay, &o.FailoverTime}
 }
 
-func (o *Outcome) spanFields() []*Span {
+func (o *Outcome) intervalFields() []*Span {
 	all := []*Span{&o.ProduceStall}
 	for g := range o.Groups {
-		for r := range o.Groups[g].RecordWaits {
-			all = append(all, &o.Groups[g].RecordWaits[r], &o.Groups[g].FetchStalls[r], &o.Groups[g].VisibleLags[r])
+		for r := range o.Groups[g].DeliveryDelays {
+			all = append(all, &o.Groups[g].DeliveryDelays[r], &o.Groups[g].FetchStalls[r], &o.Groups[g].VisibleLagIntervals[r])
 		}
 	}
 	return all
 }
 
 func (o *Outcome) recordCountFields() []*float64 {
-	all := []*float64{&o.LostAcked, &o.Truncated, &o.Phantom, &o.Duplicated, &o.LostAcksZero}
+	all := []*float64{&o.LostAckedRecords, &o.TruncatedRecords, &o.PhantomRecords, &o.DuplicatedRecords, &o.LostAcksZero}
 	for g := range o.Groups {
-		all = append(all, &o.Groups[g].OutOfOrder)
+		all = append(all, &o.Groups[g].OutOfOrderRecords)
 	}
 	return all
 }
@@ -193,8 +196,8 @@ func (o *Outcome) interpolate(to *Outcome, fraction float64) {
 	for i, d := range o.durationFields() {
 		interpolateDuration(d, *others[i], fraction)
 	}
-	spans := to.spanFields()
-	for i, s := range o.spanFields() {
+	spans := to.intervalFields()
+	for i, s := range o.intervalFields() {
 		if other := *spans[i]; *s != (Span{}) && other != (Span{}) {
 			interpolateDuration(&s.From, other.From, fraction)
 			interpolateDuration(&s.To, other.To, fraction)
@@ -216,8 +219,8 @@ func interpolateDuration(d *time.Duration, to time.Duration, fraction float64) {
 	}
 }
 
-// interpolateCount returns a count at a load between two steps. It follows the power law through
-// both counts, or a straight line if either is zero.
+// interpolateCount interpolates between counts a and b, which were simulated at two record rates.
+// It follows the power law through both counts, or a straight line if either is zero.
 func interpolateCount(a, b, fraction float64) float64 {
 	if a > 0 && b > 0 {
 		return a * math.Pow(b/a, fraction)
@@ -225,9 +228,9 @@ func interpolateCount(a, b, fraction float64) float64 {
 	return a + min(fraction, 1)*(b-a)
 }
 
-// scaleRecords multiplies all record counts by factor, converting simulated records to records of
+// scaleRecordCounts multiplies all record counts by factor, converting simulated records to records of
 // the full scenario.
-func (o *Outcome) scaleRecords(factor float64) {
+func (o *Outcome) scaleRecordCounts(factor float64) {
 	for _, n := range o.recordCountFields() {
 		*n *= factor
 	}

@@ -14,9 +14,9 @@ func TestConsumersResumeBeforeLostRackReturns(t *testing.T) {
 		t.Skip("it buys an hour of three brokers, a dozen times")
 	}
 	t.Parallel()
-	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SampleCount: 12, Workers: 2})
+	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SamplesPerIncident: 12, Workers: 2})
 	lost := crashIncident(0, 10, time.Hour)
-	lost.Brokers = 3
+	lost.AffectedBrokerCount = 3
 	lost.Faults = nil
 	for node := 1; node <= 3; node++ {
 		lost.Faults = append(lost.Faults, scenario.Fault{
@@ -29,8 +29,8 @@ func TestConsumersResumeBeforeLostRackReturns(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, o := range outcomes {
-			for _, read := range o.Groups[0].RecordWaits {
-				checkBetween(t, "time until readers go on", read.To, 0, 3*time.Minute)
+			for _, read := range o.Groups[0].DeliveryDelays {
+				checkDurationBetween(t, "time until readers go on", read.To, 0, 3*time.Minute)
 			}
 		}
 	}

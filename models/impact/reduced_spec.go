@@ -15,21 +15,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Numbers of partitions per class in a reduced scenario. Each consumer finds a new leader
-// independently, so a class whose leader fails has more partitions.
+// Numbers of partitions that are simulated for each replica placement. Each consumer finds a new
+// leader independently, so more partitions are simulated for a placement whose leader fails.
 const (
-	leaderClassPartitions   = 4
-	followerClassPartitions = 2
-	// When producers can avoid stalled partitions, each class has smallClassPartitions among
-	// defaultHealthyPartitions unaffected ones, because one broker holds only a small share of a
-	// cluster's partitions. With equal numbers, a Java producer loses 20 % too many records to a
-	// paused leader.
-	smallClassPartitions     = 2
-	defaultHealthyPartitions = 16
-	// manyClassesThreshold is the number of classes above which each has only one partition. That
-	// many arise when several brokers fail in turn, and their random variation averages out across
-	// the classes.
-	manyClassesThreshold = 8
+	partitionsPerFailedLeaderPlacement   = 4
+	partitionsPerFailedFollowerPlacement = 2
+	// When producers can avoid stalled partitions, each affected replica placement gets only
+	// reducedPartitionsPerPlacement partitions, next to defaultHealthyPartitions unaffected ones.
+	// This reflects that one broker holds only a small share of a cluster's partitions. With equal
+	// numbers, a Java producer loses 20 % too many records to a paused leader.
+	reducedPartitionsPerPlacement = 2
+	defaultHealthyPartitions      = 16
+	// manyPlacementsThreshold is the number of distinct replica placements above which only one
+	// partition is simulated for each. So many placements arise when several brokers fail in turn,
+	// and random variation then averages out across the placements.
+	manyPlacementsThreshold = 8
 )
 
 const (
@@ -54,19 +54,19 @@ const (
 	// maxProducerInstances limits the producer instances in a reduced scenario. Instances are
 	// independent, so losses are scaled up if the full scenario has more.
 	maxProducerInstances = 8
-	// maxTimingRecordSize caps the record size when only times are sampled, so that a restarted
-	// broker has little to replicate; the flow model computes the catch-up itself. A record of this
-	// size fills a batch, as a larger one does.
-	maxTimingRecordSize = 16 * unit.KiB
+	// maxRecordSizeForStallTiming caps the record size in simulations that only measure stall
+	// times. A restarted broker then has little to replicate; the flow model computes the catch-up
+	// itself. A record of this size fills a producer batch, as a larger record would.
+	maxRecordSizeForStallTiming = 16 * unit.KiB
 )
 
-// reducedSpec returns the scenario that is simulated for k: partitions of each class on as few
-// brokers as necessary. It uses generic names, so that topics with the same settings share a sample
-// set.
+// reducedSpec returns the scaled-down scenario that is simulated for k: a few partitions for each
+// replica placement, on as few brokers as necessary. It uses generic names, so that topics with the
+// same settings share cached simulations.
 func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
-	original := &s.spec.Topics[k.topic]
+	original := &s.spec.Topics[k.topicIndex]
 	cluster := s.reducedCluster(original.Cluster, k.affectedBrokers+original.ReplicationFactor, k.utilizationPercent)
-	if racks := cluster.Racks(); k.sameRack && len(racks) > 1 {
+	if racks := cluster.Racks(); k.affectedBrokersShareRack && len(racks) > 1 {
 		for i := range cluster.Brokers {
 			cluster.Brokers[i].Rack = racks[0]
 			if i >= k.affectedBrokers {
@@ -77,32 +77,32 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	topic := *original
 	topic.Name, topic.Cluster, topic.Settings = "topic", 0, nil
 	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded // the flow model handles retention
-	topic.Assignment = k.assignment(topic.ReplicationFactor)
+	topic.Assignment = k.replicaAssignment(topic.ReplicationFactor)
 	topic.Partitions = len(topic.Assignment)
 	spec := &scenario.Spec{
 		Name: "slice", Source: "slice", Warmup: k.warmup, Drain: time.Minute, Replications: 1,
 		Seed:     rng.DeriveSeed(s.spec.Seed, k.faultHash()),
 		Clusters: []scenario.Cluster{cluster}, Topics: []scenario.Topic{topic},
 		Producers: s.reducedProducers(k, k.rate()*unit.Rate(topic.Partitions)),
-		Groups:    s.reducedGroups(k.topic, topic.Partitions),
+		Groups:    s.reducedGroups(k.topicIndex, topic.Partitions),
 	}
 	for _, f := range k.faults {
 		f.At += k.warmup
-		f.Between = [2][]scenario.Target{k.expandTargetEach(f.Between[0], len(cluster.Brokers)), k.expandTargetEach(f.Between[1], len(cluster.Brokers))}
+		f.Between = [2][]scenario.Target{k.expandWildcardTargets(f.Between[0], len(cluster.Brokers)), k.expandWildcardTargets(f.Between[1], len(cluster.Brokers))}
 		spec.Faults = append(spec.Faults, f)
 	}
-	if instants := batch.FaultInstants(spec.Faults); len(instants) > 0 {
+	if instants := batch.FaultBoundaryTimes(spec.Faults); len(instants) > 0 {
 		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
 	}
 	return spec
 }
 
-// expandTargetEach replaces TargetEach in one side of a network partition with all unaffected
+// expandWildcardTargets replaces TargetEach in one side of a network partition with all unaffected
 // brokers.
-func (k *sampleKey) expandTargetEach(side []scenario.Target, brokers int) []scenario.Target {
+func (k *sampleKey) expandWildcardTargets(side []scenario.Target, brokers int) []scenario.Target {
 	var expanded []scenario.Target
 	for _, t := range side {
-		if t.Kind != scenario.TargetEach {
+		if t.Kind != scenario.TargetEachBroker {
 			expanded = append(expanded, t)
 			continue
 		}
@@ -114,7 +114,8 @@ func (k *sampleKey) expandTargetEach(side []scenario.Target, brokers int) []scen
 }
 
 // faultHash hashes the kind, start and targets of the faults, but not their duration or the load.
-// Sample i of all sample sets with the same hash uses the same random numbers.
+// The hash seeds the simulation, so incidents that differ only in duration or load use the same
+// random numbers.
 func (k *sampleKey) faultHash() uint64 {
 	h := fnv.New64a()
 	for i := range k.faults {
@@ -173,9 +174,9 @@ func deratedHardware(h *scenario.Hardware, utilizationPercent int) *scenario.Har
 	return &machine
 }
 
-// assignment returns the replica assignment of the reduced topic: the partitions of each class in
-// order, then the healthy partitions.
-func (k *sampleKey) assignment(replicationFactor int) [][]int {
+// replicaAssignment returns the replica assignment of the simulated topic: first the partitions of
+// each affected placement, in order, then the unaffected partitions.
+func (k *sampleKey) replicaAssignment(replicationFactor int) [][]int {
 	var placed [][]int
 	place := func(c PlacementClass) {
 		replicas := make([]int, replicationFactor)
@@ -187,8 +188,8 @@ func (k *sampleKey) assignment(replicationFactor int) [][]int {
 		}
 		placed = append(placed, replicas)
 	}
-	for _, c := range k.classes {
-		for range k.partitionsInClass(c) {
+	for _, c := range k.placementClasses {
+		for range k.partitionCountForPlacement(c) {
 			place(c)
 		}
 	}
@@ -198,35 +199,37 @@ func (k *sampleKey) assignment(replicationFactor int) [][]int {
 	return placed
 }
 
-// partitionsInClass returns how many partitions of class c the reduced scenario has.
-func (k *sampleKey) partitionsInClass(c PlacementClass) int {
+// partitionCountForPlacement returns how many partitions with the replica placement c are
+// simulated.
+func (k *sampleKey) partitionCountForPlacement(c PlacementClass) int {
 	switch {
-	case len(k.classes) > manyClassesThreshold:
+	case len(k.placementClasses) > manyPlacementsThreshold:
 		return 1
-	case k.isRateSensitive || len(k.classes) > 2:
-		return smallClassPartitions
+	case k.isRateSensitive || len(k.placementClasses) > 2:
+		return reducedPartitionsPerPlacement
 	case c[0] != 0:
-		return leaderClassPartitions
+		return partitionsPerFailedLeaderPlacement
 	}
-	return followerClassPartitions
+	return partitionsPerFailedFollowerPlacement
 }
 
-// reducedProducers returns the producers of a reduced scenario, with the given total rate. If the
-// incident is rate-sensitive, they share the rate as in the full scenario, within a factor of √2.
+// reducedProducers returns the producers of a scaled-down scenario, with the given total rate. If
+// the incident's outcome depends on the record rate, each producer's share of the total matches the
+// full scenario within a factor of √2.
 func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Producer {
-	clients := &s.topics[k.topic]
-	producers, share, total := slices.Clone(clients.producerKinds), clients.simulatedInstanceShare(), unit.Rate(0)
+	clients := &s.topicClientsByIndex[k.topicIndex]
+	producers, share, total := slices.Clone(clients.distinctProducers), clients.simulatedProducerFraction(), unit.Rate(0)
 	for i := range producers {
 		p := &producers[i]
 		p.Name = fmt.Sprintf("producer-%d", i+1)
 		p.Instances = max(1, int(math.Round(float64(p.Instances)*share)))
 		p.Rate.Peak = unit.Rate(math.Exp2(math.Round(math.Log2(float64(p.Rate.Peak / producers[0].Rate.Peak)))))
-		if !k.isRateSensitive { // normalize so that more topics share samples; keys spread records evenly
+		if !k.isRateSensitive { // normalize, so that more topics share cached runs; keys spread records evenly
 			p.Rate.Peak, p.Keys = 1, scenario.KeyDistribution{Count: evenSpreadKeyCount}
 			p.Instances = 1 << bits.Len(uint(p.Instances-1))
 			size := unit.Bytes(1) << bits.Len64(uint64(p.RecordSize.Mean-1))
 			if !slices.ContainsFunc(k.faults, isPause) { // keep the size for pauses: a paused broker's sockets buffer a fixed byte count
-				size = min(size, maxTimingRecordSize)
+				size = min(size, maxRecordSizeForStallTiming)
 			}
 			p.RecordSize = scenario.RecordSize{Mean: size, Fixed: true}
 			p.RecordSize.P99 = p.RecordSize.Mean
@@ -241,7 +244,7 @@ func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Prod
 
 // reducedGroups returns the consumer groups of a topic, each with one member per partition.
 func (s *Sampler) reducedGroups(topic, partitions int) []scenario.Group {
-	groups := slices.Clone(s.topics[topic].groupKinds)
+	groups := slices.Clone(s.topicClientsByIndex[topic].distinctConsumerGroups)
 	for i := range groups {
 		groups[i].Name, groups[i].Members = fmt.Sprintf("group-%d", i+1), partitions
 		groups[i].Config = withLongPollFetch(groups[i].Config)

@@ -13,7 +13,7 @@ import (
 type runnerPool struct {
 	semaphore     chan struct{} // holds one token per running simulation
 	idleRunners   sync.Pool     // finished runners, kept to reuse their memory
-	progress      func(description string, done, total int)
+	onProgress    func(description string, done, total int)
 	progressMutex sync.Mutex
 }
 
@@ -57,12 +57,12 @@ func runReplications[T any](ctx context.Context, p *runnerPool, description stri
 		})
 	}
 	wg.Wait()
-	return out, firstRealError(errs)
+	return out, firstErrorPreferringNonCancellation(errs)
 }
 
-// firstRealError returns the first error that is not a cancellation, or the first cancellation if
+// firstErrorPreferringNonCancellation returns the first error that is not a cancellation, or the first cancellation if
 // there is no other error.
-func firstRealError(errs []error) error {
+func firstErrorPreferringNonCancellation(errs []error) error {
 	var first error
 	for _, err := range errs {
 		if err != nil && (first == nil || isCanceled(first) && !isCanceled(err)) {
@@ -109,7 +109,7 @@ func (p *runnerPool) startProgress(description string, total int) (done func()) 
 func (p *runnerPool) reportProgress(status func() (description string, done, total int)) {
 	p.progressMutex.Lock()
 	defer p.progressMutex.Unlock()
-	if description, done, total := status(); p.progress != nil {
-		p.progress(description, done, total)
+	if description, done, total := status(); p.onProgress != nil {
+		p.onProgress(description, done, total)
 	}
 }

@@ -45,14 +45,14 @@ func mustParse(tb testing.TB, text string) *scenario.Spec {
 }
 
 const (
-	leaderAffected   PlacementClass = "\x01\x00\x00"
-	followerAffected PlacementClass = "\x00\x01\x00"
+	leaderAffectedPlacement   PlacementClass = "\x01\x00\x00"
+	followerAffectedPlacement PlacementClass = "\x00\x01\x00"
 )
 
 // crashIncident returns an incident in which one broker crashes and stays down for downtime.
 func crashIncident(topic int, rate unit.Rate, downtime time.Duration) Incident {
 	return Incident{
-		Topic: topic, Brokers: 1, Rate: rate, Classes: []PlacementClass{leaderAffected, followerAffected},
+		TopicIndex: topic, AffectedBrokerCount: 1, RatePerPartition: rate, PlacementClasses: []PlacementClass{leaderAffectedPlacement, followerAffectedPlacement},
 		Faults: []scenario.Fault{{
 			At: 12 * time.Hour, Kind: scenario.BrokerCrash, Duration: downtime,
 			Target: scenario.Target{Kind: scenario.TargetBroker, Node: 1},
@@ -60,14 +60,15 @@ func crashIncident(topic int, rate unit.Rate, downtime time.Duration) Incident {
 	}
 }
 
-// TestBrokerCrashOutcomes checks the timing of kafka.md A.8. The partitions of a crashed broker are
-// leaderless until the controllers have missed its heartbeats for 9 s, which is 9 − U(0, 2) + U(0,
-// 1.125) s after the crash, plus about 0.1 s for the metadata. Producers stall for as long, and the
+// TestBrokerCrashLeaderlessAndStallTimes checks the failover timing in docs/kafka.md A.8. The
+// partitions of a crashed broker are leaderless until the controllers have missed its heartbeats
+// for 9 s. That happens 9 − U(0, 2) + U(0, 1.125) s after the crash, where U is a uniform random
+// number, and the new metadata takes about 0.1 s more. Producers stall for as long, and the
 // partitions are under-replicated until the broker returns.
-func TestBrokerCrashOutcomes(t *testing.T) {
+func TestBrokerCrashLeaderlessAndStallTimes(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SampleCount: 12, Workers: 2})
+	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SamplesPerIncident: 12, Workers: 2})
 	const downtime = 10 * time.Minute
 	for i := range sampler.SampleCount() {
 		outcomes, err := sampler.Outcomes(t.Context(), crashIncident(0, 10, downtime), i)
@@ -75,31 +76,31 @@ func TestBrokerCrashOutcomes(t *testing.T) {
 			t.Fatal(err)
 		}
 		led, followed := outcomes[0], outcomes[1]
-		checkBetween(t, "time without a leader", led.Leaderless, 7*time.Second, 10300*time.Millisecond)
-		checkBetween(t, "time without writes", led.ProduceStall.To, led.Leaderless-time.Second, led.Leaderless+2*time.Second)
+		checkDurationBetween(t, "time without a leader", led.Leaderless, 7*time.Second, 10300*time.Millisecond)
+		checkDurationBetween(t, "time without writes", led.ProduceStall.To, led.Leaderless-time.Second, led.Leaderless+2*time.Second)
 		if followed.Leaderless != 0 || followed.ProduceStall != (Span{}) {
 			t.Errorf("the death of a follower's broker stops writes with acks=1: %+v", followed)
 		}
 		for _, o := range outcomes {
-			checkBetween(t, "time with a copy less", o.UnderReplicated, downtime-11*time.Second, downtime+15*time.Second)
-			for _, read := range o.Groups[0].RecordWaits {
-				checkBetween(t, "time until readers go on", read.To, 7*time.Second, 20*time.Second)
+			checkDurationBetween(t, "time with a copy less", o.UnderReplicated, downtime-11*time.Second, downtime+15*time.Second)
+			for _, read := range o.Groups[0].DeliveryDelays {
+				checkDurationBetween(t, "time until readers go on", read.To, 7*time.Second, 20*time.Second)
 			}
 		}
 	}
 }
 
-func checkBetween(t *testing.T, what string, got, low, high time.Duration) {
+func checkDurationBetween(t *testing.T, what string, got, low, high time.Duration) {
 	t.Helper()
 	if got < low || got > high {
 		t.Errorf("%s: %v, want %v to %v", what, got, low, high)
 	}
 }
 
-// TestOutcomesDoNotDependOnConcurrency checks that goroutines which sample in different orders get
+// TestIncidentOutcomesDoNotDependOnWorkerCount checks that goroutines which sample in different orders get
 // the same outcomes with one worker and with four, and that topics with equal settings share
 // simulations.
-func TestOutcomesDoNotDependOnConcurrency(t *testing.T) {
+func TestIncidentOutcomesDoNotDependOnWorkerCount(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("six slices are simulated")
@@ -108,8 +109,8 @@ func TestOutcomesDoNotDependOnConcurrency(t *testing.T) {
 	incidents := []Incident{crashIncident(0, 8, time.Hour), crashIncident(1, 8, 2*time.Hour), crashIncident(0, 12, time.Hour)}
 	sampleAll := func(workers int) (results [3][]Outcome, simulated int) {
 		var mutex sync.Mutex
-		sampler := NewSampler(spec, Options{SampleCount: 12, Workers: workers, Progress: func(_ string, done, total int) {
-			if done == total { // an incident reports its progress as 0 of 0
+		sampler := NewSampler(spec, Options{SamplesPerIncident: 12, Workers: workers, Progress: func(_ string, done, total int) {
+			if done == total { // an incident simulation reports progress once, as 0 of 0
 				mutex.Lock()
 				simulated++
 				mutex.Unlock()
@@ -138,7 +139,7 @@ func TestOutcomesDoNotDependOnConcurrency(t *testing.T) {
 	if !reflect.DeepEqual(one, four) {
 		t.Errorf("one worker and four disagree:\n%+v\n%+v", one, four)
 	}
-	if simulated != 3 || again != 3 { // one crash, and baselines at 8/s and 16/s
+	if simulated != 3 || again != 3 { // one crash simulation, and fault-free baselines at 8 and 16 records/s
 		t.Errorf("%d and %d slices were simulated, want 3", simulated, again)
 	}
 }
@@ -153,7 +154,7 @@ func TestSamplersShareCache(t *testing.T) {
 	var cache Cache
 	simulated := 0
 	sample := func(text string, options Options) []result.Incident {
-		options.SampleCount, options.Workers = cmp.Or(options.SampleCount, 12), 2
+		options.SamplesPerIncident, options.Workers = cmp.Or(options.SamplesPerIncident, 12), 2
 		options.Progress = func(string, int, int) { simulated++ }
 		sampler := NewSampler(mustParse(t, text), options)
 		if _, err := sampler.Outcomes(t.Context(), crashIncident(0, 10, 10*time.Minute), 0); err != nil {
@@ -166,7 +167,7 @@ func TestSamplersShareCache(t *testing.T) {
 	sample(strings.ReplaceAll(lowLoadScenario, "acks: 1", "acks: all"), Options{Cache: &cache})
 	sample(lowLoadScenario, Options{Cache: &cache})
 	simulated = 0
-	if shared := sample(other, Options{Cache: &cache, SampleCount: 24}); simulated > 0 || !reflect.DeepEqual(shared, alone) {
+	if shared := sample(other, Options{Cache: &cache, SamplesPerIncident: 24}); simulated > 0 || !reflect.DeepEqual(shared, alone) {
 		t.Errorf("%d runs are simulated again, for %+v; alone %+v", simulated, shared[0].Draws, alone[0].Draws)
 	}
 	idle := func() float64 {
@@ -182,11 +183,11 @@ func TestSamplersShareCache(t *testing.T) {
 	}
 }
 
-// TestCanceledSampleIsNotCached checks that the next caller simulates a sample whose first request
-// was canceled.
-func TestCanceledSampleIsNotCached(t *testing.T) {
+// TestCanceledSimulationIsNotCached checks that when the simulation of an incident is canceled, the
+// next caller runs it again instead of receiving the cached error.
+func TestCanceledSimulationIsNotCached(t *testing.T) {
 	t.Parallel()
-	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SampleCount: 12, Workers: 1})
+	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SamplesPerIncident: 12, Workers: 1})
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := sampler.Outcomes(canceled, crashIncident(0, 8, time.Hour), 0); !errors.Is(err, context.Canceled) {
@@ -202,7 +203,7 @@ func TestCanceledSampleIsNotCached(t *testing.T) {
 func TestReplayKeepsNameOfFailedRack(t *testing.T) {
 	t.Parallel()
 	spec := mustParse(t, lowLoadScenario)
-	sampler := NewSampler(spec, Options{SampleCount: 12, Workers: 2})
+	sampler := NewSampler(spec, Options{SamplesPerIncident: 12, Workers: 2})
 	racks := spec.Clusters[0].Racks()
 	if len(racks) < 2 {
 		t.Fatalf("the day has the racks %q, and more than one was to be", racks)
@@ -214,7 +215,7 @@ func TestReplayKeepsNameOfFailedRack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		named := &replay.NamedSpec.Clusters[0]
+		named := &replay.SpecWithOriginalNames.Clusters[0]
 		if got := named.Brokers[0].Rack; got != lost {
 			t.Errorf("broker 1, which breaks, stands in rack %s, want %s", got, lost)
 		}
@@ -224,11 +225,11 @@ func TestReplayKeepsNameOfFailedRack(t *testing.T) {
 	}
 }
 
-// TestReplayMatchesSampledOutcome checks that running the scenario returned by Replay gives the
+// TestReplayReproducesSampledProduceStall checks that running the scenario returned by Replay gives the
 // produce stall of the sampled outcome.
-func TestReplayMatchesSampledOutcome(t *testing.T) {
+func TestReplayReproducesSampledProduceStall(t *testing.T) {
 	t.Parallel()
-	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SampleCount: 12, Workers: 2})
+	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SamplesPerIncident: 12, Workers: 2})
 	incident := crashIncident(0, 10, 25*time.Second)
 	replay, err := sampler.Replay(t.Context(), incident, 17)
 	if err != nil {
@@ -238,7 +239,7 @@ func TestReplayMatchesSampledOutcome(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run, _, err := model.NewRunner().Record(t.Context(), replay.Number)
+	run, _, err := model.NewRunner().Record(t.Context(), replay.RunIndex)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,30 +12,30 @@ import (
 // A timeline maps the instants at which an incident's faults begin and end to those of its
 // simulation. The simulation shortens long waits, because nothing more happens in them.
 type timeline struct {
-	warmup      time.Duration    // simulated time before the first fault
-	faults      []scenario.Fault // with simulated times, starting at 0
-	instants    []time.Duration  // simulated times at which faults begin or end
-	offsets     []time.Duration  // incident time minus simulated time, per instant
-	extraLogAge time.Duration    // log age at the first fault beyond the simulated warmup
+	warmup                 time.Duration    // simulated time before the first fault
+	faults                 []scenario.Fault // with simulated times, starting at 0
+	faultEventTimes        []time.Duration  // simulated times at which faults begin or end
+	cumulativeSkippedTimes []time.Duration  // incident time minus simulated time, at each fault start or end
+	logAgeBeyondWarmup     time.Duration    // log age at the first fault beyond the simulated warmup
 }
 
 // timelineOf returns the timeline of an incident, with its waits shortened and rounded.
 func (s *Sampler) timelineOf(incident *Incident) *timeline {
 	t := &timeline{faults: slices.Clone(incident.Faults), warmup: warmupFor(incident)}
-	t.extraLogAge = max(0, incident.LogAge-t.warmup)
-	original := batch.FaultInstants(incident.Faults)
+	t.logAgeBeyondWarmup = max(0, incident.LogAge-t.warmup)
+	original := batch.FaultBoundaryTimes(incident.Faults)
 	longest := s.maxSimulatedWait(incident)
 	for i := range original {
 		at := time.Duration(0)
 		if i > 0 {
-			at = t.instants[i-1] + s.roundWait(original[i]-original[i-1], max(longest, s.rejoinTime(incident, original[i-1])))
+			at = t.faultEventTimes[i-1] + s.roundFaultInterval(original[i]-original[i-1], max(longest, s.maxISRRejoinTime(incident, original[i-1])))
 		}
-		t.instants = append(t.instants, at)
-		t.offsets = append(t.offsets, original[i]-original[0]-at)
+		t.faultEventTimes = append(t.faultEventTimes, at)
+		t.cumulativeSkippedTimes = append(t.cumulativeSkippedTimes, original[i]-original[0]-at)
 	}
 	instant := func(at time.Duration) time.Duration {
 		i, _ := slices.BinarySearch(original, at)
-		return t.instants[i]
+		return t.faultEventTimes[i]
 	}
 	for i := range t.faults {
 		f := &t.faults[i]
@@ -47,19 +47,19 @@ func (s *Sampler) timelineOf(incident *Incident) *timeline {
 	return t
 }
 
-// skippedBefore returns how much time the simulation skips in the wait that ends at the given
-// instant.
-func (t *timeline) skippedBefore(instant int) time.Duration {
+// timeSkippedBeforeEvent returns how much time the simulation skips just before a fault begins or
+// ends. The argument is an index into faultEventTimes.
+func (t *timeline) timeSkippedBeforeEvent(instant int) time.Duration {
 	if instant == 0 {
-		return t.extraLogAge
+		return t.logAgeBeyondWarmup
 	}
-	return t.offsets[instant] - t.offsets[instant-1]
+	return t.cumulativeSkippedTimes[instant] - t.cumulativeSkippedTimes[instant-1]
 }
 
 // hasMachineLossAt reports whether a machine loss starts at the instant with the given index.
 func (t *timeline) hasMachineLossAt(instant int) bool {
 	return slices.ContainsFunc(t.faults, func(f scenario.Fault) bool {
-		return f.Kind == scenario.MachineLoss && f.At == t.instants[instant]
+		return f.Kind == scenario.MachineLoss && f.At == t.faultEventTimes[instant]
 	})
 }
 
@@ -69,19 +69,19 @@ func (t *timeline) hasMachineLossAt(instant int) bool {
 func warmupFor(incident *Incident) time.Duration {
 	const writebackTime = 40 * time.Second
 	lost := slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.MachineLoss })
-	if lost && slices.ContainsFunc(incident.Classes, func(c PlacementClass) bool { return !c.HasUnaffectedReplica() }) {
+	if lost && slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool { return !c.HasUnaffectedReplica() }) {
 		return writebackTime
 	}
 	return incidentWarmup
 }
 
-// incidentTime converts a simulated time to the corresponding time in the incident.
-func (t *timeline) incidentTime(at time.Duration) time.Duration {
-	i, exact := slices.BinarySearch(t.instants, at)
+// toIncidentTime converts a simulated time to the corresponding time in the incident.
+func (t *timeline) toIncidentTime(at time.Duration) time.Duration {
+	i, exact := slices.BinarySearch(t.faultEventTimes, at)
 	if !exact {
 		i--
 	}
-	return at + t.offsets[max(0, i)]
+	return at + t.cumulativeSkippedTimes[max(0, i)]
 }
 
 // maxSimulatedWait returns the time after a fault begins or ends beyond which nothing more happens.
@@ -89,45 +89,45 @@ func (t *timeline) incidentTime(at time.Duration) time.Duration {
 // leaders within another 10 s. Clients of an unresponsive broker first wait for their own request
 // timeout.
 func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
-	session := s.spec.Clusters[s.spec.Topics[incident.Topic].Cluster].Config.SessionTimeout
+	session := s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Config.SessionTimeout
 	longest := time.Duration(0)
 	for i := range incident.Faults {
 		switch incident.Faults[i].Kind { //nolint:exhaustive // the others end like a crash
 		case scenario.BrokerStop:
 			longest = max(longest, controlledShutdownTime)
 		case scenario.MachineLoss:
-			longest = max(longest, 2*session+leaderDiscoveryTime+s.topics[incident.Topic].maxRequestTimeout+connectTimeoutAllowance)
+			longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout+connectTimeoutAllowance)
 		case scenario.BrokerPause:
-			longest = max(longest, 2*session+leaderDiscoveryTime+s.topics[incident.Topic].maxRequestTimeout)
+			longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
 		case scenario.NetworkPartition: // clients that reach the old leader may write to it until they refresh metadata
-			clients := &s.topics[incident.Topic]
+			clients := &s.topicClientsByIndex[incident.TopicIndex]
 			longest = max(longest, 2*session+leaderDiscoveryTime+max(clients.maxRequestTimeout, clients.maxMetadataAge))
 		default:
 			longest = max(longest, 2*session+leaderDiscoveryTime)
 		}
 	}
 	if s.fallsBelowMinISR(incident) { // records appended before the ISR shrank wait for the request timeout
-		longest = max(longest, 2*session+leaderDiscoveryTime+s.topics[incident.Topic].maxRequestTimeout)
+		longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
 	}
 	return longest
 }
 
-// rejoinTime returns how long a broker that restarts at the given instant can take to rejoin the
+// maxISRRejoinTime returns how long a broker that restarts at the given instant can take to rejoin the
 // ISR, or 0 if no broker restarts then. With a shorter simulated wait, the next fault would find it
 // still out of sync.
-func (s *Sampler) rejoinTime(incident *Incident, instant time.Duration) time.Duration {
+func (s *Sampler) maxISRRejoinTime(incident *Incident, instant time.Duration) time.Duration {
 	if !slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Duration != scenario.Forever && f.At+f.Duration == instant }) {
 		return 0
 	}
-	return controlledShutdownTime + s.spec.Clusters[s.spec.Topics[incident.Topic].Cluster].Brokers[0].Hardware.CleanLoad.P99
+	return controlledShutdownTime + s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Brokers[0].Hardware.CleanLoad.P99
 }
 
 // fallsBelowMinISR reports whether the topic has an acks=all producer and some partition keeps at
 // least one replica but fewer than min.insync.replicas.
 func (s *Sampler) fallsBelowMinISR(incident *Incident) bool {
-	topic := &s.spec.Topics[incident.Topic]
+	topic := &s.spec.Topics[incident.TopicIndex]
 	minISR := scenario.EffectiveMinISR(topic.Config.MinInsyncReplicas, topic.ReplicationFactor)
-	return s.topics[incident.Topic].hasAcksAll() && slices.ContainsFunc(incident.Classes, func(c PlacementClass) bool {
+	return s.topicClientsByIndex[incident.TopicIndex].hasAcksAllProducer() && slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool {
 		remaining := strings.Count(string(c), "\x00")
 		return remaining > 0 && remaining < minISR
 	})
@@ -145,38 +145,40 @@ const (
 	connectTimeoutAllowance = time.Minute
 )
 
-// waitGranularity is the step to which random waits are rounded, with a minimum of one second.
-// Without rounding, every incident would need its own sample set.
+// waitGranularity is the step to which random intervals between fault events are rounded, with a
+// minimum of one second. Without rounding, no two incidents could share cached simulations.
 const waitGranularity = 5 * time.Second
 
-// roundWait returns the simulated length of a wait between two instants, at most longest. Waits
-// that the scenario specifies are kept exactly, and others are rounded to waitGranularity.
-func (s *Sampler) roundWait(wait, longest time.Duration) time.Duration {
+// roundFaultInterval returns the simulated length of the time between two fault events, at most
+// longest. Intervals that the scenario specifies are kept exactly, and others are rounded to
+// waitGranularity.
+func (s *Sampler) roundFaultInterval(wait, longest time.Duration) time.Duration {
 	switch {
 	case wait >= longest:
 		return longest
-	case s.exactWaits[wait]:
+	case s.unroundedWaitTimes[wait]:
 		return wait
 	}
 	return max(time.Second, wait.Round(waitGranularity))
 }
 
-// maxExactWait is the longest configured wait that is simulated without rounding.
-const maxExactWait = 5 * time.Minute
+// maxUnroundedWait is the longest configured wait that is simulated without rounding.
+const maxUnroundedWait = 5 * time.Minute
 
-// configuredWaits returns the waits that a scenario specifies exactly: the times between any two
-// instants of its planned faults, and the fixed downtimes of its random faults.
-func configuredWaits(spec *scenario.Spec) map[time.Duration]bool {
+// configuredFaultIntervals returns the intervals that a scenario specifies exactly: the times
+// between any two starts or ends of its planned faults, and the fixed downtimes of its random
+// faults.
+func configuredFaultIntervals(spec *scenario.Spec) map[time.Duration]bool {
 	isRandom := func(f scenario.Fault) bool { return f.Process != nil }
-	waits, instants := make(map[time.Duration]bool), batch.FaultInstants(slices.DeleteFunc(slices.Clone(spec.Faults), isRandom))
+	waits, instants := make(map[time.Duration]bool), batch.FaultBoundaryTimes(slices.DeleteFunc(slices.Clone(spec.Faults), isRandom))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; isRandom(*f) && f.Process.Duration.Distribution == scenario.FixedTime && f.Process.Duration.Mean <= maxExactWait {
+		if f := &spec.Faults[i]; isRandom(*f) && f.Process.Duration.Distribution == scenario.FixedDistribution && f.Process.Duration.Mean <= maxUnroundedWait {
 			waits[f.Process.Duration.Mean] = true
 		}
 	}
 	for i, from := range instants {
 		for _, to := range instants[i+1:] {
-			if to-from > maxExactWait {
+			if to-from > maxUnroundedWait {
 				break
 			}
 			waits[to-from] = true

@@ -11,12 +11,12 @@ import (
 // or whose records are forwarded to it.
 func producersByTopic(spec *scenario.Spec) [][]int {
 	g := topicFlowGraph{
-		producers: make([][]int, len(spec.Topics)), sources: make([][]int, len(spec.Topics)), resolved: make([]bool, len(spec.Topics)),
+		producerIndexesByTopic: make([][]int, len(spec.Topics)), sourceTopicsByTopic: make([][]int, len(spec.Topics)), isTopicResolved: make([]bool, len(spec.Topics)),
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		for _, t := range p.TopicIndexes() {
-			g.producers[t], g.resolved[t] = append(g.producers[t], i), true
+			g.producerIndexesByTopic[t], g.isTopicResolved[t] = append(g.producerIndexesByTopic[t], i), true
 			if p.Standby != nil {
 				g.addEdge(t, p.Standby.Topic)
 			}
@@ -32,27 +32,27 @@ func producersByTopic(spec *scenario.Spec) [][]int {
 	for i := range spec.Faults {
 		g.addEvacuation(spec, &spec.Faults[i])
 	}
-	for t := range g.producers {
+	for t := range g.producerIndexesByTopic {
 		g.resolveProducers(t)
 	}
-	return g.producers
+	return g.producerIndexesByTopic
 }
 
 type topicFlowGraph struct {
-	producers [][]int // producer indexes per topic
-	sources   [][]int // per topic, the topics whose records may reach it
-	resolved  []bool
+	producerIndexesByTopic [][]int // producer indexes per topic
+	sourceTopicsByTopic    [][]int // per topic, the topics whose records may reach it
+	isTopicResolved        []bool
 }
 
 func (g *topicFlowGraph) addEdge(from, to int) {
-	if !slices.Contains(g.sources[to], from) {
-		g.sources[to] = append(g.sources[to], from)
+	if !slices.Contains(g.sourceTopicsByTopic[to], from) {
+		g.sourceTopicsByTopic[to] = append(g.sourceTopicsByTopic[to], from)
 	}
 }
 
 // addEvacuation adds an edge from each topic of an evacuated cluster to the topic that replaces it.
 func (g *topicFlowGraph) addEvacuation(spec *scenario.Spec, f *scenario.Fault) {
-	if f.Kind != scenario.Evacuation {
+	if f.Kind != scenario.ClusterEvacuation {
 		return
 	}
 	for i := range spec.Producers {
@@ -67,13 +67,13 @@ func (g *topicFlowGraph) addEvacuation(spec *scenario.Spec, f *scenario.Fault) {
 // resolveProducers returns the producers of a topic, following its source topics if it has no
 // direct producer.
 func (g *topicFlowGraph) resolveProducers(topic int) []int {
-	if !g.resolved[topic] {
-		g.resolved[topic] = true
-		for _, t := range g.sources[topic] {
-			g.producers[topic] = append(g.producers[topic], g.resolveProducers(t)...)
+	if !g.isTopicResolved[topic] {
+		g.isTopicResolved[topic] = true
+		for _, t := range g.sourceTopicsByTopic[topic] {
+			g.producerIndexesByTopic[topic] = append(g.producerIndexesByTopic[topic], g.resolveProducers(t)...)
 		}
-		slices.Sort(g.producers[topic])
-		g.producers[topic] = slices.Compact(g.producers[topic])
+		slices.Sort(g.producerIndexesByTopic[topic])
+		g.producerIndexesByTopic[topic] = slices.Compact(g.producerIndexesByTopic[topic])
 	}
-	return g.producers[topic]
+	return g.producerIndexesByTopic[topic]
 }

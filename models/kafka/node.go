@@ -2,36 +2,36 @@ package kafka
 
 import "github.com/kafkasim/kafkasim/sim"
 
-// A NodeView is the state of a Java client's connection to one broker, as needed by
+// A NodeConnectionState is the state of a Java client's connection to one broker, as needed by
 // LeastLoadedNode.
-type NodeView struct {
-	Ready       bool     // the connection is open and can take another request
-	Connecting  bool     // the connection is being established
-	Unavailable bool     // at its in-flight limit, in reconnect backoff, or missing from the metadata
-	InFlight    int      // requests awaiting a response
-	LastAttempt sim.Time // time of the last connection attempt or disconnect
+type NodeConnectionState struct {
+	Ready              bool     // the connection is open and can take another request
+	Connecting         bool     // the connection is being established
+	Unavailable        bool     // the broker is at the in-flight limit, in reconnect backoff, or not in the metadata
+	InFlightRequests   int      // requests awaiting a response
+	LastConnectAttempt sim.Time // time of the last connection attempt or disconnect
 }
 
 // LeastLoadedNode picks the broker to which a Java client sends a request that any broker can
 // serve. It prefers the ready connection with the fewest requests in flight, then a connection
 // being established, then the broker with the oldest connection attempt. It scans all n nodes
 // starting at index first, and returns -1 if none is usable (NetworkClient.leastLoadedNode).
-func LeastLoadedNode(n, first int, node func(i int) NodeView) int {
+func LeastLoadedNode(n, first int, node func(i int) NodeConnectionState) int {
 	ready, connecting, idle := -1, -1, -1
-	var load int
+	var fewestInFlight int
 	var oldestAttempt sim.Time
 	for k := range n {
 		i := (first + k) % n
 		switch v := node(i); {
 		case v.Ready:
-			if ready < 0 || v.InFlight < load {
-				ready, load = i, v.InFlight
+			if ready < 0 || v.InFlightRequests < fewestInFlight {
+				ready, fewestInFlight = i, v.InFlightRequests
 			}
 		case v.Connecting:
 			connecting = i
 		case !v.Unavailable:
-			if idle < 0 || v.LastAttempt < oldestAttempt {
-				idle, oldestAttempt = i, v.LastAttempt
+			if idle < 0 || v.LastConnectAttempt < oldestAttempt {
+				idle, oldestAttempt = i, v.LastConnectAttempt
 			}
 		}
 	}

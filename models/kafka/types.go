@@ -80,20 +80,20 @@ func AllReplicas(n int) ReplicaSet { return ReplicaSet(1)<<uint(n) - 1 }
 // (metadata/.../PartitionRegistration.java).
 type PartitionState struct {
 	Leader          ReplicaIndex // NoReplica if the partition has no leader
-	LastKnownLeader ReplicaIndex // ELR feature; NoReplica while there is a leader
+	LastKnownLeader ReplicaIndex // set only with the ELR feature; NoReplica while the partition has a leader
 	Recovering      bool         // set by an unclean election until the new leader's first AlterPartition
 	ISR             ReplicaSet
 	ELR             ReplicaSet // eligible leader replicas (KIP-966)
 	LeaderEpoch     LeaderEpoch
 	PartitionEpoch  PartitionEpoch
-	// Absent holds the positions in the assignment whose brokers currently host no replica, because
-	// a reassignment has not added it yet or has removed it. Adding and Removing hold the replicas
-	// that the current reassignment adds and removes.
-	Absent, Adding, Removing ReplicaSet
+	// AbsentReplicas holds the positions in the assignment whose brokers currently host no replica,
+	// because a reassignment has not added the replica yet or has removed it. AddingReplicas and
+	// RemovingReplicas hold the replicas that the current reassignment adds and removes.
+	AbsentReplicas, AddingReplicas, RemovingReplicas ReplicaSet
 }
 
 // IsReassigning reports whether a reassignment is in progress.
-func (s *PartitionState) IsReassigning() bool { return s.Adding|s.Removing != 0 }
+func (s *PartitionState) IsReassigning() bool { return s.AddingReplicas|s.RemovingReplicas != 0 }
 
 // ElectionKind describes how a leader was chosen.
 type ElectionKind uint8
@@ -104,15 +104,15 @@ const (
 	CleanElection
 	PreferredElection
 	UncleanElection
-	LastKnownLeaderElection // the ISR and ELR were empty, so effectively an unclean election
+	LastKnownLeaderElection // the last known leader was elected from an empty ISR and ELR, which is unclean
 )
 
-// ChangeKind is a kind of metadata record.
-type ChangeKind uint8
+// MetadataChangeKind is a kind of metadata record.
+type MetadataChangeKind uint8
 
 // Metadata records that the model needs.
 const (
-	PartitionChanged ChangeKind = iota + 1
+	PartitionChanged MetadataChangeKind = iota + 1
 	BrokerRegistered
 	BrokerFenced
 	BrokerUnfenced
@@ -120,13 +120,13 @@ const (
 	MinISRChanged // ConfigRecord: min.insync.replicas of a topic
 )
 
-// A Change is one metadata record. Changes are ordered as the active controller wrote them, and the
-// records produced by one input form an atomic batch.
-type Change struct {
-	Kind      ChangeKind
+// A MetadataChange is one record of the KRaft metadata log. Changes are ordered as the active
+// controller wrote them. The records that one controller call produces form an atomic batch.
+type MetadataChange struct {
+	Kind      MetadataChangeKind
 	Election  ElectionKind // for PartitionChanged: how the new leader was chosen, if any
-	Broker    BrokerID     // set in broker records
-	Epoch     BrokerEpoch  // set in broker records
+	Broker    BrokerID     // for broker records: the broker that changed
+	Epoch     BrokerEpoch  // for broker records: the broker's epoch
 	Partition PartitionID  // for PartitionChanged; for MinISRChanged, the topic's first partition
 	MinISR    int          // for MinISRChanged: the new min.insync.replicas
 	State     PartitionState

@@ -23,8 +23,8 @@ import (
 //
 // While the estimate has a warning, the number of runs is quadrupled until it reaches maxRuns. If
 // onLoss is not nil, it is called for each loss.
-func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func(weight float64, steps []PathStep)) Estimate {
-	c := newCycle(s, seed)
+func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func(weight float64, steps []LossPathOutage)) Estimate {
+	c := newOutageCycle(s, seed)
 	if c == nil {
 		return exactEstimate(0)
 	}
@@ -37,11 +37,11 @@ func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func
 		weights, lengths = slices.Grow(weights, runs-len(weights)), slices.Grow(lengths, runs-len(lengths))
 		for len(weights) < runs {
 			lost := c.run(initialRate)
-			logWeight, weight := math.Inf(-1), math.Exp(c.logWeight)
+			logWeight, weight := math.Inf(-1), math.Exp(c.logLikelihoodRatio)
 			if lost {
-				logWeight = c.logWeight
+				logWeight = c.logLikelihoodRatio
 				if onLoss != nil {
-					onLoss(weight, c.history)
+					onLoss(weight, c.activeOutageSteps)
 				}
 			}
 			weights, lengths = append(weights, logWeight), append(lengths, 1/initialRate+float64(weight*c.elapsedYears))
@@ -52,25 +52,25 @@ func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func
 	}
 }
 
-// A cycle is the state of one simulated run, from the first outage until full recovery or the loss
-// of the set.
-type cycle struct {
-	set          ReplicaSet
-	replicaMasks []uint64 // per outage, a bit mask of the replicas that it takes down
-	possibleMask uint64   // bit i is set if outage i has a positive rate
-	stream       *rng.Stream
+// An outageCycle is the state of one simulated run of a replica set, from the first outage until
+// full recovery or the loss of all replicas.
+type outageCycle struct {
+	replicaSet         ReplicaSet
+	replicaMasks       []uint64 // per outage, a bit mask of the replicas that it takes down
+	possibleOutageMask uint64   // bit i is set if outage i has a positive rate
+	random             *rng.Stream
 
-	repairs      []repair // pending repairs, in the order in which their outages began
-	activeMask   uint64   // bit i is set while outage i is active
-	logWeight    float64  // logarithm of the likelihood ratio
-	elapsedYears float64  // time since the first outage
+	repairs            []repair // pending repairs, in the order in which their outages began
+	activeOutageMask   uint64   // bit i is set while outage i is active
+	logLikelihoodRatio float64  // logarithm of the likelihood ratio
+	elapsedYears       float64  // time since the first outage
 
-	history []PathStep // active outages, in the order in which they began
+	activeOutageSteps []LossPathOutage // active outages, in the order in which they began
 }
 
 // A repair is the work that remains until an outage ends.
 type repair struct {
-	outage         int
+	outageIndex    int
 	remainingYears float64
 }
 
@@ -78,16 +78,17 @@ type repair struct {
 // next repair completes.
 const minOutageProbability = 0.5
 
-// run simulates one cycle and reports whether it ends in a loss. The first outage occurs at
-// initialRate.
-func (c *cycle) run(initialRate float64) (lost bool) {
-	c.repairs, c.history, c.activeMask, c.logWeight, c.elapsedYears = c.repairs[:0], c.history[:0], 0, 0, 0
+// run simulates the replica set from a first outage until all outages have ended or all replicas
+// are down, and reports whether all replicas went down. initialRate is the total outage rate while
+// all replicas are up.
+func (c *outageCycle) run(initialRate float64) (lost bool) {
+	c.repairs, c.activeOutageSteps, c.activeOutageMask, c.logLikelihoodRatio, c.elapsedYears = c.repairs[:0], c.activeOutageSteps[:0], 0, 0, 0
 	c.startOutage(initialRate)
 	for len(c.repairs) > 0 {
 		if c.allReplicasDown() {
 			return true
 		}
-		next := c.nextRepair()
+		next := c.nextRepairIndex()
 		remaining := c.repairs[next].remainingYears
 		// Outages occur at a constant rate, so the next one precedes the repair with probability p,
 		// regardless of the distribution of repair times.
@@ -97,52 +98,52 @@ func (c *cycle) run(initialRate float64) (lost bool) {
 		if p > 0 {
 			q = max(p, minOutageProbability)
 		}
-		if c.stream.Float64() < q {
-			c.logWeight += math.Log(p / q)
-			c.advance(-math.Log1p(-p*c.stream.OpenFloat64()) / rate)
+		if c.random.Float64() < q {
+			c.logLikelihoodRatio += math.Log(p / q)
+			c.advance(-math.Log1p(-p*c.random.Float64InOpenInterval()) / rate)
 			c.startOutage(rate)
 			continue
 		}
 		if q > p {
-			c.logWeight += -rate*remaining - math.Log1p(-q)
+			c.logLikelihoodRatio += -rate*remaining - math.Log1p(-q)
 		}
 		c.advance(remaining)
-		c.activeMask &^= 1 << c.repairs[next].outage
+		c.activeOutageMask &^= 1 << c.repairs[next].outageIndex
 		c.repairs = slices.Delete(c.repairs, next, next+1)
 	}
 	return false
 }
 
 // allReplicasDown reports whether the active outages cover all replicas.
-func (c *cycle) allReplicasDown() bool {
+func (c *outageCycle) allReplicasDown() bool {
 	down := uint64(0)
 	for _, r := range c.repairs {
-		down |= c.replicaMasks[r.outage]
+		down |= c.replicaMasks[r.outageIndex]
 	}
-	return down == c.set.allReplicasMask()
+	return down == c.replicaSet.allReplicasMask()
 }
 
 // nextOutageRate returns the total rate of the outages that are not active.
-func (c *cycle) nextOutageRate() (rate float64) {
-	for candidates := c.possibleMask &^ c.activeMask; candidates != 0; candidates &= candidates - 1 {
-		rate += c.set.Outages[bits.TrailingZeros64(candidates)].Rate
+func (c *outageCycle) nextOutageRate() (rate float64) {
+	for candidates := c.possibleOutageMask &^ c.activeOutageMask; candidates != 0; candidates &= candidates - 1 {
+		rate += c.replicaSet.Outages[bits.TrailingZeros64(candidates)].RatePerYear
 	}
 	return rate
 }
 
 // startOutage starts a uniformly chosen inactive outage and draws its repair time. The rate
 // argument is the total rate of all inactive outages.
-func (c *cycle) startOutage(rate float64) {
-	candidates := c.possibleMask &^ c.activeMask
+func (c *outageCycle) startOutage(rate float64) {
+	candidates := c.possibleOutageMask &^ c.activeOutageMask
 	n := bits.OnesCount64(candidates)
-	for range c.stream.IntN(n) {
+	for range c.random.IntN(n) {
 		candidates &= candidates - 1
 	}
 	i := bits.TrailingZeros64(candidates)
-	o := &c.set.Outages[i]
-	c.logWeight += math.Log(o.Rate / rate * float64(n))
-	c.activeMask |= 1 << i
-	repairYears := o.drawRepairYears(c.stream)
+	o := &c.replicaSet.Outages[i]
+	c.logLikelihoodRatio += math.Log(o.RatePerYear / rate * float64(n))
+	c.activeOutageMask |= 1 << i
+	repairYears := o.drawRepairYears(c.random)
 	c.repairs = append(c.repairs, repair{i, repairYears})
 	c.recordOutage(i, repairYears)
 }
@@ -159,8 +160,8 @@ func (o *Outage) drawRepairYears(stream *rng.Stream) float64 {
 	return float64(d) / float64(Year)
 }
 
-// nextRepair returns the index of the repair that completes first if no other outage starts.
-func (c *cycle) nextRepair() int {
+// nextRepairIndex returns the index of the repair that completes first if no other outage starts.
+func (c *outageCycle) nextRepairIndex() int {
 	first := 0
 	for i := range c.repairs {
 		if c.repairs[i].remainingYears < c.repairs[first].remainingYears {
@@ -171,7 +172,7 @@ func (c *cycle) nextRepair() int {
 }
 
 // advance moves time forward by years, which must not go past the completion of the next repair.
-func (c *cycle) advance(years float64) {
+func (c *outageCycle) advance(years float64) {
 	c.elapsedYears += years
 	for i := range c.repairs {
 		c.repairs[i].remainingYears = max(c.repairs[i].remainingYears-years, 0)

@@ -10,32 +10,32 @@ import (
 )
 
 // oneHourOutage returns an outage that occurs every 1,000 hours and lasts one hour on average.
-func oneHourOutage() Outage { return Outage{Rate: 8.76, MeanDuration: time.Hour} }
+func oneHourOutage() Outage { return Outage{RatePerYear: 8.76, MeanDuration: time.Hour} }
 
-// A referenceSet is a replica set whose loss rate is known without simulation.
-type referenceSet struct {
-	name string
-	set  ReplicaSet
-	rate float64
+// A knownLossRateCase is a replica set whose loss rate is known without simulation.
+type knownLossRateCase struct {
+	name          string
+	replicaSet    ReplicaSet
+	lossesPerYear float64
 }
 
-func referenceSets() []referenceSet {
-	exact := func(name string, s ReplicaSet) referenceSet {
+func knownLossRateCases() []knownLossRateCase {
+	exact := func(name string, s ReplicaSet) knownLossRateCase {
 		rate, found := s.exactLossRate()
 		if !found {
 			panic(name + " is no small chain")
 		}
-		return referenceSet{name, s, rate}
+		return knownLossRateCase{name, s, rate}
 	}
-	rack := Outage{Replicas: []int{0, 1}, Rate: 0.1, MeanDuration: 30 * time.Minute}
-	zone := Outage{Replicas: []int{0, 1, 2}, Rate: 1e-6, MeanDuration: time.Hour}
+	rack := Outage{Replicas: []int{0, 1}, RatePerYear: 0.1, MeanDuration: 30 * time.Minute}
+	zone := Outage{Replicas: []int{0, 1, 2}, RatePerYear: 1e-6, MeanDuration: time.Hour}
 	fixed := oneHourOutage()
 	fixed.DrawDuration = func(*rng.Stream) time.Duration { return 10 * time.Hour }
-	wide := Outage{Rate: 1e-3}
+	wide := Outage{RatePerYear: 1e-3}
 	wide.DrawDuration = func(s *rng.Stream) time.Duration { return s.LognormalDuration(time.Hour, 5*time.Hour) }
-	sigma := math.Log(5) / rng.Z99
-	rare, frequent := Outage{Rate: 0.876, MeanDuration: time.Hour}, Outage{Rate: 2920, MeanDuration: time.Hour}
-	return []referenceSet{
+	sigma := math.Log(5) / rng.StdNormalP99
+	rare, frequent := Outage{RatePerYear: 0.876, MeanDuration: time.Hour}, Outage{RatePerYear: 2920, MeanDuration: time.Hour}
+	return []knownLossRateCase{
 		// The mean times, in hours, are those of TestMeanTimeToLossMatchesPublishedValues.
 		{"two copies, 10,000 h", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, rare)}, 8760 / 5.0015e7},
 		{"three copies, 1,000 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, oneHourOutage())}, 8760 / 3.345018333e8},
@@ -43,12 +43,13 @@ func referenceSets() []referenceSet {
 		exact("three copies, 3 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, frequent)}),
 		exact("two copies in one rack", ReplicaSet{ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack)}),
 		exact("a rack, and what takes all", ReplicaSet{ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack, zone)}),
-		// The other replica fails within the ten hours with p = 1 − exp(−λd). The mean time to a
-		// loss is therefore (1/2λ + p/λ) / p: the time to the first failure, then the lesser of d
-		// and the time to the next failure.
+		// After one replica fails, the other fails within the repair time d = 10 h with probability
+		// p = 1 − exp(−λd), where λ is the failure rate. Each attempt takes 1/2λ until the first
+		// failure, and then p/λ on average until the repair or the second failure. The mean time to
+		// a loss is therefore (1/2λ + p/λ) / p.
 		{"two copies, repairs of ten hours", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, fixed)}, 8.76 / (0.5/-math.Expm1(-0.01) + 1)},
-		// When failures are this rare, only the mean repair time matters: the rate is 2λ × λ ×
-		// mean.
+		// When failures are this rare, only the mean repair time matters: with failure rate λ, the
+		// loss rate is 2λ × λ × the mean repair time.
 		{"two copies, lognormal repairs", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, wide)}, 2e-6 * math.Exp(sigma*sigma/2) / 8760},
 	}
 }
@@ -56,10 +57,10 @@ func referenceSets() []referenceSet {
 // TestSimulatedLossRateMatchesReference allows an error of twice the interval's half-width, which
 // is about four standard errors.
 func TestSimulatedLossRateMatchesReference(t *testing.T) {
-	for _, k := range referenceSets() {
-		e := k.set.simulateLossRate(20_000, 0, 1, nil)
-		if width := math.Log(e.Interval.High / e.Value); math.Abs(math.Log(e.Value/k.rate)) > 2*width || width > 0.2 {
-			t.Errorf("%s: %.4g a year, want %.4g; %+v", k.name, e.Value, k.rate, e)
+	for _, k := range knownLossRateCases() {
+		e := k.replicaSet.simulateLossRate(20_000, 0, 1, nil)
+		if width := math.Log(e.Interval.High / e.Value); math.Abs(math.Log(e.Value/k.lossesPerYear)) > 2*width || width > 0.2 {
+			t.Errorf("%s: %.4g a year, want %.4g; %+v", k.name, e.Value, k.lossesPerYear, e)
 		}
 		if e.Warning() != "" {
 			t.Errorf("%s: %s", k.name, e.Warning())
@@ -67,24 +68,24 @@ func TestSimulatedLossRateMatchesReference(t *testing.T) {
 	}
 }
 
-// TestIntervalCoverage checks that 90 to 99 % of 200 intervals at the 95 % level contain the true
+// TestLossRateConfidenceIntervalCoverage checks that 90 to 99 % of 200 intervals at the 95 % level contain the true
 // rate. A correct interval fails this check once in 300 times.
-func TestIntervalCoverage(t *testing.T) {
+func TestLossRateConfidenceIntervalCoverage(t *testing.T) {
 	if testing.Short() {
 		t.Skip("TestSimulatedLossRateMatchesReference is the quick one")
 	}
 	const repeats = 200
 	runs := effort.ByTestMode(0, 2000, 50_000)
-	for _, k := range referenceSets() {
+	for _, k := range knownLossRateCases() {
 		covered, mean := 0, 0.0
 		for seed := range uint64(repeats) {
-			e := k.set.simulateLossRate(runs, 0, seed, nil)
-			if e.Interval.Contains(k.rate) {
+			e := k.replicaSet.simulateLossRate(runs, 0, seed, nil)
+			if e.Interval.Contains(k.lossesPerYear) {
 				covered++
 			}
-			mean += e.Value / k.rate / repeats
+			mean += e.Value / k.lossesPerYear / repeats
 		}
-		t.Logf("%s: %.4g a year; %d of %d intervals hold it; mean estimate / truth %.4f", k.name, k.rate, covered, repeats, mean)
+		t.Logf("%s: %.4g a year; %d of %d intervals hold it; mean estimate / truth %.4f", k.name, k.lossesPerYear, covered, repeats, mean)
 		if covered < 180 || covered > 198 {
 			t.Errorf("%s: %d of %d intervals hold the truth", k.name, covered, repeats)
 		}
@@ -98,7 +99,7 @@ func TestLossRateIsExactForSmallChains(t *testing.T) {
 		return e
 	}
 	checkClose(t, "three alike", lossRate(small, 1).Value, 8760/3.345018333e8, 5e-10)
-	if e := lossRate(small, 1); e.Runs != 0 || e.Interval.Low != e.Value || e.Interval.High != e.Value || e.Warning() != "" {
+	if e := lossRate(small, 1); e.RunCount != 0 || e.Interval.Low != e.Value || e.Interval.High != e.Value || e.Warning() != "" {
 		t.Errorf("a small chain is not exact: %+v", e)
 	}
 	neverLost := small
@@ -112,7 +113,7 @@ func TestLossRateIsExactForSmallChains(t *testing.T) {
 		}
 	}
 	large := ReplicaSet{ReplicaCount: 10, Outages: perReplicaOutages(10, oneHourOutage())}
-	if e := lossRate(large, 10); e.Runs != 10 || e.Warning() == "" {
+	if e := lossRate(large, 10); e.RunCount != 10 || e.Warning() == "" {
 		t.Errorf("ten runs of a large chain are to be doubted: %+v", e)
 	}
 }
@@ -122,38 +123,38 @@ func TestLossRateIsExactForSmallChains(t *testing.T) {
 // rate.
 func TestLossPathsRecordOutageOrder(t *testing.T) {
 	t.Parallel()
-	s := ReplicaSet{ReplicaCount: 2, Outages: []Outage{{Replicas: []int{0}, Rate: 10, MeanDuration: time.Minute}, {Replicas: []int{1}, Rate: 1, MeanDuration: 100 * time.Hour}}}
+	s := ReplicaSet{ReplicaCount: 2, Outages: []Outage{{Replicas: []int{0}, RatePerYear: 10, MeanDuration: time.Minute}, {Replicas: []int{1}, RatePerYear: 1, MeanDuration: 100 * time.Hour}}}
 	paths, rate := SimulateLossPaths(s, 20_000, 0, 1)
 	all, last := 0.0, 0.0
 	for _, p := range paths {
-		all += p.Rate
+		all += p.LossesPerYear
 		if len(p.Steps) != 2 || p.Steps[0].Start != 0 || p.Steps[1].Start >= p.Steps[0].Duration {
 			t.Fatalf("%+v", p)
 		}
-		if p.Steps[1].Outage == 0 {
-			last += p.Rate
+		if p.Steps[1].OutageIndex == 0 {
+			last += p.LossesPerYear
 		}
 	}
-	if math.Abs(all/rate.Value-1) > 1e-9 || rate.Runs != 0 {
+	if math.Abs(all/rate.Value-1) > 1e-9 || rate.RunCount != 0 {
 		t.Errorf("paths have %g a year in all, want %g", all, rate.Value)
 	}
-	// The replica that is down 6,000 times as long is that much more likely to see the other one
-	// fail.
+	// Replica 1's outages last 6,000 times as long as replica 0's. In almost every loss, replica 0
+	// therefore fails second, while replica 1 is down.
 	if last/all < 0.99 {
 		t.Errorf("the first copy goes last in %.3f of all losses", last/all)
 	}
 }
 
-// TestUnreliableEstimateGetsMoreRuns checks that an estimate which was extended equals one that
-// started with the final number of runs.
+// TestUnreliableEstimateGetsMoreRuns checks that runs are added until an estimate is reliable. The
+// result must equal that of starting with the final number of runs.
 func TestUnreliableEstimateGetsMoreRuns(t *testing.T) {
 	t.Parallel()
-	s := ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, Outage{Rate: 1, MeanDuration: time.Hour})}
+	s := ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, Outage{RatePerYear: 1, MeanDuration: time.Hour})}
 	enough := s.simulateLossRate(10, 1_000_000, 1, nil)
-	if enough.Warning() != "" || enough != s.simulateLossRate(enough.Runs, 0, 1, nil) {
+	if enough.Warning() != "" || enough != s.simulateLossRate(enough.RunCount, 0, 1, nil) {
 		t.Errorf("from ten runs on: %+v", enough)
 	}
-	if before := s.simulateLossRate(10, enough.Runs/4, 1, nil); before.Runs != enough.Runs/4 || before.Warning() == "" {
-		t.Errorf("it went on to %d runs after %+v", enough.Runs, before)
+	if before := s.simulateLossRate(10, enough.RunCount/4, 1, nil); before.RunCount != enough.RunCount/4 || before.Warning() == "" {
+		t.Errorf("it went on to %d runs after %+v", enough.RunCount, before)
 	}
 }

@@ -9,21 +9,21 @@ import (
 
 // An Estimate is a rate or a probability, with measures of its reliability.
 type Estimate struct {
-	Value    float64
-	Interval stats.Interval // 95 % confidence interval; zero width if Value is exact
-	Runs     int            // number of simulated runs; 0 if Value is exact
-	Hits     int            // runs in which the counted event occurred
-	// EffectiveHits is the effective sample size (Σw)²/Σw² of the weighted hits. Source: Kong, A
-	// note on importance sampling using standardized weights, University of Chicago, technical
-	// report 348 (1992).
-	EffectiveHits float64
-	LargestShare  float64 // share of Value due to the largest weight
+	Value         float64
+	Interval      stats.Interval // 95 % confidence interval; zero width if Value is exact
+	RunCount      int            // number of simulated runs; 0 if Value is exact
+	RunsWithEvent int            // runs in which the counted event occurred
+	// EffectiveSampleSize is (Σw)²/Σw² over the importance-sampling weights w of the runs in which
+	// the event occurred. Source: Kong, A note on importance sampling using standardized weights,
+	// University of Chicago, technical report 348 (1992).
+	EffectiveSampleSize float64
+	LargestWeightShare  float64 // share of Value due to the largest weight
 }
 
-// minEffectiveHits is the effective sample size needed for a reliable interval. In
-// TestIntervalCoverage, 93 to 96 % of the intervals contain the true value with about 100 effective
-// hits, about 90 % with 10, and about 83 % with 4.
-const minEffectiveHits = 100
+// minEffectiveSampleSize is the effective sample size needed for a reliable confidence interval. In
+// TestLossRateConfidenceIntervalCoverage, 93 to 96 % of the intervals contain the true value at a
+// size of about 100, about 90 % at 10, and about 83 % at 4.
+const minEffectiveSampleSize = 100
 
 func exactEstimate(value float64) Estimate {
 	return Estimate{Value: value, Interval: stats.Interval{Low: value, High: value}}
@@ -32,13 +32,13 @@ func exactEstimate(value float64) Estimate {
 // Warning returns the reason why the interval may be too narrow, or "" if it is reliable.
 func (e Estimate) Warning() string {
 	switch {
-	case e.Runs == 0:
+	case e.RunCount == 0:
 		return ""
-	case e.Hits == 0:
-		return fmt.Sprintf("none of %d simulated runs met it: there is no upper bound", e.Runs)
-	case e.EffectiveHits < minEffectiveHits:
+	case e.RunsWithEvent == 0:
+		return fmt.Sprintf("none of %d simulated runs met it: there is no upper bound", e.RunCount)
+	case e.EffectiveSampleSize < minEffectiveSampleSize:
 		return fmt.Sprintf("of %d simulated runs as few as %.0f carry the answer, one alone %.0f %% of it",
-			e.Runs, math.Ceil(e.EffectiveHits), 100*e.LargestShare)
+			e.RunCount, math.Ceil(e.EffectiveSampleSize), 100*e.LargestWeightShare)
 	default:
 		return ""
 	}
@@ -51,7 +51,7 @@ func (e Estimate) Warning() string {
 // The interval is symmetric on a log scale (delta method), because the value is positive and an
 // underestimate tends to come with an underestimated variance.
 func estimateFromWeights(logWeights, lengths []float64) Estimate {
-	e := Estimate{Runs: len(logWeights), Interval: stats.Interval{Low: 0, High: math.Inf(1)}}
+	e := Estimate{RunCount: len(logWeights), Interval: stats.Interval{Low: 0, High: math.Inf(1)}}
 	maxLogWeight := math.Inf(-1)
 	for _, l := range logWeights {
 		maxLogWeight = max(maxLogWeight, l)
@@ -67,13 +67,13 @@ func estimateFromWeights(logWeights, lengths []float64) Estimate {
 			continue
 		}
 		w := math.Exp(l - maxLogWeight)
-		e.Hits++
+		e.RunsWithEvent++
 		weights[i] = w
 		total += w
 		squares += float64(w * w)
 	}
-	e.EffectiveHits = total * total / squares
-	e.LargestShare = 1 / total
+	e.EffectiveSampleSize = total * total / squares
+	e.LargestWeightShare = 1 / total
 	e.Value = total / length * math.Exp(maxLogWeight)
 	spread := stats.RatioInterval(weights, lengths, 0.95).High/(total/length) - 1
 	e.Interval = stats.Interval{Low: e.Value * math.Exp(-spread), High: e.Value * math.Exp(spread)}

@@ -7,11 +7,11 @@ import "slices"
 // ways, have 722 states.
 const maxExactStates = 1000
 
-// An outageState lists the indexes of a set's active outages in ascending order. All states in
-// which the set is lost are merged into one.
+// An outageState is a state of the Markov chain. It lists the indexes of a replica set's active
+// outages in ascending order. All states in which every replica is down are merged into one.
 type outageState struct {
-	active string
-	lost   bool
+	activeOutageIndexes string
+	allReplicasLost     bool
 }
 
 // exactLossRate solves the Markov chain of outage states. It reports false if a repair time is not
@@ -26,28 +26,28 @@ func (s ReplicaSet) exactLossRate() (rate float64, ok bool) {
 	if !complete {
 		return 0, false
 	}
-	lostIndex := slices.Index(states, outageState{lost: true})
+	lostIndex := slices.Index(states, outageState{allReplicasLost: true})
 	if lostIndex < 0 {
 		return 0, true // no combination of outages takes down all replicas
 	}
 	return 1 / rates.meanFirstPassageTime(0, lostIndex), true
 }
 
-// transitions returns the transitions out of a state, for a set whose repair times are all
-// exponential.
+// transitions returns the Markov chain's transitions out of a state. All repair times of the
+// replica set must be exponential.
 func (s ReplicaSet) transitions(state outageState, replicaMasks []uint64) []stateTransition[outageState] {
-	if state.lost {
+	if state.allReplicasLost {
 		return nil
 	}
-	active := []byte(state.active)
+	active := []byte(state.activeOutageIndexes)
 	var transitions []stateTransition[outageState]
 	for i, o := range s.Outages {
 		at := slices.Index(active, byte(i))
 		switch {
-		case at < 0 && o.Rate > 0:
-			transitions = append(transitions, stateTransition[outageState]{s.stateAfterOutage(active, byte(i), replicaMasks), o.Rate})
+		case at < 0 && o.RatePerYear > 0:
+			transitions = append(transitions, stateTransition[outageState]{s.stateAfterOutage(active, byte(i), replicaMasks), o.RatePerYear})
 		case at >= 0:
-			next := outageState{active: string(slices.Delete(slices.Clone(active), at, at+1))}
+			next := outageState{activeOutageIndexes: string(slices.Delete(slices.Clone(active), at, at+1))}
 			transitions = append(transitions, stateTransition[outageState]{next, float64(Year) / float64(o.MeanDuration)})
 		}
 	}
@@ -63,7 +63,7 @@ func (s ReplicaSet) stateAfterOutage(active []byte, outage byte, replicaMasks []
 		down |= replicaMasks[o]
 	}
 	if down == s.allReplicasMask() {
-		return outageState{lost: true}
+		return outageState{allReplicasLost: true}
 	}
-	return outageState{active: string(next)}
+	return outageState{activeOutageIndexes: string(next)}
 }

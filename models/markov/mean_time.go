@@ -33,7 +33,7 @@ func (r rateMatrix) meanFirstPassageTime(from, to int) float64 {
 		if k == from || k == to {
 			continue
 		}
-		exits, exitRate := exitsOf(rates[k], remaining, k)
+		exits, exitRate := outgoingTransitions(rates[k], remaining, k)
 		if exitRate == 0 {
 			absorbing[k] = true
 			continue
@@ -50,16 +50,16 @@ func (r rateMatrix) meanFirstPassageTime(from, to int) float64 {
 			}
 		}
 	}
-	exits, exitRate := exitsOf(rates[from], remaining, from)
+	exits, exitRate := outgoingTransitions(rates[from], remaining, from)
 	if slices.ContainsFunc(exits, func(j int) bool { return absorbing[j] }) {
 		return math.Inf(1)
 	}
 	return time[from] / exitRate
 }
 
-// exitsOf returns the remaining states, other than k, to which row has a positive rate, and the sum
-// of those rates.
-func exitsOf(row []float64, remaining []int, k int) (exits []int, sum float64) {
+// outgoingTransitions returns the states that can be reached directly from state k, among those not
+// yet eliminated, and the total rate to them. The row argument holds the transition rates out of k.
+func outgoingTransitions(row []float64, remaining []int, k int) (exits []int, sum float64) {
 	for _, j := range remaining {
 		if j != k && row[j] > 0 {
 			exits = append(exits, j)

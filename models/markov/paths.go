@@ -10,15 +10,15 @@ import (
 // A LossPath is one way in which a replica set was lost: the outages that were active at the time,
 // in the order in which they began.
 type LossPath struct {
-	Rate  float64 // losses per year along this path; the rates of all paths sum to the loss rate
-	Steps []PathStep
+	LossesPerYear float64 // the rates of all paths add up to the replica set's loss rate
+	Steps         []LossPathOutage
 }
 
-// A PathStep is one outage of a LossPath.
-type PathStep struct {
-	Outage   int
-	Start    time.Duration // time since the first outage of the cycle began
-	Duration time.Duration
+// A LossPathOutage is one outage of a LossPath.
+type LossPathOutage struct {
+	OutageIndex int
+	Start       time.Duration // time since the first outage of the simulated run began
+	Duration    time.Duration
 }
 
 // SimulateLossPaths simulates the given number of runs, or up to maxRuns if a few runs dominate the
@@ -33,28 +33,29 @@ func SimulateLossPaths(s ReplicaSet, runs, maxRuns int, seed uint64) ([]LossPath
 	}
 	var paths []LossPath
 	totalWeight := 0.0
-	estimate := s.simulateLossRate(runs, maxRuns, seed, func(weight float64, steps []PathStep) {
+	estimate := s.simulateLossRate(runs, maxRuns, seed, func(weight float64, steps []LossPathOutage) {
 		totalWeight += weight
-		paths = append(paths, LossPath{Rate: weight, Steps: slices.Clone(steps)})
+		paths = append(paths, LossPath{LossesPerYear: weight, Steps: slices.Clone(steps)})
 	})
 	if isExact {
 		estimate = exactEstimate(rate)
 	}
 	for i := range paths {
-		paths[i].Rate *= estimate.Value / totalWeight
+		paths[i].LossesPerYear *= estimate.Value / totalWeight
 	}
 	return paths, estimate
 }
 
-// newCycle returns a cycle for s, or nil if the outages of s cannot take down all replicas.
-func newCycle(s ReplicaSet, seed uint64) *cycle {
+// newOutageCycle returns the state for simulating the outages of s, or nil if they cannot take down
+// all replicas.
+func newOutageCycle(s ReplicaSet, seed uint64) *outageCycle {
 	stream := rng.New(seed, "replica set", "outages")
-	c := &cycle{set: s, replicaMasks: s.replicaMasks(), stream: &stream}
+	c := &outageCycle{replicaSet: s, replicaMasks: s.replicaMasks(), random: &stream}
 	covered := uint64(0)
 	for i, o := range s.Outages {
-		if o.Rate > 0 {
+		if o.RatePerYear > 0 {
 			covered |= c.replicaMasks[i]
-			c.possibleMask |= 1 << i
+			c.possibleOutageMask |= 1 << i
 		}
 	}
 	if covered != s.allReplicasMask() {
@@ -64,9 +65,11 @@ func newCycle(s ReplicaSet, seed uint64) *cycle {
 }
 
 // recordOutage appends a new outage to the history and removes the outages that have ended.
-func (c *cycle) recordOutage(outage int, repairYears float64) {
-	c.history = slices.DeleteFunc(c.history, func(b PathStep) bool { return c.activeMask>>b.Outage&1 == 0 || b.Outage == outage })
-	c.history = append(c.history, PathStep{Outage: outage, Start: yearsToDuration(c.elapsedYears), Duration: yearsToDuration(repairYears)})
+func (c *outageCycle) recordOutage(outage int, repairYears float64) {
+	c.activeOutageSteps = slices.DeleteFunc(c.activeOutageSteps, func(b LossPathOutage) bool {
+		return c.activeOutageMask>>b.OutageIndex&1 == 0 || b.OutageIndex == outage
+	})
+	c.activeOutageSteps = append(c.activeOutageSteps, LossPathOutage{OutageIndex: outage, Start: yearsToDuration(c.elapsedYears), Duration: yearsToDuration(repairYears)})
 }
 
 func yearsToDuration(years float64) time.Duration { return time.Duration(years * float64(Year)) }

@@ -14,13 +14,13 @@ func checkClose(t *testing.T, what string, got, want, tolerance float64) {
 	}
 }
 
-// replicaChain returns the Markov chain in which state i has i replicas down; the last state is the
+// replicaFailureMarkovChain returns the Markov chain in which state i has i replicas down; the last state is the
 // loss of all. Each live replica fails at the failure rate, and failed replicas are repaired at the
 // repair rate, either serially or in parallel.
 //
 // Source: the Markov model of Ford et al., Availability in globally distributed storage systems,
 // OSDI 2010.
-func replicaChain(replicaCount int, failureRate, repair float64, serial bool) rateMatrix {
+func replicaFailureMarkovChain(replicaCount int, failureRate, repair float64, serial bool) rateMatrix {
 	rates := make(rateMatrix, replicaCount+1)
 	for down := range rates {
 		rates[down] = make([]float64, replicaCount+1)
@@ -54,27 +54,27 @@ func TestMeanTimeToLossMatchesPublishedValues(t *testing.T) {
 		{3, 1e-4, false, 3.334500183e11, 5e-10},
 	} {
 		name := fmt.Sprintf("%d copies, failure %g, serial %v: ", c.replicaCount, c.failureRate, c.serial)
-		rates := replicaChain(c.replicaCount, c.failureRate, 1, c.serial)
+		rates := replicaFailureMarkovChain(c.replicaCount, c.failureRate, 1, c.serial)
 		checkClose(t, name+"mean time to loss", rates.meanFirstPassageTime(0, c.replicaCount), c.mean, c.tolerance)
 	}
 }
 
-// TestMeanTimeToLossMatchesXORingElephants models three replicas of each 256 MB block on 3,000
+// TestMeanTimeToLossMatchesXORingElephantsPaper models three replicas of each 256 MB block on 3,000
 // nodes with 30 PB. A node fails every 4 years, and repairs run one at a time at 1 Gb/s.
 // Sathiamoorthy et al., XORing Elephants (VLDB 2013), table 1, gives 2.3079e10 days until any block
 // is lost.
-func TestMeanTimeToLossMatchesXORingElephants(t *testing.T) {
+func TestMeanTimeToLossMatchesXORingElephantsPaper(t *testing.T) {
 	const block, petabyte, gigabit = 256 << 20, 1 << 50, 1 << 30 / 8
 	repairs := 86_400 / (float64(block) / gigabit) // repairs per day
 	sets := 30.0 * petabyte / (3 * block)
-	checkClose(t, "days to a loss", replicaChain(3, 1/(4*365.0), repairs, true).meanFirstPassageTime(0, 3)/sets, 2.3079e10, 3e-5)
+	checkClose(t, "days to a loss", replicaFailureMarkovChain(3, 1/(4*365.0), repairs, true).meanFirstPassageTime(0, 3)/sets, 2.3079e10, 3e-5)
 }
 
 // TestTinyRatesKeepFullPrecision checks events whose probability is below the machine epsilon. For
 // replicas that fail one by one at rates f and recover at rates r, the mean time until one more is
 // down is m[i] = 1/f[i] + r[i]/f[i] · m[i−1] (Feller, volume 1, chapter XIV).
 func TestTinyRatesKeepFullPrecision(t *testing.T) {
-	rates, sum, m := replicaChain(6, 1e-6, 1, false), 0.0, 0.0
+	rates, sum, m := replicaFailureMarkovChain(6, 1e-6, 1, false), 0.0, 0.0
 	for down := range 6 {
 		repairRate := 0.0
 		if down > 0 {

@@ -23,7 +23,7 @@ type ReplicaSet struct {
 // independently of other outages. A replica is up when no active outage includes it.
 type Outage struct {
 	Replicas     []int
-	Rate         float64       // occurrences per year
+	RatePerYear  float64       // occurrences per year
 	MeanDuration time.Duration // mean of an exponentially distributed duration
 	// DrawDuration, if not nil, replaces the exponential distribution, and MeanDuration is ignored.
 	DrawDuration func(*rng.Stream) time.Duration
@@ -35,8 +35,8 @@ func (s ReplicaSet) mustBeValid() {
 		panic(fmt.Sprintf("markov: a set of %d copies with %d outages", s.ReplicaCount, len(s.Outages)))
 	}
 	for i, o := range s.Outages {
-		if !(o.Rate >= 0 && o.Rate <= math.MaxFloat64) || o.DrawDuration == nil && o.MeanDuration <= 0 || len(o.Replicas) == 0 {
-			panic(fmt.Sprintf("markov: outage %d takes %v at a rate of %g for %v", i, o.Replicas, o.Rate, o.MeanDuration))
+		if !(o.RatePerYear >= 0 && o.RatePerYear <= math.MaxFloat64) || o.DrawDuration == nil && o.MeanDuration <= 0 || len(o.Replicas) == 0 {
+			panic(fmt.Sprintf("markov: outage %d takes %v at a rate of %g for %v", i, o.Replicas, o.RatePerYear, o.MeanDuration))
 		}
 		for _, c := range o.Replicas {
 			if c < 0 || c >= s.ReplicaCount {

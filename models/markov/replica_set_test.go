@@ -11,7 +11,7 @@ import (
 )
 
 func TestSameSeedGivesSameEstimate(t *testing.T) {
-	set := referenceSets()[1].set
+	set := knownLossRateCases()[1].replicaSet
 	first, again, other := set.simulateLossRate(1000, 0, 7, nil), set.simulateLossRate(1000, 0, 7, nil), set.simulateLossRate(1000, 0, 8, nil)
 	if first != again || first == other {
 		t.Errorf("seed 7 gives %v and %v, seed 8 %v", first.Value, again.Value, other.Value)
@@ -33,16 +33,16 @@ func TestInvalidInputPanics(t *testing.T) {
 	with := func(o Outage) func() {
 		return func() { SimulateLossPaths(ReplicaSet{ReplicaCount: 2, Outages: []Outage{o}}, 10, 0, 1) }
 	}
-	negative := Outage{Rate: 1, DrawDuration: func(*rng.Stream) time.Duration { return -1 }}
+	negative := Outage{RatePerYear: 1, DrawDuration: func(*rng.Stream) time.Duration { return -1 }}
 	for _, c := range []struct {
 		wantMessage string
 		call        func()
 	}{
 		{"a set of 0 copies", func() { SimulateLossPaths(ReplicaSet{}, 10, 0, 1) }},
-		{"takes copy 2 of 2", with(Outage{Replicas: []int{2}, Rate: 1, MeanDuration: 1})},
-		{"takes []", with(Outage{Rate: 1, MeanDuration: 1})},
-		{"for 0s", with(Outage{Replicas: []int{0}, Rate: 1})},
-		{"a rate of NaN", with(Outage{Replicas: []int{0}, Rate: math.NaN(), MeanDuration: 1})},
+		{"takes copy 2 of 2", with(Outage{Replicas: []int{2}, RatePerYear: 1, MeanDuration: 1})},
+		{"takes []", with(Outage{RatePerYear: 1, MeanDuration: 1})},
+		{"for 0s", with(Outage{Replicas: []int{0}, RatePerYear: 1})},
+		{"a rate of NaN", with(Outage{Replicas: []int{0}, RatePerYear: math.NaN(), MeanDuration: 1})},
 		{"lasts -1ns", func() {
 			SimulateLossPaths(ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, negative)}, 10, 0, 1)
 		}},

@@ -23,7 +23,7 @@ func newTestGroup(members, spare int, reserved bool) scenario.Group {
 	}
 }
 
-func newOneHourPools(groups ...scenario.Group) *Pools {
+func newPoolsForOneHourRun(groups ...scenario.Group) *Pools {
 	return New(&scenario.Spec{Duration: time.Hour, Groups: groups}, 0)
 }
 
@@ -31,7 +31,7 @@ func newOneHourPools(groups ...scenario.Group) *Pools {
 // can start.
 func schedulePods(p *Pools, at float64, group, from, to int) (minutes []float64) {
 	for n := from; n < to; n++ {
-		minutes = append(minutes, time.Duration(p.Schedule(atMinute(at), Member{group, n})).Minutes())
+		minutes = append(minutes, time.Duration(p.Schedule(atMinute(at), PodID{group, n})).Minutes())
 	}
 	return minutes
 }
@@ -43,46 +43,46 @@ func checkStartMinutes(t *testing.T, what string, got []float64, want ...float64
 	}
 }
 
-func reportAfterOneHour(p *Pools) *tally.Counts {
-	s := &tally.Counts{Groups: make([]tally.Group, len(p.assignments))}
-	p.Report(atMinute(60), s)
+func nodeMetricsAfterOneHour(p *Pools) *tally.Counts {
+	s := &tally.Counts{Groups: make([]tally.Group, len(p.assignmentsByGroupAndPod))}
+	p.FillNodeMetrics(atMinute(60), s)
 	return s
 }
 
 func TestSpareCapacityIsUsedAndReplenished(t *testing.T) {
-	p := newOneHourPools(newTestGroup(3, 1, false))
+	p := newPoolsForOneHourRun(newTestGroup(3, 1, false))
 	checkStartMinutes(t, "one beside the first three, four on the spare node, and the next", schedulePods(p, 5, 0, 3, 9), 5, 5, 5, 5, 5, 8)
 	checkStartMinutes(t, "those that come while nodes start", schedulePods(p, 6, 0, 9, 17), 8, 8, 8, 8, 8, 8, 8, 9)
-	if s := reportAfterOneHour(p); s.Groups[0].NodeWait != 3*time.Minute || s.NodeSeconds != 60*(2*60+2*55+2*54) {
-		t.Errorf("the longest wait is %v, and nodes took %g min", s.Groups[0].NodeWait, s.NodeSeconds/60)
+	if s := nodeMetricsAfterOneHour(p); s.Groups[0].LongestWaitForNode != 3*time.Minute || s.NodeSeconds != 60*(2*60+2*55+2*54) {
+		t.Errorf("the longest wait is %v, and nodes took %g min", s.Groups[0].LongestWaitForNode, s.NodeSeconds/60)
 	}
 }
 
 func TestReservedCapacityIsExclusiveToItsGroup(t *testing.T) {
-	shared, reserved := newOneHourPools(newTestGroup(4, 1, false), newTestGroup(4, 1, false)), newOneHourPools(newTestGroup(4, 1, false), newTestGroup(4, 1, true))
+	shared, reserved := newPoolsForOneHourRun(newTestGroup(4, 1, false), newTestGroup(4, 1, false)), newPoolsForOneHourRun(newTestGroup(4, 1, false), newTestGroup(4, 1, true))
 	checkStartMinutes(t, "the first who come", schedulePods(shared, 5, 0, 4, 12), 5, 5, 5, 5, 5, 5, 5, 5)
 	checkStartMinutes(t, "the others", schedulePods(shared, 6, 1, 4, 6), 8, 8)
 	checkStartMinutes(t, "the first who come beside reserved room", schedulePods(reserved, 5, 0, 4, 12), 5, 5, 5, 5, 8, 8, 8, 8)
 	checkStartMinutes(t, "its owners", schedulePods(reserved, 6, 1, 4, 9), 6, 6, 6, 6, 8)
 }
 
-func TestWaitingPodTakesFreedSlot(t *testing.T) {
-	p := newOneHourPools(newTestGroup(4, 0, false), newTestGroup(4, 0, false))
+func TestWaitingPodTakesPlaceOfReleasedPod(t *testing.T) {
+	p := newPoolsForOneHourRun(newTestGroup(4, 0, false), newTestGroup(4, 0, false))
 	schedulePods(p, 5, 0, 4, 6)
-	if next, moved := p.Release(atMinute(6), Member{1, 3}); !moved || next != (PodStart{Member{0, 4}, atMinute(6)}) {
+	if next, moved := p.Release(atMinute(6), PodID{1, 3}); !moved || next != (PodStart{PodID{0, 4}, atMinute(6)}) {
 		t.Errorf("%v gets it: %v", next, moved)
 	}
-	if _, moved := p.Release(atMinute(9), Member{1, 2}); moved {
+	if _, moved := p.Release(atMinute(9), PodID{1, 2}); moved {
 		t.Error("a member that runs is moved")
 	}
 }
 
 func TestEmptyNodesAreRemovedAfterIdleTimeout(t *testing.T) {
 	for _, c := range []struct{ returnMinute, wantStartMinute, nodeMinutes float64 }{{14, 14, 120}, {16, 19, 60 + 15 + 44}} {
-		p := newOneHourPools(newTestGroup(5, 0, false))
-		p.Release(atMinute(5), Member{0, 4})
+		p := newPoolsForOneHourRun(newTestGroup(5, 0, false))
+		p.Release(atMinute(5), PodID{0, 4})
 		checkStartMinutes(t, "members that return", schedulePods(p, c.returnMinute, 0, 4, 5), c.wantStartMinute)
-		if nodeMinutes := reportAfterOneHour(p).NodeSeconds / 60; nodeMinutes != c.nodeMinutes {
+		if nodeMinutes := nodeMetricsAfterOneHour(p).NodeSeconds / 60; nodeMinutes != c.nodeMinutes {
 			t.Errorf("back after %g min: nodes took %g min, want %g", c.returnMinute, nodeMinutes, c.nodeMinutes)
 		}
 	}
@@ -94,9 +94,9 @@ func TestNodeLossEvictsItsPods(t *testing.T) {
 		downtime        time.Duration
 		wantStartMinute float64
 	}{{0, scenario.Forever, 8}, {1, scenario.Forever, 5}, {0, time.Minute, 6}, {0, time.Hour, 8}} {
-		p := newOneHourPools(newTestGroup(3, c.spare, false), newTestGroup(5, 0, false))
+		p := newPoolsForOneHourRun(newTestGroup(3, c.spare, false), newTestGroup(5, 0, false))
 		lost, _ := p.LoseNode(atMinute(5), &scenario.Fault{Duration: c.downtime})
-		if !slices.Equal(lost, []Member{{0, 0}, {0, 1}, {0, 2}, {1, 0}}) {
+		if !slices.Equal(lost, []PodID{{0, 0}, {0, 1}, {0, 2}, {1, 0}}) {
 			t.Fatalf("lost are %v", lost)
 		}
 		if again, _ := p.LoseNode(atMinute(5), &scenario.Fault{}); len(again) > 0 {
@@ -110,11 +110,11 @@ func TestNodeLossEvictsItsPods(t *testing.T) {
 // capacity, that spare and reserved capacity is available or requested, and that no pod waits
 // longer than a node takes to start.
 func TestNodesAreNeverOvercommitted(t *testing.T) {
-	p, draws := newOneHourPools(newTestGroup(5, 1, false), newTestGroup(2, 2, true), newTestGroup(7, 0, false)), rng.New(1, "test", "nodes")
+	p, draws := newPoolsForOneHourRun(newTestGroup(5, 1, false), newTestGroup(2, 2, true), newTestGroup(7, 0, false)), rng.New(1, "test", "nodes")
 	now := sim.Time(0)
 	for range 5000 {
 		now = now.Add(draws.UniformDuration(0, time.Minute))
-		switch m := (Member{draws.IntN(3), draws.IntN(20)}); draws.IntN(21) / 10 {
+		switch m := (PodID{draws.IntN(3), draws.IntN(20)}); draws.IntN(21) / 10 {
 		case 0:
 			if at := p.Schedule(now, m); at.Sub(now) > 3*time.Minute {
 				t.Fatalf("a wait of %v", at.Sub(now))
@@ -122,23 +122,23 @@ func TestNodesAreNeverOvercommitted(t *testing.T) {
 		case 1:
 			p.Release(now, m)
 		default:
-			p.LoseNode(now, &scenario.Fault{Target: scenario.Target{Group: m.Group}, Duration: draws.UniformDuration(0, 6*time.Minute)})
+			p.LoseNode(now, &scenario.Fault{Target: scenario.Target{Group: m.GroupIndex}, Duration: draws.UniformDuration(0, 6*time.Minute)})
 		}
 		free, held := 0, 0
 		for _, n := range p.pools[0].nodes {
-			if free += 4 - len(n.members); len(n.members) > 4 {
-				t.Fatalf("%v on one node", n.members)
+			if free += 4 - len(n.pods); len(n.pods) > 4 {
+				t.Fatalf("%v on one node", n.pods)
 			}
-			for _, m := range n.members {
-				if m.Index == placeholderIndex {
+			for _, m := range n.pods {
+				if m.PodIndex == placeholderPodIndex {
 					held++
-				} else if p.assignments[m.Group][m.Index].node != n {
+				} else if p.assignmentsByGroupAndPod[m.GroupIndex][m.PodIndex].node != n {
 					t.Fatalf("%v is on a node that it does not know", m)
 				}
 			}
 		}
-		if free != p.pools[0].freeSlots || free < 4 || held != 8 {
-			t.Fatalf("room for %d is free, %d by the count, and for %d reserved", free, p.pools[0].freeSlots, held)
+		if free != p.pools[0].freePodSlots || free < 4 || held != 8 {
+			t.Fatalf("room for %d is free, %d by the count, and for %d reserved", free, p.pools[0].freePodSlots, held)
 		}
 	}
 }

@@ -7,146 +7,148 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// placeholderIndex is the Member.Index of a placeholder pod, which reserves one slot for its group.
-const placeholderIndex = -1
+// placeholderPodIndex is the PodID.PodIndex of a placeholder pod, which reserves room on a node for
+// one pod of its consumer group.
+const placeholderPodIndex = -1
 
 // A node is a machine that is running or has been requested.
 type node struct {
 	requestedAt, readyAt sim.Time
-	members              []Member // pods on the node, in order of arrival
+	pods                 []PodID // pods on the node, in order of arrival
 }
 
 // A pool is a set of identical nodes.
 type pool struct {
-	config             *scenario.NodePool
-	nodes              []*node    // sorted by readyAt
-	freeSlots          int        // free pod slots on all nodes
-	spareSlots         int        // pod slots to keep free for any group
-	unneededSince      []sim.Time // element i is the time since which i+1 empty nodes have been unneeded
-	billingEnd         sim.Time   // end of the billed period
-	removedNodeSeconds float64    // billed seconds of the nodes that have been removed
+	config                  *scenario.NodePool
+	nodes                   []*node    // sorted by readyAt
+	freePodSlots            int        // free pod slots on all nodes
+	targetSparePodSlots     int        // pod slots to keep free for any group
+	emptyNodesUnneededSince []sim.Time // element i is when the pool first had i+1 surplus empty nodes
+	billingEnd              sim.Time   // end of the billed period
+	removedNodeSeconds      float64    // billed seconds of the nodes that have been removed
 }
 
 // addNode requests a node that becomes available at ready.
-func (x *pool) addNode(now, ready sim.Time) *node {
-	at := len(x.nodes)
-	for at > 0 && x.nodes[at-1].readyAt > ready {
+func (np *pool) addNode(now, ready sim.Time) *node {
+	at := len(np.nodes)
+	for at > 0 && np.nodes[at-1].readyAt > ready {
 		at--
 	}
-	x.nodes, x.freeSlots = slices.Insert(x.nodes, at, &node{requestedAt: now, readyAt: ready}), x.freeSlots+x.config.Members
-	return x.nodes[at]
+	np.nodes, np.freePodSlots = slices.Insert(np.nodes, at, &node{requestedAt: now, readyAt: ready}), np.freePodSlots+np.config.Members
+	return np.nodes[at]
 }
 
-func (x *pool) removeNode(now sim.Time, n *node) {
-	x.nodes = slices.DeleteFunc(x.nodes, func(o *node) bool { return o == n })
-	x.freeSlots -= x.config.Members - len(n.members)
-	x.removedNodeSeconds += x.billedSeconds(n, now)
+func (np *pool) removeNode(now sim.Time, n *node) {
+	np.nodes = slices.DeleteFunc(np.nodes, func(o *node) bool { return o == n })
+	np.freePodSlots -= np.config.Members - len(n.pods)
+	np.removedNodeSeconds += np.billedSeconds(n, now)
 }
 
 // billedSeconds returns the number of seconds billed for a node up to until.
-func (x *pool) billedSeconds(n *node, until sim.Time) float64 {
-	return max(0, min(until, x.billingEnd).Sub(n.requestedAt).Seconds())
+func (np *pool) billedSeconds(n *node, until sim.Time) float64 {
+	return max(0, min(until, np.billingEnd).Sub(n.requestedAt).Seconds())
 }
 
 // totalNodeSeconds returns the billed seconds of all nodes up to the end of the run.
-func (x *pool) totalNodeSeconds(end sim.Time) float64 {
-	x.removeIdleNodes(end)
-	sum := x.removedNodeSeconds
-	for _, n := range x.nodes {
-		sum += x.billedSeconds(n, end)
+func (np *pool) totalNodeSeconds(end sim.Time) float64 {
+	np.removeIdleNodes(end)
+	sum := np.removedNodeSeconds
+	for _, n := range np.nodes {
+		sum += np.billedSeconds(n, end)
 	}
 	return sum
 }
 
-func (x *pool) addPod(n *node, m Member) *node {
-	n.members, x.freeSlots = append(n.members, m), x.freeSlots-1
+func (np *pool) addPod(n *node, m PodID) *node {
+	n.pods, np.freePodSlots = append(n.pods, m), np.freePodSlots-1
 	return n
 }
 
-func (x *pool) removePod(n *node, m Member) {
-	at := slices.Index(n.members, m)
-	n.members, x.freeSlots = slices.Delete(n.members, at, at+1), x.freeSlots+1
+func (np *pool) removePod(n *node, m PodID) {
+	at := slices.Index(n.pods, m)
+	n.pods, np.freePodSlots = slices.Delete(n.pods, at, at+1), np.freePodSlots+1
 }
 
 // packInitialPod puts a pod that exists at the start of the run on the last node, adding a node if
 // all are full.
-func (x *pool) packInitialPod(begin sim.Time, m Member) *node {
-	if x.freeSlots == 0 {
-		x.addNode(begin, begin)
+func (np *pool) packInitialPod(begin sim.Time, m PodID) *node {
+	if np.freePodSlots == 0 {
+		np.addNode(begin, begin)
 	}
-	return x.addPod(x.nodes[len(x.nodes)-1], m)
+	return np.addPod(np.nodes[len(np.nodes)-1], m)
 }
 
-// placePod puts a pod in the slot that is ready first. If the pod's group had reserved that slot,
-// the displaced placeholder is placed elsewhere.
-func (x *pool) placePod(now sim.Time, m Member, reserved bool) *node {
-	held := Member{m.Group, placeholderIndex}
-	for _, n := range x.nodes {
-		if len(n.members) < x.config.Members {
-			return x.addPod(n, m)
+// placePod puts a pod on the node with room that is ready first, requesting a new node if all are
+// full. If reserved is set, the pod may displace a placeholder pod of its consumer group, which is
+// then placed elsewhere.
+func (np *pool) placePod(now sim.Time, m PodID, reserved bool) *node {
+	held := PodID{m.GroupIndex, placeholderPodIndex}
+	for _, n := range np.nodes {
+		if len(n.pods) < np.config.Members {
+			return np.addPod(n, m)
 		}
-		if reserved && slices.Contains(n.members, held) {
-			x.removePod(n, held)
-			x.addPod(n, m)
-			x.placePod(now, held, false)
+		if reserved && slices.Contains(n.pods, held) {
+			np.removePod(n, held)
+			np.addPod(n, m)
+			np.placePod(now, held, false)
 			return n
 		}
 	}
-	return x.addPod(x.addNode(now, now.Add(x.config.Start)), m)
+	return np.addPod(np.addNode(now, now.Add(np.config.Start)), m)
 }
 
-// fillFreedSlot gives a freed slot to the pod that has waited longest for a later node, and returns
-// that pod. If no pod is waiting, it moves the last placeholder into the slot, so that placeholders
-// do not keep nodes from emptying.
-func (x *pool) fillFreedSlot(now sim.Time, to *node) (Member, bool) {
-	later := x.nodes[slices.Index(x.nodes, to)+1:]
+// fillFreedPodSlot moves a waiting pod to node to, which has room again, and returns that pod. It
+// picks the pod that has waited longest for a node that is ready later. If no pod is waiting, it
+// moves the last placeholder pod instead, so that placeholders do not keep nodes from emptying.
+func (np *pool) fillFreedPodSlot(now sim.Time, to *node) (PodID, bool) {
+	later := np.nodes[slices.Index(np.nodes, to)+1:]
 	for _, n := range later {
 		if n.readyAt <= max(now, to.readyAt) {
 			continue
 		}
-		if at := slices.IndexFunc(n.members, func(m Member) bool { return m.Index != placeholderIndex }); at >= 0 {
-			m := n.members[at]
-			x.removePod(n, m)
-			x.addPod(to, m)
+		if at := slices.IndexFunc(n.pods, func(m PodID) bool { return m.PodIndex != placeholderPodIndex }); at >= 0 {
+			m := n.pods[at]
+			np.removePod(n, m)
+			np.addPod(to, m)
 			return m, true
 		}
 	}
 	for _, n := range slices.Backward(later) {
-		if at := slices.IndexFunc(n.members, func(m Member) bool { return m.Index == placeholderIndex }); at >= 0 {
-			m := n.members[at]
-			x.removePod(n, m)
-			x.addPod(to, m)
+		if at := slices.IndexFunc(n.pods, func(m PodID) bool { return m.PodIndex == placeholderPodIndex }); at >= 0 {
+			m := n.pods[at]
+			np.removePod(n, m)
+			np.addPod(to, m)
 			break
 		}
 	}
-	return Member{}, false
+	return PodID{}, false
 }
 
-// reconcileSpare requests nodes to restore the spare capacity, and records how many empty nodes are
+// reconcileSpareCapacity requests nodes to restore the spare capacity, and records how many empty nodes are
 // unneeded from now on.
-func (x *pool) reconcileSpare(now sim.Time) {
-	for x.freeSlots < x.spareSlots {
-		x.addNode(now, now.Add(x.config.Start))
+func (np *pool) reconcileSpareCapacity(now sim.Time) {
+	for np.freePodSlots < np.targetSparePodSlots {
+		np.addNode(now, now.Add(np.config.Start))
 	}
-	most, empty := (x.freeSlots-x.spareSlots)/x.config.Members, 0
-	for i := len(x.nodes) - 1; i >= 0 && empty < most; i-- {
-		if len(x.nodes[i].members) == 0 {
+	most, empty := (np.freePodSlots-np.targetSparePodSlots)/np.config.Members, 0
+	for i := len(np.nodes) - 1; i >= 0 && empty < most; i-- {
+		if len(np.nodes[i].pods) == 0 {
 			empty++
 		}
 	}
-	for len(x.unneededSince) < empty {
-		x.unneededSince = append(x.unneededSince, now)
+	for len(np.emptyNodesUnneededSince) < empty {
+		np.emptyNodesUnneededSince = append(np.emptyNodesUnneededSince, now)
 	}
-	x.unneededSince = x.unneededSince[:empty]
+	np.emptyNodesUnneededSince = np.emptyNodesUnneededSince[:empty]
 }
 
 // removeIdleNodes removes the empty nodes whose idle timeout has expired by now, newest first.
-func (x *pool) removeIdleNodes(now sim.Time) {
-	for ; len(x.unneededSince) > 0 && x.unneededSince[0].Add(x.config.Idle) <= now; x.unneededSince = x.unneededSince[1:] {
-		last := len(x.nodes) - 1
-		for len(x.nodes[last].members) > 0 {
+func (np *pool) removeIdleNodes(now sim.Time) {
+	for ; len(np.emptyNodesUnneededSince) > 0 && np.emptyNodesUnneededSince[0].Add(np.config.Idle) <= now; np.emptyNodesUnneededSince = np.emptyNodesUnneededSince[1:] {
+		last := len(np.nodes) - 1
+		for len(np.nodes[last].pods) > 0 {
 			last--
 		}
-		x.removeNode(x.unneededSince[0].Add(x.config.Idle), x.nodes[last])
+		np.removeNode(np.emptyNodesUnneededSince[0].Add(np.config.Idle), np.nodes[last])
 	}
 }

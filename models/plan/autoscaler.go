@@ -8,13 +8,13 @@ const defaultAutoCommitInterval = 5 * time.Second
 // KEDASettings holds the settings of KEDA's lag-based autoscaler for one consumer group.
 type KEDASettings struct{ LagThreshold, MinConsumers, MaxConsumers int }
 
-// KEDASettings returns settings that keep the planned number of consumers at the peak. The lag that
-// KEDA sees in a healthy group is the records that are processed but not yet committed, on average
-// half a commit interval of traffic. KEDA therefore requests λ·c/(2·threshold) consumers,
-// regardless of their throughput (keda issue 1983).
+// KEDASettings returns autoscaler settings that keep the planned number of consumers at peak load.
+// In a healthy group, the lag that KEDA measures consists of records that are processed but not yet
+// committed, on average half a commit interval of traffic. KEDA therefore requests
+// rate·interval/(2·threshold) consumers, regardless of their throughput (keda issue 1983).
 func (p *Plan) KEDASettings(d *Demand) KEDASettings {
 	uncommitted := float64(d.PeakIngress) / float64(d.RecordSize) * defaultAutoCommitInterval.Seconds() / 2
-	trough := 2*d.MeanToPeakRatio - 1 // lowest rate of a smooth daily curve, relative to the peak
+	trough := 2*d.MeanToPeakRatio - 1 // daily trough rate as a fraction of the peak, for a smooth curve
 	return KEDASettings{max(1, int(uncommitted/float64(p.ConsumersPerGroup))), max(1, ceilInt(float64(p.ConsumersPerGroup)*trough)), p.Partitions}
 }
 

@@ -20,9 +20,10 @@ type BrokerCapacity struct {
 }
 
 const (
-	// cpuPerMB is the CPU time per MB on a core of speed 1, and baselineCores is a broker's CPU use
-	// without traffic. The observed ranges are 3.5 to 15 ms and 0.24 to 0.28 cores, derived from
-	// Netflix's test data and Confluent's 2020 benchmark (service-capacity-modeling dc693073).
+	// cpuPerMB is the CPU time per MB of traffic on a reference core (RelativeCPUSpeed 1), and
+	// baselineCores is a broker's CPU use without traffic. The observed ranges are 3.5 to 15 ms and
+	// 0.24 to 0.28 cores, derived from Netflix's test data and Confluent's 2020 benchmark
+	// (service-capacity-modeling dc693073).
 	cpuPerMB        = 6 * time.Millisecond
 	highestCPUPerMB = 15 * time.Millisecond
 	baselineCores   = 0.25
@@ -70,10 +71,10 @@ func FormatDiskSize(bytes float64) string {
 	return fmt.Sprintf("%.3g TB", bytes/1e12)
 }
 
-// capacityWith returns the capacity of a broker on this instance type with the given disk.
-func (m *Machine) capacityWith(disk Disk) BrokerCapacity {
+// brokerCapacityWithDisk returns the capacity of a broker on this instance type with the given disk.
+func (m *Machine) brokerCapacityWithDisk(disk Disk) BrokerCapacity {
 	b := BrokerCapacity{
-		Cores: m.Cores, BaselineCores: baselineCores, CPUPerMB: time.Duration(float64(cpuPerMB) / m.Speed), NetworkRate: m.Network,
+		Cores: m.Cores, BaselineCores: baselineCores, CPUPerMB: time.Duration(float64(cpuPerMB) / m.RelativeCPUSpeed), NetworkRate: m.Network,
 		DiskWriteRate: m.DiskWrite, DiskReadRate: m.DiskRead, DiskSize: disk.Size, PageCache: m.PageCache,
 	}
 	if disk.Volume != nil {

@@ -34,9 +34,9 @@ type Catalogue struct {
 type Machine struct {
 	Name                 string        `yaml:"name"`
 	Cores                int           `yaml:"cores"`
-	Speed                float64       `yaml:"speed"`
+	RelativeCPUSpeed     float64       `yaml:"speed"`
 	PageCache            unit.Bytes    `yaml:"page_cache"`
-	Network              unit.ByteRate `yaml:"network"` // sustained rate in each direction, like the other non-burst rates
+	Network              unit.ByteRate `yaml:"network"` // sustained network bandwidth in each direction
 	NetworkBurst         unit.ByteRate `yaml:"network_burst"`
 	VolumeBandwidth      unit.ByteRate `yaml:"volumes"`
 	VolumeBurstBandwidth unit.ByteRate `yaml:"volumes_burst"`
@@ -69,7 +69,7 @@ type Volume struct {
 
 // AWSCatalogue returns the built-in catalogue of AWS instance and volume types.
 func AWSCatalogue() *Catalogue {
-	c, err := ParseCatalogue(hardware.AWS())
+	c, err := ParseCatalogue(hardware.AWSCatalogYAML())
 	if err != nil {
 		panic("plan: embedded catalogue: " + err.Error())
 	}
@@ -78,7 +78,7 @@ func AWSCatalogue() *Catalogue {
 
 // ParseCatalogue parses a YAML catalogue. Its error lists every invalid entry.
 func ParseCatalogue(source []byte) (*Catalogue, error) {
-	if problems := yamltree.Scan(source); len(problems) > 0 {
+	if problems := yamltree.CheckSourceText(source); len(problems) > 0 {
 		return nil, fmt.Errorf("line %d, column %d: %s", problems[0].Line, problems[0].Column, problems[0].Message)
 	}
 	source = []byte(yamltree.NormalizeSpaces(string(yamltree.NormalizeText(source))))
@@ -138,7 +138,7 @@ func (c *Catalogue) validate() error {
 // describeMissingFields returns a message that names the required fields that a machine lacks, or
 // "" if it is complete.
 func (m *Machine) describeMissingFields(hasVolumes bool) string {
-	if m.Cores < 1 || m.Speed <= 0 || m.Network <= 0 || m.PageCache <= 0 || m.PricePerHour <= 0 {
+	if m.Cores < 1 || m.RelativeCPUSpeed <= 0 || m.Network <= 0 || m.PageCache <= 0 || m.PricePerHour <= 0 {
 		return "cores, speed, network, page_cache and price_per_hour are needed"
 	}
 	if m.LocalDiskSize > 0 && m.DiskWrite > 0 && m.DiskRead > 0 || m.LocalDiskSize == 0 && m.VolumeBandwidth > 0 && hasVolumes {

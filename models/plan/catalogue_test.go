@@ -11,7 +11,7 @@ import (
 // parsed or rejected with an error that explains the fix.
 func TestParseCatalogueHandlesWindowsEncodings(t *testing.T) {
 	t.Parallel()
-	aws, utf16 := hardware.AWS(), "\xff\xfe"
+	aws, utf16 := hardware.AWSCatalogYAML(), "\xff\xfe"
 	for _, c := range string(aws) {
 		utf16 += string([]byte{byte(c), byte(c >> 8)})
 	}

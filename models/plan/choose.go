@@ -12,10 +12,10 @@ const (
 	// maxBrokers is the size above which a cluster is better split in two. It is a judgement call;
 	// MSK allows 60 brokers on KRaft by default.
 	maxBrokers = 150
-	// PriceTolerance is the price ratio up to which a plan with fewer brokers is preferred over a
+	// MaxPriceRatioForFewerBrokers is the price ratio up to which a plan with fewer brokers is preferred over a
 	// cheaper one, because every broker must be patched and restarted and can fail. It is a
 	// judgement call.
-	PriceTolerance = 1.01
+	MaxPriceRatioForFewerBrokers = 1.01
 )
 
 // A Plan is a cluster that is sized for a Demand.
@@ -25,19 +25,19 @@ type Plan struct {
 	Brokers           int
 	Partitions        int
 	ConsumersPerGroup int // number of consumers in each group
-	Usages            []Usage
-	Cost              Cost
-	// BindingConstraint explains why the plan cannot have fewer brokers. It is the most strained
-	// resource of the next smaller cluster, or of this cluster if it is already the smallest
-	// allowed.
+	ResourceUsages    []Usage
+	Cost              MonthlyCost
+	// BindingConstraint explains why the plan cannot have fewer brokers. It is the resource that is
+	// most overloaded in the next smaller cluster. If this cluster is already the smallest allowed,
+	// it is the resource closest to its limit.
 	BindingConstraint Usage
 }
 
 // BrokerCapacity returns the sustained capacity of each broker in the plan.
-func (p *Plan) BrokerCapacity() BrokerCapacity { return p.Machine.capacityWith(p.Disk) }
+func (p *Plan) BrokerCapacity() BrokerCapacity { return p.Machine.brokerCapacityWithDisk(p.Disk) }
 
-// A Rejection records an instance type for which no cluster size meets the demand.
-type Rejection struct {
+// A RejectedInstanceType records an instance type for which no cluster size meets the demand.
+type RejectedInstanceType struct {
 	Machine    *Machine
 	Brokers    int   // largest number of brokers that was tried
 	Bottleneck Usage // the resource that is still overloaded at that size
@@ -46,10 +46,10 @@ type Rejection struct {
 // ChoosePlans finds the cheapest cluster of each instance type that meets the demand, and rejects
 // the types that have none. The best plan comes first: the cheapest, or one with fewer brokers that
 // costs only slightly more.
-func ChoosePlans(c *Catalogue, d *Demand) ([]Plan, []Rejection) {
+func ChoosePlans(c *Catalogue, d *Demand) ([]Plan, []RejectedInstanceType) {
 	var plans []Plan
-	var rejected []Rejection
-	sizes := d.candidateSizes()
+	var rejected []RejectedInstanceType
+	sizes := d.candidateClusterSizes()
 	for i := range c.Machines {
 		m := &c.Machines[i]
 		best, rejection := c.cheapestPlanFor(m, sizes)
@@ -63,7 +63,7 @@ func ChoosePlans(c *Catalogue, d *Demand) ([]Plan, []Rejection) {
 	if len(plans) > 0 {
 		first := 0
 		for i := range plans {
-			if plans[i].Cost.Total() <= plans[0].Cost.Total()*PriceTolerance && plans[i].Brokers < plans[first].Brokers {
+			if plans[i].Cost.Total() <= plans[0].Cost.Total()*MaxPriceRatioForFewerBrokers && plans[i].Brokers < plans[first].Brokers {
 				first = i
 			}
 		}
@@ -73,9 +73,9 @@ func ChoosePlans(c *Catalogue, d *Demand) ([]Plan, []Rejection) {
 	return plans, rejected
 }
 
-// A candidateSize is a number of brokers, together with the demand and its partition count at that
-// size.
-type candidateSize struct {
+// A candidateClusterSize is a broker count to evaluate, together with a copy of the demand whose
+// partition count suits that many brokers.
+type candidateClusterSize struct {
 	brokers int
 	demand  Demand
 }
@@ -87,26 +87,28 @@ func (d *Demand) MinBrokersForReplicas() int {
 
 // MinBalancedBrokers returns the smallest broker count that holds all replicas and balances leaders
 // evenly.
-func (d *Demand) MinBalancedBrokers() int { return d.nextBalancedSize(d.MinBrokersForReplicas() - 1) }
+func (d *Demand) MinBalancedBrokers() int {
+	return d.nextBalancedBrokerCount(d.MinBrokersForReplicas() - 1)
+}
 
-// candidateSizes returns the cluster sizes to try, from MinBalancedBrokers up to maxBrokers.
-func (d *Demand) candidateSizes() []candidateSize {
-	var all []candidateSize
-	for n := d.MinBalancedBrokers(); n <= maxBrokers; n = d.nextBalancedSize(n) {
-		s := candidateSize{n, *d}
+// candidateClusterSizes returns the cluster sizes to try, from MinBalancedBrokers up to maxBrokers.
+func (d *Demand) candidateClusterSizes() []candidateClusterSize {
+	var all []candidateClusterSize
+	for n := d.MinBalancedBrokers(); n <= maxBrokers; n = d.nextBalancedBrokerCount(n) {
+		s := candidateClusterSize{n, *d}
 		s.demand.Partitions = d.PartitionCountFor(n)
 		all = append(all, s)
 	}
 	return all
 }
 
-// nextBalancedSize returns the next larger broker count that has equally many brokers per zone and
-// lets every broker lead under Kafka's default placement. For each partition Kafka advances by one
-// zone and by one broker within each zone. With three zones of three brokers it returns to the
-// first broker after three partitions, so six of the nine brokers lead nothing.
+// nextBalancedBrokerCount returns the next larger broker count that has equally many brokers per
+// zone and gives every broker leaders under Kafka's default placement. For each partition, Kafka
+// advances by one zone and by one broker within each zone. With three zones of three brokers, it
+// returns to the first broker after three partitions, so six of the nine brokers lead no partition.
 //
 // Source: metadata/.../placement/StripedReplicaPlacer.java, whose comment uses this example.
-func (d *Demand) nextBalancedSize(brokers int) int {
+func (d *Demand) nextBalancedBrokerCount(brokers int) int {
 	zones := max(1, d.Zones)
 	for each := brokers/zones + 1; ; each++ {
 		if gcd(each, zones) == 1 {
@@ -125,7 +127,7 @@ func gcd(a, b int) int {
 
 // cheapestPlanFor returns the cheapest cluster of an instance type, over all storage options that
 // the type supports.
-func (c *Catalogue) cheapestPlanFor(m *Machine, sizes []candidateSize) (best *Plan, rejection Rejection) {
+func (c *Catalogue) cheapestPlanFor(m *Machine, sizes []candidateClusterSize) (best *Plan, rejection RejectedInstanceType) {
 	kinds := make([]*Volume, 0, len(c.Volumes))
 	if m.LocalDiskSize > 0 {
 		kinds = append(kinds, nil)
@@ -136,9 +138,9 @@ func (c *Catalogue) cheapestPlanFor(m *Machine, sizes []candidateSize) (best *Pl
 		}
 	}
 	for _, v := range kinds {
-		p, rejected := c.smallestPlanWith(m, v, sizes)
+		p, rejected := c.smallestSufficientPlan(m, v, sizes)
 		switch {
-		case p == nil && (rejection.Machine == nil || rejected.Bottleneck.Strain() < rejection.Bottleneck.Strain()):
+		case p == nil && (rejection.Machine == nil || rejected.Bottleneck.FractionOfAllowedLoad() < rejection.Bottleneck.FractionOfAllowedLoad()):
 			rejection = rejected
 		case p != nil && (best == nil || p.Cost.Total() < best.Cost.Total()):
 			best = p
@@ -147,38 +149,38 @@ func (c *Catalogue) cheapestPlanFor(m *Machine, sizes []candidateSize) (best *Pl
 	return best, rejection
 }
 
-// smallestPlanWith returns the smallest cluster of an instance type and a volume type that meets
+// smallestSufficientPlan returns the smallest cluster of an instance type and a volume type that meets
 // the demand.
-func (c *Catalogue) smallestPlanWith(m *Machine, v *Volume, sizes []candidateSize) (*Plan, Rejection) {
+func (c *Catalogue) smallestSufficientPlan(m *Machine, v *Volume, sizes []candidateClusterSize) (*Plan, RejectedInstanceType) {
 	var before Usage
 	for i := range sizes {
 		p := c.planWithSize(m, v, &sizes[i])
-		busiest := MostStrained(p.Usages)
-		if busiest.Strain() <= 1 {
+		busiest := UsageClosestToLimit(p.ResourceUsages)
+		if busiest.FractionOfAllowedLoad() <= 1 {
 			if i > 0 {
 				p.BindingConstraint = before
 			}
-			return &p, Rejection{}
+			return &p, RejectedInstanceType{}
 		}
 		before = busiest
 	}
-	return nil, Rejection{m, sizes[len(sizes)-1].brokers, before}
+	return nil, RejectedInstanceType{m, sizes[len(sizes)-1].brokers, before}
 }
 
 // planWithSize returns the plan for a given cluster size, whether or not it meets the demand.
-func (c *Catalogue) planWithSize(m *Machine, v *Volume, s *candidateSize) Plan {
+func (c *Catalogue) planWithSize(m *Machine, v *Volume, s *candidateClusterSize) Plan {
 	d := &s.demand
 	p := Plan{Machine: m, Disk: c.chooseDisk(m, v, d, s.brokers), Brokers: s.brokers, Partitions: d.Partitions, ConsumersPerGroup: d.ConsumersForPartitions(d.Partitions)}
 	b := p.BrokerCapacity()
-	p.Usages = d.Usages(&b, s.brokers)
-	p.BindingConstraint = MostStrained(p.Usages)
+	p.ResourceUsages = d.Usages(&b, s.brokers)
+	p.BindingConstraint = UsageClosestToLimit(p.ResourceUsages)
 	p.Cost = c.monthlyCost(&p, d)
 	return p
 }
 
 // NextLargerPlan returns plan p with the next larger balanced number of brokers.
 func (c *Catalogue) NextLargerPlan(p *Plan, d *Demand) Plan {
-	s := candidateSize{d.nextBalancedSize(p.Brokers), *d}
+	s := candidateClusterSize{d.nextBalancedBrokerCount(p.Brokers), *d}
 	s.demand.Partitions = d.PartitionCountFor(s.brokers)
 	larger := c.planWithSize(p.Machine, p.Disk.Volume, &s)
 	larger.BindingConstraint = p.BindingConstraint
@@ -188,7 +190,7 @@ func (c *Catalogue) NextLargerPlan(p *Plan, d *Demand) Plan {
 // usagesWithBrokers returns the resource usage of plan p if it had n brokers, with their disks
 // resized to match.
 func (c *Catalogue) usagesWithBrokers(p *Plan, d *Demand, n int) []Usage {
-	b := p.Machine.capacityWith(c.chooseDisk(p.Machine, p.Disk.Volume, d, n))
+	b := p.Machine.brokerCapacityWithDisk(c.chooseDisk(p.Machine, p.Disk.Volume, d, n))
 	return d.Usages(&b, n)
 }
 
@@ -203,7 +205,7 @@ func (c *Catalogue) chooseDisk(m *Machine, v *Volume, d *Demand, n int) Disk {
 	size := unit.Bytes(math.Ceil(needed/DiskSpace.maxUtilization(Healthy)/float64(step))) * step
 	disk := Disk{Volume: v, Size: min(size, v.MaxSize)}
 	maxThroughput := min(m.VolumeBandwidth, v.maxSustainedThroughput(disk.Size))
-	b := m.capacityWith(Disk{Volume: v, Size: disk.Size, Throughput: maxThroughput})
+	b := m.brokerCapacityWithDisk(Disk{Volume: v, Size: disk.Size, Throughput: maxThroughput})
 	for _, u := range d.Usages(&b, n) {
 		if u.Resource == DiskThroughput {
 			disk.Throughput = max(disk.Throughput, unit.ByteRate(u.Load/u.MaxUtilization))

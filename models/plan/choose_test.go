@@ -8,7 +8,7 @@ import (
 
 // typicalDemand returns a demand of 200 MB/s with two consumer groups and three days of retention.
 func typicalDemand() *Demand {
-	d := &Demand{ReplicationFactor: 3, Groups: 2, RecordSize: 1024, ConsumerThroughput: 10 * mbPerSecond, ConsumerOutage: 10 * time.Minute, CatchUpTime: 30 * time.Minute, RereplicationTime: day, Zones: 3, ToleratedFailure: ZoneLost}
+	d := &Demand{ReplicationFactor: 3, ConsumerGroupsPerByte: 2, RecordSize: 1024, ConsumerThroughput: 10 * mbPerSecond, ToleratedConsumerOutage: 10 * time.Minute, MaxCatchUpTime: 30 * time.Minute, MaxRereplicationTime: day, Zones: 3, ToleratedFailure: ZoneLost}
 	d.SetLoad(DailyLoad{Peak: 200 * mbPerSecond, PeakToTrough: 1, Retention: 3 * day})
 	return d
 }
@@ -25,15 +25,15 @@ func TestPlansAreSufficientAndMinimal(t *testing.T) {
 	}
 	for i := range plans {
 		p := &plans[i]
-		if strain := MostStrained(p.Usages).Strain(); strain > 1 {
+		if strain := UsageClosestToLimit(p.ResourceUsages).FractionOfAllowedLoad(); strain > 1 {
 			t.Errorf("%s: %.3f of what it may take", p.Machine.Name, strain)
 		}
-		for n := d.nextBalancedSize(2); n < p.Brokers; n = d.nextBalancedSize(n) {
-			if fewer := MostStrained(c.usagesWithBrokers(p, d, n)); fewer.Strain() <= 1 {
+		for n := d.nextBalancedBrokerCount(2); n < p.Brokers; n = d.nextBalancedBrokerCount(n) {
+			if fewer := UsageClosestToLimit(c.usagesWithBrokers(p, d, n)); fewer.FractionOfAllowedLoad() <= 1 {
 				t.Errorf("%s: %d brokers would do, not %d", p.Machine.Name, n, p.Brokers)
 			}
 		}
-		if p.Cost.Total() < plans[0].Cost.Total()/PriceTolerance {
+		if p.Cost.Total() < plans[0].Cost.Total()/MaxPriceRatioForFewerBrokers {
 			t.Errorf("%s costs %.0f, and the first %.0f", p.Machine.Name, p.Cost.Total(), plans[0].Cost.Total())
 		}
 		if p.Partitions%p.Brokers != 0 || p.Partitions < p.ConsumersPerGroup {
@@ -41,20 +41,20 @@ func TestPlansAreSufficientAndMinimal(t *testing.T) {
 		}
 	}
 	for _, r := range rejected {
-		if r.Bottleneck.Strain() <= 1 {
+		if r.Bottleneck.FractionOfAllowedLoad() <= 1 {
 			t.Errorf("%s is refused for %v, which fits", r.Machine.Name, r.Bottleneck.Resource)
 		}
 	}
 }
 
-// TestClusterSizesLetAllBrokersLead checks that unbalanced sizes are skipped. For example, Kafka's
+// TestCandidateBrokerCountsGiveEveryBrokerLeaders checks that unbalanced sizes are skipped. For example, Kafka's
 // default placement leaves six of nine brokers in three zones without any leader.
-func TestClusterSizesLetAllBrokersLead(t *testing.T) {
+func TestCandidateBrokerCountsGiveEveryBrokerLeaders(t *testing.T) {
 	t.Parallel()
 	for zones, want := range map[int][]int{1: {1, 2, 3, 4}, 2: {2, 6, 10}, 3: {3, 6, 12, 15, 21}} {
 		d, n := Demand{Zones: zones}, 0
 		for _, next := range want {
-			if n = d.nextBalancedSize(n); n != next {
+			if n = d.nextBalancedBrokerCount(n); n != next {
 				t.Errorf("%d zones: %d brokers, want %d", zones, n, next)
 			}
 		}
@@ -62,7 +62,7 @@ func TestClusterSizesLetAllBrokersLead(t *testing.T) {
 }
 
 // TestHigherDemandIsNeverCheaper checks that more load, more groups or a larger tolerated failure
-// never lower the cost by more than PriceTolerance.
+// never lower the cost by more than MaxPriceRatioForFewerBrokers.
 func TestHigherDemandIsNeverCheaper(t *testing.T) {
 	t.Parallel()
 	c := AWSCatalogue()
@@ -75,20 +75,21 @@ func TestHigherDemandIsNeverCheaper(t *testing.T) {
 	usual := price(func(*Demand) {})
 	for name, change := range map[string]func(*Demand){
 		"twice the load": func(d *Demand) { *d = d.Scaled(2) },
-		"another group":  func(d *Demand) { d.Groups++ },
+		"another group":  func(d *Demand) { d.ConsumerGroupsPerByte++ },
 		"another copy":   func(d *Demand) { d.ReplicationFactor++ },
 	} {
-		if got := price(change); got < usual/PriceTolerance {
+		if got := price(change); got < usual/MaxPriceRatioForFewerBrokers {
 			t.Errorf("%s costs %.0f, and without it %.0f", name, got, usual)
 		}
 	}
-	if less := price(func(d *Demand) { d.ToleratedFailure = Healthy }); less > usual*PriceTolerance {
+	if less := price(func(d *Demand) { d.ToleratedFailure = Healthy }); less > usual*MaxPriceRatioForFewerBrokers {
 		t.Errorf("to survive nothing costs %.0f, and a zone's loss %.0f", less, usual)
 	}
 }
 
-// BenchmarkRecommendWithFiftyInstanceTypes measures the time that users wait before the first
-// output. The highest of the three loads has the most partition counts to evaluate.
+// BenchmarkRecommendWithFiftyInstanceTypes measures how long users wait for the first output of a
+// capacity plan. It runs at three load levels, because a higher load has more partition counts to
+// evaluate.
 func BenchmarkRecommendWithFiftyInstanceTypes(b *testing.B) {
 	c := AWSCatalogue()
 	for i := 0; len(c.Machines) < 50; i++ {
@@ -98,7 +99,7 @@ func BenchmarkRecommendWithFiftyInstanceTypes(b *testing.B) {
 	}
 	for _, times := range []float64{1, 50, 2500} {
 		b.Run(fmt.Sprintf("%.0fMBps", 200*times), func(b *testing.B) {
-			q := &Request{Demand: typicalDemand().Scaled(times), LowFactor: 0.5, HighFactor: 1, MonthlyGrowth: 0.05}
+			q := &Request{Demand: typicalDemand().Scaled(times), LowLoadFactor: 0.5, HighLoadFactor: 1, MonthlyGrowth: 0.05}
 			for b.Loop() {
 				c.Recommend(q)
 			}

@@ -8,22 +8,22 @@ const (
 	controllerCount = 3
 )
 
-// A CostLine is one item of a monthly bill.
-type CostLine struct {
+// A CostLineItem is one item of a monthly bill.
+type CostLineItem struct {
 	Item  string  `json:"what"`
 	Price float64 `json:"price"` // price per 30-day month, in the catalogue's currency
 }
 
-// A Cost is the itemized cost of a cluster for a 30-day month.
-type Cost struct {
-	Lines []CostLine `json:"lines"`
+// A MonthlyCost is the itemized cost of a cluster for a 30-day month.
+type MonthlyCost struct {
+	Lines []CostLineItem `json:"lines"`
 	// FollowerFetchSavings is the amount saved if consumers fetch from the nearest replica
 	// (client.rack, KIP-392).
 	FollowerFetchSavings float64 `json:"nearest"`
 }
 
 // Total returns the sum of all cost lines.
-func (c *Cost) Total() float64 {
+func (c *MonthlyCost) Total() float64 {
 	sum := 0.0
 	for _, l := range c.Lines {
 		sum += l.Price
@@ -31,8 +31,8 @@ func (c *Cost) Total() float64 {
 	return sum
 }
 
-// PriceOf returns the price of the named cost line, or 0 if there is no such line.
-func (c *Cost) PriceOf(item string) float64 {
+// PriceOf returns the monthly price of the named line item, or 0 if the bill has no such item.
+func (c *MonthlyCost) PriceOf(item string) float64 {
 	for _, l := range c.Lines {
 		if l.Item == item {
 			return l.Price
@@ -41,7 +41,7 @@ func (c *Cost) PriceOf(item string) float64 {
 	return 0
 }
 
-// The names of the cost lines.
+// The names of the line items in a cluster's monthly bill.
 const (
 	CostBrokers       = "brokers"
 	CostVolumes       = "volumes"
@@ -51,16 +51,16 @@ const (
 	CostConsumers     = "consumers"
 )
 
-func (c *Catalogue) monthlyCost(p *Plan, d *Demand) Cost {
+func (c *Catalogue) monthlyCost(p *Plan, d *Demand) MonthlyCost {
 	n := float64(p.Brokers)
-	lines := []CostLine{{CostBrokers, n * p.Machine.PricePerHour * hoursPerMonth}}
+	lines := []CostLineItem{{CostBrokers, n * p.Machine.PricePerHour * hoursPerMonth}}
 	if v := p.Disk.Volume; v != nil {
 		each := float64(p.Disk.Size)/float64(unit.GiB)*v.PricePerGiBMonth +
 			max(0, float64(p.Disk.Throughput-v.Throughput))/float64(unit.MiB)*v.PricePerMiB
-		lines = append(lines, CostLine{CostVolumes, n * each})
+		lines = append(lines, CostLineItem{CostVolumes, n * each})
 	}
 	if d.TieredBytes > 0 {
-		lines = append(lines, CostLine{CostObjectStorage, float64(d.TieredBytes) / float64(unit.GiB) * c.ObjectStoragePrice})
+		lines = append(lines, CostLineItem{CostObjectStorage, float64(d.TieredBytes) / float64(unit.GiB) * c.ObjectStoragePrice})
 	}
 	zones := c.zoneTransferCost(d, false)
 	small, share := &c.cheapestMachine, 1.0
@@ -68,11 +68,11 @@ func (c *Catalogue) monthlyCost(p *Plan, d *Demand) Cost {
 		share = d.MeanToPeakRatio
 	}
 	lines = append(lines,
-		CostLine{CostControllers, controllerCount * small.PricePerHour * hoursPerMonth},
-		CostLine{CostZoneTransfer, zones},
-		CostLine{CostConsumers, float64(p.ConsumersPerGroup) * d.Groups * share * c.ConsumerHourlyPrice() * hoursPerMonth},
+		CostLineItem{CostControllers, controllerCount * small.PricePerHour * hoursPerMonth},
+		CostLineItem{CostZoneTransfer, zones},
+		CostLineItem{CostConsumers, float64(p.ConsumersPerGroup) * d.ConsumerGroupsPerByte * share * c.ConsumerHourlyPrice() * hoursPerMonth},
 	)
-	return Cost{lines, zones - c.zoneTransferCost(d, true)}
+	return MonthlyCost{lines, zones - c.zoneTransferCost(d, true)}
 }
 
 // zoneTransferCost returns the monthly cost of cross-zone traffic.
@@ -93,9 +93,9 @@ func (d *Demand) CrossZoneTraffic(fetchFromFollower bool) unit.ByteRate {
 	if d.ReplicationFactor > z {
 		replication = d.ReplicationFactor * remoteFraction
 	}
-	reads := d.Groups * remoteFraction
+	reads := d.ConsumerGroupsPerByte * remoteFraction
 	if fetchFromFollower {
-		reads = d.Groups * max(0, 1-d.ReplicationFactor/z)
+		reads = d.ConsumerGroupsPerByte * max(0, 1-d.ReplicationFactor/z)
 	}
 	return unit.ByteRate(float64(d.PeakIngress) * d.MeanToPeakRatio * (remoteFraction + replication + reads))
 }

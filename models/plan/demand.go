@@ -14,11 +14,11 @@ import (
 
 // A Demand is the load that a cluster must handle and the failures that it must tolerate.
 type Demand struct {
-	PeakIngress       unit.ByteRate // peak rate from all producers, after compression
-	MeanToPeakRatio   float64       // daily mean rate divided by PeakIngress
-	ReplicationFactor float64       // averaged over all topics, weighted by traffic
-	MinBrokers        int           // highest replication factor of any topic; 0 to use ReplicationFactor
-	Groups            float64       // number of groups that read each byte, averaged over all topics
+	PeakIngress           unit.ByteRate // peak rate from all producers, after compression
+	MeanToPeakRatio       float64       // daily mean rate divided by PeakIngress
+	ReplicationFactor     float64       // averaged over all topics, weighted by traffic
+	MinBrokers            int           // highest replication factor of any topic; 0 to use ReplicationFactor
+	ConsumerGroupsPerByte float64       // consumer groups that read each byte, averaged over all topics
 	// RetainedBytes is the most data retained at any time, before replication.
 	RetainedBytes unit.Bytes
 	// PendingDeleteBytes is the data that has been deleted but still occupies the disks at the peak
@@ -30,13 +30,13 @@ type Demand struct {
 	Partitions         int
 	RecordSize         unit.Bytes    // mean size of a record
 	ConsumerThroughput unit.ByteRate // rate at which one consumer processes data
-	// ConsumerOutage is how long all consumers may be down, and CatchUpTime is the longest that
+	// ToleratedConsumerOutage is how long all consumers may be down, and MaxCatchUpTime is the longest that
 	// they may then take to catch up.
-	ConsumerOutage, CatchUpTime time.Duration
+	ToleratedConsumerOutage, MaxCatchUpTime time.Duration
 	// Autoscaled is set if the consumer groups scale with the current load.
 	Autoscaled bool
-	// RereplicationTime is the longest that re-replicating a lost disk may take.
-	RereplicationTime time.Duration
+	// MaxRereplicationTime is the longest that re-replicating a lost disk may take.
+	MaxRereplicationTime time.Duration
 	// MaxUtilization is the highest allowed peak utilization of network, disk and CPU in a healthy
 	// cluster. If it is 0, the default limits apply.
 	MaxUtilization   float64
@@ -53,9 +53,9 @@ func (d Demand) Scaled(f float64) Demand {
 	return d
 }
 
-// SetZonesFrom sets the zone count to the number of racks in a cluster. A cluster in a single rack
+// SetZoneCountFromCluster sets the zone count to the number of racks in a cluster. A cluster in a single rack
 // cannot tolerate the loss of a zone, so the tolerated failure is then reduced to one broker.
-func (d *Demand) SetZonesFrom(c *scenario.Cluster) {
+func (d *Demand) SetZoneCountFromCluster(c *scenario.Cluster) {
 	var racks []string
 	for i := range c.Brokers {
 		racks = append(racks, c.Brokers[i].Rack)
@@ -70,13 +70,14 @@ func (d *Demand) SetZonesFrom(c *scenario.Cluster) {
 // A ClusterState is a condition in which a cluster must handle its load.
 type ClusterState uint8
 
-// The cluster states. Each one after Healthy adds a different kind of stress.
+// The states in which a cluster may have to handle its peak load. Every state except Healthy adds
+// load of a different kind.
 const (
 	Healthy ClusterState = iota
 	BrokerLost
 	ZoneLost
 	CatchingUp    // all consumers were down and are reading their backlog
-	Rereplicating // a broker lost its disk and re-replicates it within RereplicationTime
+	Rereplicating // a broker lost its disk and re-replicates it within MaxRereplicationTime
 )
 
 // String returns the state as a phrase, as in "with a zone lost".
@@ -96,19 +97,19 @@ func (s ClusterState) String() string {
 	return ""
 }
 
-// requiredStates returns the states in which a plan must handle the peak load.
-func (d *Demand) requiredStates() []ClusterState {
+// clusterStatesToTolerate returns the states in which a plan must handle the peak load.
+func (d *Demand) clusterStatesToTolerate() []ClusterState {
 	all := []ClusterState{Healthy}
 	if d.ToleratedFailure != Healthy {
 		all = append(all, BrokerLost)
 	}
-	if d.ToleratedFailure != Healthy && d.RereplicationTime > 0 {
+	if d.ToleratedFailure != Healthy && d.MaxRereplicationTime > 0 {
 		all = append(all, Rereplicating)
 	}
 	if d.ToleratedFailure == ZoneLost {
 		all = append(all, ZoneLost)
 	}
-	if d.Groups > 0 && d.ConsumerOutage > 0 {
+	if d.ConsumerGroupsPerByte > 0 && d.ToleratedConsumerOutage > 0 {
 		all = append(all, CatchingUp)
 	}
 	return all
@@ -130,10 +131,10 @@ type Traffic struct {
 // Source: AWS, "Best practices for right-sizing your Apache Kafka clusters" (2022), equation 1, for
 // lost = 0. For lost > 0 the same count is applied to the surviving brokers.
 func (d *Demand) Traffic(n int, s ClusterState) Traffic {
-	perBroker, lost, reads := float64(d.PeakIngress)/float64(n), d.fractionDown(n, s), d.Groups
+	perBroker, lost, reads := float64(d.PeakIngress)/float64(n), d.fractionOfBrokersDown(n, s), d.ConsumerGroupsPerByte
 	t := Traffic{In: unit.ByteRate(perBroker * d.ReplicationFactor)}
 	if s == CatchingUp {
-		speedup := max(d.catchUpSpeedup(), float64(d.ConsumersForPartitions(d.Partitions))*float64(d.ConsumerThroughput)/float64(d.PeakIngress)) // consumers catch up at their full speed
+		speedup := max(d.catchUpSpeedup(), float64(d.ConsumersForPartitions(d.Partitions))*float64(d.ConsumerThroughput)/float64(d.PeakIngress)) // consumers read at their full speed while they catch up
 		reads *= speedup
 		t.DiskRead = unit.ByteRate(perBroker * speedup) // groups that catch up together share one disk read
 	}
@@ -141,8 +142,8 @@ func (d *Demand) Traffic(n int, s ClusterState) Traffic {
 		reads++
 	}
 	t.Out = unit.ByteRate(perBroker * (reads + max(0, d.ReplicationFactor*(1-lost)-1)) / (1 - lost))
-	if s == Rereplicating { // the empty broker receives what the other brokers send
-		rereplicationRate := float64(d.RetainedBytes) * d.ReplicationFactor / float64(n) / d.RereplicationTime.Seconds()
+	if s == Rereplicating { // the empty broker receives its data from all other brokers
+		rereplicationRate := float64(d.RetainedBytes) * d.ReplicationFactor / float64(n) / d.MaxRereplicationTime.Seconds()
 		t.In += unit.ByteRate(rereplicationRate)
 		t.DiskRead = unit.ByteRate(rereplicationRate / float64(max(1, n-1)))
 		t.Out += t.DiskRead
@@ -151,8 +152,8 @@ func (d *Demand) Traffic(n int, s ClusterState) Traffic {
 	return t
 }
 
-// fractionDown returns the fraction of n brokers that is down in state s.
-func (d *Demand) fractionDown(n int, s ClusterState) float64 {
+// fractionOfBrokersDown returns the fraction of n brokers that is down in state s.
+func (d *Demand) fractionOfBrokersDown(n int, s ClusterState) float64 {
 	switch s {
 	case BrokerLost:
 		if n > 1 {
@@ -170,17 +171,17 @@ func (d *Demand) fractionDown(n int, s ClusterState) float64 {
 // catchUpSpeedup returns how many times faster than the ingress rate consumers must be to recover
 // from an outage in time: 1 + ConsumerOutage/CatchUpTime.
 func (d *Demand) catchUpSpeedup() float64 {
-	if d.ConsumerOutage <= 0 || d.CatchUpTime <= 0 {
+	if d.ToleratedConsumerOutage <= 0 || d.MaxCatchUpTime <= 0 {
 		return 1
 	}
-	return 1 + d.ConsumerOutage.Seconds()/d.CatchUpTime.Seconds()
+	return 1 + d.ToleratedConsumerOutage.Seconds()/d.MaxCatchUpTime.Seconds()
 }
 
 // MinConsumers returns the number of consumers that a group needs to process the peak rate and to
-// recover from ConsumerOutage within CatchUpTime. Fewer consumers might keep pace but never clear
+// recover from ToleratedConsumerOutage within MaxCatchUpTime. Fewer consumers might keep pace but never clear
 // the backlog.
 func (d *Demand) MinConsumers() int {
-	if d.Groups == 0 {
+	if d.ConsumerGroupsPerByte == 0 {
 		return 0
 	}
 	return max(1, ceilInt(float64(d.PeakIngress)*d.catchUpSpeedup()/float64(d.ConsumerThroughput)))

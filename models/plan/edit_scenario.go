@@ -24,15 +24,15 @@ func (p *Plan) ApplyToScenario(source string, spec *scenario.Spec, d *Demand) st
 		below := strings.ReplaceAll(strings.TrimPrefix(cluster, "cluster:\n"), "\n  ", "\n    ")
 		cluster = "clusters:\n  " + spec.Clusters[0].Name + ":\n  " + below
 	}
-	text = withSection(withEnoughConsumers(text, spec, d), cluster)
+	text = setTopLevelSection(withEnoughConsumers(text, spec, d), cluster)
 	if len(spec.Faults) == 0 && spec.Duration >= 24*time.Hour {
 		group := ""
 		if len(spec.Groups) > 0 {
 			group = spec.Groups[0].Name
 		}
-		text = withSection(text, d.FaultsYAML(group))
+		text = setTopLevelSection(text, d.FaultsYAML(group))
 	}
-	return p.retargetScenario(text, spec, d)
+	return p.adaptScenarioToPlannedCluster(text, spec, d)
 }
 
 // normalizeText returns the source as UTF-8, without a byte order mark and with Unix line endings.
@@ -40,9 +40,9 @@ func normalizeText(source string) string {
 	return strings.ReplaceAll(string(yamltree.NormalizeText([]byte(source))), "\r\n", "\n")
 }
 
-// withSection returns a scenario's source with section, a top-level key and its value, replacing
-// the existing key or appended at the end.
-func withSection(text, section string) string {
+// setTopLevelSection returns a scenario's YAML source with section in it. section is a top-level
+// key and its value. It replaces the existing key, or is appended if the key is missing.
+func setTopLevelSection(text, section string) string {
 	root, problems := yamltree.Read([]byte(text), false)
 	part, _ := yamltree.Read([]byte(section), false)
 	if len(problems) > 0 || len(part.Entries) == 0 {
@@ -78,8 +78,8 @@ func withSection(text, section string) string {
 	return strings.Join(lines[:from], "") + section + strings.Join(lines[to:], "")
 }
 
-// formatSection formats a top-level key and its value, with each list item on its own line.
-func formatSection(key string, n *yamltree.Node) string {
+// formatTopLevelSection formats a top-level key and its value, with each list item on its own line.
+func formatTopLevelSection(key string, n *yamltree.Node) string {
 	if n.Kind != yamltree.List || len(n.Items) == 0 {
 		return key + ": " + compactJSON(n) + "\n"
 	}
@@ -140,8 +140,9 @@ func quotedJSON(text string) string {
 	return strings.TrimSpace(out.String())
 }
 
-// RewriteFilePaths returns a scenario's source with each path of a referenced file replaced by
-// name(path), for use from another directory.
+// RewriteFilePaths returns a scenario's source in which the path of each referenced file is
+// replaced by the result of calling name on it. This lets the scenario be used from another
+// directory.
 func RewriteFilePaths(text string, files []scenario.File, name func(string) string) string {
 	root, problems := yamltree.Read([]byte(text), false)
 	if len(problems) > 0 {
@@ -183,15 +184,15 @@ func withEnoughConsumers(source string, spec *scenario.Spec, d *Demand) string {
 			break
 		}
 		g := &spec.Groups[group]
-		pods := g.PodsFor(d.ConsumersForGroup(spec, g))
+		pods := g.PodCountForConsumers(d.ConsumersForGroup(spec, g))
 		scaler, members := item.Get("autoscaler"), item.Get("members")
 		switch {
 		case g.Autoscaler != nil && g.Autoscaler.Max >= pods:
 		case g.Autoscaler != nil && scaler.Get("max") != nil:
 			edits = append(edits, scalarEdit{scaler.Get("max"), strconv.Itoa(pods)})
 		case g.Autoscaler != nil: // the autoscaler is configured in a separate file
-		case members != nil && g.InitialPods() < pods:
-			edits = append(edits, scalarEdit{members, strconv.Itoa(g.MembersValue(pods))})
+		case members != nil && g.InitialPodCount() < pods:
+			edits = append(edits, scalarEdit{members, strconv.Itoa(g.MembersKeyValueForPods(pods))})
 		}
 		group++
 		if count := item.Get("count"); count != nil { // this entry defines several groups

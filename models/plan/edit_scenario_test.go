@@ -7,9 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// TestApplyToScenarioHandlesAllSourceStyles checks that the cluster is replaced, the faults to
+// TestApplyToScenarioHandlesYAMLAndJSONLayouts checks that the cluster is replaced, the faults to
 // tolerate are added, and the rest of the source is preserved.
-func TestApplyToScenarioHandlesAllSourceStyles(t *testing.T) {
+func TestApplyToScenarioHandlesYAMLAndJSONLayouts(t *testing.T) {
 	t.Parallel()
 	planned, _ := ChoosePlans(AWSCatalogue(), typicalDemand())
 	for _, x := range []struct {

@@ -16,12 +16,12 @@ func (d *Demand) spareBandwidth(b *BrokerCapacity, n int) (in, out float64) {
 	return max(0, in), max(0, min(float64(b.NetworkRate-t.Out), float64(b.DiskReadRate)*(1-float64(t.DiskWrite/b.DiskWriteRate))))
 }
 
-// A ReassignmentEstimate holds how long brokers take to replicate their share of the retained data,
-// using the disk and network capacity left over at peak load, and the replication throttle that
-// limits them to that capacity.
+// A ReassignmentEstimate holds how long new brokers take to replicate their part of the retained
+// data. It assumes that they use only the disk and network capacity left over at peak load, and
+// gives the replication throttle that enforces this.
 type ReassignmentEstimate struct {
-	Duration time.Duration // scenario.Forever if the peak load leaves no capacity
-	Throttle unit.ByteRate
+	Duration            time.Duration // scenario.Forever if the peak load leaves no capacity
+	ReplicationThrottle unit.ByteRate
 }
 
 // EstimateScaleOut estimates the reassignment after adding more brokers to a cluster of n.
@@ -29,28 +29,29 @@ func (d *Demand) EstimateScaleOut(b *BrokerCapacity, n, more int) ReassignmentEs
 	return d.estimateReassignment(b, n, n, more)
 }
 
-// EstimateReplacement estimates the re-replication after one of n brokers is replaced by an empty
+// EstimateBrokerReplacement estimates the re-replication after one of n brokers is replaced by an empty
 // one.
-func (d *Demand) EstimateReplacement(b *BrokerCapacity, n int) ReassignmentEstimate {
+func (d *Demand) EstimateBrokerReplacement(b *BrokerCapacity, n int) ReassignmentEstimate {
 	return d.estimateReassignment(b, n, n-1, 1)
 }
 
-// estimateReassignment estimates moving data from full brokers to empty ones, in a cluster that had
-// n brokers. The throttle also counts newly produced records of the moving partitions: once at a
-// new replica, and once per follower at the leader (docs/kafka.md, A.14).
+// estimateReassignment estimates how long it takes to move data from the full brokers to the empty
+// ones, in a cluster that had n brokers. Kafka's replication throttle also counts newly produced
+// records of the moving partitions: once at a new replica, and once per follower at the leader
+// (docs/kafka.md, A.14).
 func (d *Demand) estimateReassignment(b *BrokerCapacity, n, full, empty int) ReassignmentEstimate {
 	in, out := d.spareBandwidth(b, n)
-	each, all := float64(empty)/float64(full), float64(full+empty)
-	gain := min(in, out/each)
-	gets, moves := float64(d.PeakIngress)*d.ReplicationFactor/all, min(1, d.ReplicationFactor*float64(empty)/all)
-	sends := (gain+gets)*each + float64(d.PeakIngress)*moves/float64(full)*(d.ReplicationFactor-1)
-	return ReassignmentEstimate{transferTime(float64(d.RetainedBytes)*d.ReplicationFactor/all, gain), unit.ByteRate(max(gain+gets, sends))}
+	emptyPerFull, all := float64(empty)/float64(full), float64(full+empty)
+	catchUpRate := min(in, out/emptyPerFull)
+	liveInboundRate, movingFraction := float64(d.PeakIngress)*d.ReplicationFactor/all, min(1, d.ReplicationFactor*float64(empty)/all)
+	outboundRate := (catchUpRate+liveInboundRate)*emptyPerFull + float64(d.PeakIngress)*movingFraction/float64(full)*(d.ReplicationFactor-1)
+	return ReassignmentEstimate{transferTime(float64(d.RetainedBytes)*d.ReplicationFactor/all, catchUpRate), unit.ByteRate(max(catchUpRate+liveInboundRate, outboundRate))}
 }
 
 // ResyncTime returns how long restarted brokers need to replicate the data that was written at the
 // peak rate during their downtime.
 func (d *Demand) ResyncTime(b *BrokerCapacity, n int, s ClusterState, downtime time.Duration) time.Duration {
-	lost := d.fractionDown(n, s)
+	lost := d.fractionOfBrokersDown(n, s)
 	in, out := d.spareBandwidth(b, n)
 	return transferTime(float64(d.Traffic(n, Healthy).DiskWrite)*downtime.Seconds(), min(in, out*(1-lost)/lost))
 }
@@ -62,9 +63,9 @@ func transferTime(bytes, rate float64) time.Duration {
 	return unit.ByteRate(rate).TimeFor(unit.Bytes(bytes))
 }
 
-// MonthsUntilFactor returns how many months a load takes to grow by the given factor, at a monthly
+// MonthsToGrowByFactor returns how many months a load takes to grow by the given factor, at a monthly
 // growth rate.
-func MonthsUntilFactor(factor, growth float64) float64 {
+func MonthsToGrowByFactor(factor, growth float64) float64 {
 	if factor <= 1 {
 		return 0
 	}

@@ -14,50 +14,50 @@ import (
 // consumer catch-up or re-replication only makes the recovery slower.
 func (u Usage) isHardLimit() bool { return u.State != CatchingUp && u.State != Rereplicating }
 
-// A StreamFit describes whether a cluster has capacity for one more stream of traffic.
-type StreamFit struct {
-	Fits                  bool
-	Before, After         Usage   // usage of the tightest resource, without and with the stream
-	MaxStreams            float64 // number of such streams that fit
-	MissingBrokers        int     // brokers to add; 0 if the stream fits or more brokers do not help
-	SlowestRecovery       Usage   // first resource to make catch-up or re-replication miss its deadline
-	MaxStreamsForRecovery float64 // number of such streams at which SlowestRecovery reaches its limit
+// An AddedWorkloadFit describes whether a cluster has capacity for an additional workload.
+type AddedWorkloadFit struct {
+	Fits                           bool
+	Before, After                  Usage   // usage of the most loaded resource, without and with the added workload
+	MaxWorkloadMultiple            float64 // how many times the added workload would fit
+	MissingBrokers                 int     // brokers to add; 0 if the workload fits or more brokers do not help
+	RecoveryBottleneck             Usage   // first resource to make catch-up or re-replication miss its deadline
+	MaxWorkloadMultipleForRecovery float64 // multiple of the added workload at which RecoveryBottleneck reaches its limit
 }
 
-// maxGrowthFactor limits the search for a large enough cluster to this multiple of the current
+// maxBrokerCountMultiple limits the search for a large enough cluster to this multiple of the current
 // broker count.
-const maxGrowthFactor = 20
+const maxBrokerCountMultiple = 20
 
-// CheckAddedStream compares the load on n brokers before and after a stream of traffic is added.
-func CheckAddedStream(before, after *Demand, b *BrokerCapacity, n int) StreamFit {
+// CheckAddedWorkload compares the load on n brokers before and after a workload is added.
+func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) AddedWorkloadFit {
 	was := map[[2]uint8]Usage{}
 	for _, u := range before.Usages(b, n) {
 		was[[2]uint8{uint8(u.Resource), uint8(u.State)}] = u
 	}
-	fit, uses := StreamFit{MaxStreams: math.Inf(1), MaxStreamsForRecovery: math.Inf(1)}, after.Usages(b, n)
-	fit.After = tightestHardLimit(uses)
-	fit.Fits, fit.Before = fit.After.Strain() <= 1, was[[2]uint8{uint8(fit.After.Resource), uint8(fit.After.State)}]
+	fit, uses := AddedWorkloadFit{MaxWorkloadMultiple: math.Inf(1), MaxWorkloadMultipleForRecovery: math.Inf(1)}, after.Usages(b, n)
+	fit.After = usageClosestToHardLimit(uses)
+	fit.Fits, fit.Before = fit.After.FractionOfAllowedLoad() <= 1, was[[2]uint8{uint8(fit.After.Resource), uint8(fit.After.State)}]
 	for _, u := range uses {
 		old, known := was[[2]uint8{uint8(u.Resource), uint8(u.State)}]
 		if !known || u.Load <= old.Load {
 			continue
 		}
 		if room := max(0, u.Capacity*u.MaxUtilization-old.Load) / (u.Load - old.Load); u.isHardLimit() {
-			fit.MaxStreams = min(fit.MaxStreams, room)
-		} else if room < fit.MaxStreamsForRecovery {
-			fit.SlowestRecovery, fit.MaxStreamsForRecovery = u, room
+			fit.MaxWorkloadMultiple = min(fit.MaxWorkloadMultiple, room)
+		} else if room < fit.MaxWorkloadMultipleForRecovery {
+			fit.RecoveryBottleneck, fit.MaxWorkloadMultipleForRecovery = u, room
 		}
 	}
-	if enough := after.FewestSufficientBrokers(b, n, maxGrowthFactor*n); !fit.Fits && enough > 0 {
+	if enough := after.FewestSufficientBrokers(b, n, maxBrokerCountMultiple*n); !fit.Fits && enough > 0 {
 		fit.MissingBrokers = enough - n
 	}
 	return fit
 }
 
-func tightestHardLimit(uses []Usage) Usage {
+func usageClosestToHardLimit(uses []Usage) Usage {
 	most := uses[0]
 	for _, u := range uses {
-		if u.isHardLimit() && u.Strain() > most.Strain() {
+		if u.isHardLimit() && u.FractionOfAllowedLoad() > most.FractionOfAllowedLoad() {
 			most = u
 		}
 	}
@@ -68,7 +68,7 @@ func tightestHardLimit(uses []Usage) Usage {
 // 0 if none does.
 func (d *Demand) FewestSufficientBrokers(b *BrokerCapacity, from, to int) int {
 	for n := from; n <= to; n++ {
-		if tightestHardLimit(d.Usages(b, n)).Strain() <= 1 {
+		if usageClosestToHardLimit(d.Usages(b, n)).FractionOfAllowedLoad() <= 1 {
 			return n
 		}
 	}

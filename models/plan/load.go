@@ -55,7 +55,7 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 		d.MinBrokers = max(d.MinBrokers, topic.ReplicationFactor)
 		in += float64(one.PeakIngress)
 		written += float64(one.PeakIngress) * one.ReplicationFactor
-		read += float64(one.PeakIngress) * one.Groups
+		read += float64(one.PeakIngress) * one.ConsumerGroupsPerByte
 		kept += float64(one.RetainedBytes) * one.ReplicationFactor
 		deleted += float64(one.PendingDeleteBytes) * one.ReplicationFactor
 		replicas += float64(topic.Partitions) * one.ReplicationFactor
@@ -66,7 +66,7 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 	if in == 0 {
 		return errors.New("nothing is produced in it")
 	}
-	d.PeakIngress, d.ReplicationFactor, d.Groups = unit.ByteRate(in), written/in, read/in
+	d.PeakIngress, d.ReplicationFactor, d.ConsumerGroupsPerByte = unit.ByteRate(in), written/in, read/in
 	d.RetainedBytes, d.PendingDeleteBytes = unit.Bytes(kept/d.ReplicationFactor), unit.Bytes(deleted/d.ReplicationFactor)
 	d.Partitions = int(math.Round(replicas / d.ReplicationFactor))
 	bytes, records, peaks := 0.0, 0.0, 0.0
@@ -84,26 +84,26 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 
 // isClosedLoop reports whether a producer's rate depends on how fast the cluster acknowledges its
 // records.
-func isClosedLoop(p scenario.Producer) bool { return p.Arrivals == scenario.AfterAck }
+func isClosedLoop(p scenario.Producer) bool { return p.Arrivals == scenario.SendAfterAck }
 
-// setConsumerThroughput derives the throughput of one consumer from the groups' processing times,
-// if any group has one. It uses the number of consumers that the peak keeps busy in all groups or
-// in the busiest group. A Demand assumes that every group reads everything, so the result must
-// suffice for each group and for all groups together.
+// setConsumerThroughput derives the throughput of one consumer from the consumer groups' processing
+// times, if any group has one. A Demand assumes that all groups are alike and read everything. The
+// peak ingress is therefore divided by the larger of two counts of busy consumers: that of the
+// busiest group, and the total of all groups divided by the number of groups that read each byte.
 func (d *Demand) setConsumerThroughput(spec *scenario.Spec) {
 	most, all := 0.0, 0.0
 	for i := range spec.Groups {
-		busy := d.busyConsumers(spec, &spec.Groups[i])
+		busy := d.busyConsumerCountAtPeak(spec, &spec.Groups[i])
 		most, all = max(most, busy), all+busy
 	}
-	if busy := max(most, all/max(d.Groups, 1e-9)); busy > 0 {
+	if busy := max(most, all/max(d.ConsumerGroupsPerByte, 1e-9)); busy > 0 {
 		d.ConsumerThroughput = d.PeakIngress / unit.ByteRate(busy)
 	}
 }
 
-// busyConsumers returns how many consumers of a group the peak load keeps busy, or 0 if the group
+// busyConsumerCountAtPeak returns how many consumers of a group the peak load keeps busy, or 0 if the group
 // has no processing time.
-func (d *Demand) busyConsumers(spec *scenario.Spec, g *scenario.Group) float64 {
+func (d *Demand) busyConsumerCountAtPeak(spec *scenario.Spec, g *scenario.Group) float64 {
 	records := 0.0 // records per second
 	for _, t := range g.Topics {
 		records += float64(peakIngress(spec, t)) / d.meanRecordSize(spec, t)
@@ -115,10 +115,10 @@ func (d *Demand) busyConsumers(spec *scenario.Spec, g *scenario.Group) float64 {
 // topic receives none.
 func (d *Demand) meanRecordSize(spec *scenario.Spec, topic int) float64 {
 	bytes, records := 0.0, 0.0
-	for _, in := range spec.Inflows(topic) {
+	for _, in := range spec.TopicInflows(topic) {
 		curve := workload.NewCurve(in.Producer.Rate, spec.Duration)
-		n := curve.Integral(curve.End()) * in.Share
-		bytes, records = bytes+n*in.RecordSize, records+n
+		n := curve.Integral(curve.End()) * in.RecordFraction
+		bytes, records = bytes+n*in.MeanRecordBytes, records+n
 	}
 	if records == 0 {
 		return float64(d.RecordSize)

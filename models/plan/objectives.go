@@ -23,12 +23,12 @@ func (d *Demand) ApplyObjectives(objectives []scenario.Objective) {
 		switch metric, _, _ := strings.Cut(o.Metric, "{"); metric {
 		case "lag.time":
 			if o.Aggregate == scenario.AggregateMax { // lag is at least as long as the consumer outage
-				d.ConsumerOutage = min(d.ConsumerOutage, max(limit/2, limit-consumerRejoinTime))
+				d.ToleratedConsumerOutage = min(d.ToleratedConsumerOutage, max(limit/2, limit-consumerRejoinTime))
 			}
 		case "lag.drain":
-			d.CatchUpTime = min(d.CatchUpTime, limit)
+			d.MaxCatchUpTime = min(d.MaxCatchUpTime, limit)
 		case "broker.utilization":
-			if most := o.Value / d.MeanToPeakRatio; d.MaxUtilization == 0 || most < d.MaxUtilization { // the objective applies to the daily mean, not the peak
+			if most := o.Value / d.MeanToPeakRatio; d.MaxUtilization == 0 || most < d.MaxUtilization { // the utilization objective limits the daily mean, so convert it to a peak
 				d.MaxUtilization = most
 			}
 		}

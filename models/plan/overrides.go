@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// ApplyOverrides returns a scenario's source with --set overrides applied. An override is skipped
-// if its path selects one of several items that a single entry defines, so callers should parse the
-// result and compare it with the intended scenario.
+// ApplyOverrides returns a scenario's source with --set overrides applied. One list entry may
+// define several topics or clients, and an override that targets only one of them is skipped.
+// Callers should therefore parse the result and compare it with the intended scenario.
 func ApplyOverrides(source string, changes []scenario.Override) string {
 	text := normalizeText(source)
 	for _, change := range changes {
@@ -21,13 +21,13 @@ func ApplyOverrides(source string, changes []scenario.Override) string {
 			return text
 		}
 		value := parseOverrideValue(change.Value)
-		old := setPath(root, change.Path, "", value)
+		old := setValueAtPath(root, change.Path, "", value)
 		if old != nil && old.Kind == yamltree.Scalar && value.Kind == yamltree.Scalar {
 			text = applyEdits(text, []scalarEdit{{old, formatScalar(value)}})
 			continue
 		}
 		key, _, _ := strings.Cut(change.Path, ".")
-		text = withSection(text, formatSection(key, root.Get(key)))
+		text = setTopLevelSection(text, formatTopLevelSection(key, root.Get(key)))
 	}
 	return text
 }
@@ -52,16 +52,16 @@ func parseOverrideValue(text string) *yamltree.Node {
 	return &yamltree.Node{Kind: yamltree.Scalar, Text: plain, Quoted: plain != text}
 }
 
-// setPath sets the value at path below n and returns the previous value, or nil if there was none.
+// setValueAtPath sets the value at path below n and returns the previous value, or nil if there was none.
 // parentKey is the key under which n is stored.
-func setPath(n *yamltree.Node, path, parentKey string, value *yamltree.Node) (old *yamltree.Node) {
+func setValueAtPath(n *yamltree.Node, path, parentKey string, value *yamltree.Node) (old *yamltree.Node) {
 	if n.Kind == yamltree.List {
 		i, rest := findListItem(n, path)
 		if i < 0 {
 			return nil
 		}
 		if rest != "" {
-			return setPath(n.Items[i], rest, "", value)
+			return setValueAtPath(n.Items[i], rest, "", value)
 		}
 		old, n.Items[i] = n.Items[i], value
 		return old
@@ -79,7 +79,7 @@ func setPath(n *yamltree.Node, path, parentKey string, value *yamltree.Node) (ol
 		i, n.Entries = len(n.Entries), append(n.Entries, yamltree.Entry{Key: key, Value: &yamltree.Node{Kind: yamltree.Empty}})
 	}
 	if deeper {
-		return setPath(n.Entries[i].Value, rest, key, value)
+		return setValueAtPath(n.Entries[i].Value, rest, key, value)
 	}
 	old, n.Entries[i].Value = n.Entries[i].Value, value
 	return old

@@ -10,8 +10,8 @@ const (
 	// sustains: half of the 19 MB/s at which a partition saturated with acks=all on two-core
 	// brokers (Kroxylicious' published baseline, 2026).
 	safePartitionWriteRate = 10 * unit.ByteRate(unit.MB)
-	// minLeadersPerBroker is the fewest partitions that a broker should lead, so that as many other
-	// brokers each take over one when it fails. It is a judgement call.
+	// minLeadersPerBroker is the fewest partitions that a broker should lead. When the broker
+	// fails, its load then spreads over that many other brokers. The value is a judgement call.
 	minLeadersPerBroker    = 4
 	maxPartitionCandidates = 24
 	// defaultSegmentBytes is Kafka's default for segment.bytes.
@@ -26,11 +26,12 @@ func MinPartitions(throughput, writes, reads unit.ByteRate) int {
 	return max(ceilInt(float64(throughput/writes)), ceilInt(float64(throughput/reads)))
 }
 
-// PartitionCountFor returns the partition count for the demand on n brokers. It is at least the
-// number of consumers in a group, and a multiple of n so that leaders are balanced. Counts of up to
-// twice the minimum are considered, because they may divide so much better that a group needs fewer
-// consumers. Among the first counts that need close to the fewest consumers, it picks the one with
-// the most divisors, so that groups of many sizes get even assignments.
+// PartitionCountFor returns the partition count for the demand on n brokers. The count is at least
+// the number of consumers in a group, and a multiple of n so that leaders are balanced.
+//
+// Counts of up to twice the minimum are considered, because a count that divides evenly may need
+// fewer consumers. Among the lowest counts that need at most 20 % more consumers than the best, the
+// one with the most divisors wins, so that groups of many sizes get even assignments.
 func (d *Demand) PartitionCountFor(n int) int {
 	if d.Partitions > 0 {
 		return d.Partitions
@@ -88,7 +89,7 @@ func maxReplicasPerBroker(cores int) int {
 // ConsumersForGroup returns how many consumers one group of a scenario needs for its own topics.
 func (d *Demand) ConsumersForGroup(spec *scenario.Spec, g *scenario.Group) int {
 	groupDemand, partitions := *d, 0
-	groupDemand.PeakIngress, groupDemand.Groups = 0, 1
+	groupDemand.PeakIngress, groupDemand.ConsumerGroupsPerByte = 0, 1
 	for _, t := range g.Topics {
 		groupDemand.PeakIngress += peakIngress(spec, t)
 		partitions += spec.Topics[t].Partitions
@@ -96,7 +97,7 @@ func (d *Demand) ConsumersForGroup(spec *scenario.Spec, g *scenario.Group) int {
 	if groupDemand.PeakIngress == 0 {
 		return 1
 	}
-	if busy := d.busyConsumers(spec, g); busy > 0 {
+	if busy := d.busyConsumerCountAtPeak(spec, g); busy > 0 {
 		groupDemand.ConsumerThroughput = groupDemand.PeakIngress / unit.ByteRate(busy)
 	}
 	return groupDemand.ConsumersForPartitions(partitions)

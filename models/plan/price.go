@@ -9,7 +9,7 @@ import "strings"
 // type.
 func (c *Catalogue) ClusterPrice(d *Demand, brokers int, hardware string) float64 {
 	instance, volume, _ := strings.Cut(hardware, "-")
-	s := candidateSize{brokers, *d}
+	s := candidateClusterSize{brokers, *d}
 	s.demand.Partitions = d.PartitionCountFor(brokers)
 	price := func(p *Plan) float64 { return p.Cost.Total() - p.Cost.PriceOf(CostConsumers) }
 	cheapest := 0.0
@@ -18,7 +18,7 @@ func (c *Catalogue) ClusterPrice(d *Demand, brokers int, hardware string) float6
 		if m.Name == instance {
 			return price(new(c.planWithSize(m, c.findVolumeType(m, volume), &s)))
 		}
-		if p, _ := c.cheapestPlanFor(m, []candidateSize{s}); p != nil && (cheapest == 0 || price(p) < cheapest) {
+		if p, _ := c.cheapestPlanFor(m, []candidateClusterSize{s}); p != nil && (cheapest == 0 || price(p) < cheapest) {
 			cheapest = price(p)
 		}
 	}

@@ -25,31 +25,33 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 		d.SetLoad(DailyLoad{Peak: 200 * mbPerSecond, PeakToTrough: 5, Retention: retention})
 		return float64(d.RetainedBytes) / float64(200*mbPerSecond) / retention.Seconds()
 	}
-	nine := &Demand{PeakIngress: 300 * mbPerSecond, ReplicationFactor: 3, Groups: 2, Zones: 3}
-	transfer := &Demand{PeakIngress: 300 * mibPerSecond, MeanToPeakRatio: 1, ReplicationFactor: 3, Groups: 2, Zones: 3}
-	consumers := &Demand{PeakIngress: 1e9, RecordSize: 1000, Groups: 1, ConsumerThroughput: 2.5e6, ConsumerOutage: 10 * time.Minute, CatchUpTime: 30 * time.Minute}
-	documented := &MSKDemand{Ingress: 500 * mibPerSecond, Egress: 1000 * mibPerSecond, Tiered: true}
+	nine := &Demand{PeakIngress: 300 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2, Zones: 3}
+	transfer := &Demand{PeakIngress: 300 * mibPerSecond, MeanToPeakRatio: 1, ReplicationFactor: 3, ConsumerGroupsPerByte: 2, Zones: 3}
+	consumers := &Demand{PeakIngress: 1e9, RecordSize: 1000, ConsumerGroupsPerByte: 1, ConsumerThroughput: 2.5e6, ToleratedConsumerOutage: 10 * time.Minute, MaxCatchUpTime: 30 * time.Minute}
+	documented := &MSKDemand{Ingress: 500 * mibPerSecond, Egress: 1000 * mibPerSecond, UsesTieredStorage: true}
 	m5 := BrokerCapacity{DiskWriteRate: 1e12, NetworkRate: 93.75 * mbPerSecond}
 	for _, c := range []struct {
 		name              string
 		got, want         float64
 		relativeTolerance float64 // fraction of want; 0 requires an exact match
 	}{
-		// Computed by hand to three digits: 0.6 + 0.4·sin(x)/x with x = π·h/24.
+		// The retained fraction of a daily curve, computed by hand to three digits: 0.6 +
+		// 0.4·sin(x)/x, where x = π·h/24 and h is the retention in hours.
 		{"disk for 8 h of a day that swings fivefold, of the peak", kept(8 * time.Hour), 0.931, 0.001},
 		{"for 6 h", kept(6 * time.Hour), 0.960, 0.001},
 		{"for 4 h", kept(4 * time.Hour), 0.982, 0.001},
 		{"for a week", kept(7 * day), 0.6, 1e-6},
 
-		// Strimzi pull request 5992: six brokers at 615.21 % with a threshold of 0.7.
+		// The example from Strimzi pull request 5992: six brokers carry 615.21 % of one broker's
+		// capacity, and each may be 70 % utilized.
 		{"brokers that Cruise Control misses", float64(MissingBrokers(615.21, 100, 0.7, 6)), 3, 0},
 
 		// The documented example of msk_sizing.py in aws/agent-toolkit-for-aws: a peak of 500 MiB/s
 		// in and 1000 MiB/s out, with tiered storage.
-		{"m7g.2xlarge by AWS's script", float64(mskLimitsOf("m7g.2xlarge").BrokersByScript(documented)), 27, 0},
-		{"m5.2xlarge", float64(mskLimitsOf("m5.2xlarge").BrokersByScript(documented)), 33, 0},
-		{"m7g.4xlarge", float64(mskLimitsOf("m7g.4xlarge").BrokersByScript(documented)), 15, 0},
-		{"m7g.large Express", float64(mskLimitsOf("m7g.large").ExpressBrokersByScript(documented)), 45, 0},
+		{"m7g.2xlarge by AWS's script", float64(mskLimitsOf("m7g.2xlarge").BrokerCountByMSKScript(documented)), 27, 0},
+		{"m5.2xlarge", float64(mskLimitsOf("m5.2xlarge").BrokerCountByMSKScript(documented)), 33, 0},
+		{"m7g.4xlarge", float64(mskLimitsOf("m7g.4xlarge").BrokerCountByMSKScript(documented)), 15, 0},
+		{"m7g.large Express", float64(mskLimitsOf("m7g.large").ExpressBrokerCountByMSKScript(documented)), 45, 0},
 
 		// Computed by hand for nine brokers in three zones, 300 MB/s, replication factor 3 and two
 		// groups.
@@ -79,10 +81,10 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 		{"a month of that", AWSCatalogue().zoneTransferCost(transfer, true), 40500, 1e-9},
 
 		// AWS's guide: three m5.large sustain 140.6, 93.8 and 70.3 MB/s for 0, 1 and 2 groups.
-		{"brokers for 140.6 MB/s nobody reads", float64(BrokersByAWSGuide(&m5, &Demand{PeakIngress: 140.6 * mbPerSecond, ReplicationFactor: 3})), 3, 0},
-		{"for 93.7 MB/s with a group", float64(BrokersByAWSGuide(&m5, &Demand{PeakIngress: 93.7 * mbPerSecond, ReplicationFactor: 3, Groups: 1})), 3, 0},
-		{"for 70.3 MB/s with two", float64(BrokersByAWSGuide(&m5, &Demand{PeakIngress: 70.3 * mbPerSecond, ReplicationFactor: 3, Groups: 2})), 3, 0},
-		{"for 70.4 MB/s with two", float64(BrokersByAWSGuide(&m5, &Demand{PeakIngress: 70.4 * mbPerSecond, ReplicationFactor: 3, Groups: 2})), 4, 0},
+		{"brokers for 140.6 MB/s nobody reads", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 140.6 * mbPerSecond, ReplicationFactor: 3})), 3, 0},
+		{"for 93.7 MB/s with a group", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 93.7 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 1})), 3, 0},
+		{"for 70.3 MB/s with two", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 70.3 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2})), 3, 0},
+		{"for 70.4 MB/s with two", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 70.4 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2})), 4, 0},
 	} {
 		if math.Abs(c.got-c.want) > c.relativeTolerance*c.want {
 			t.Errorf("%s: %g, want %g", c.name, c.got, c.want)
@@ -113,9 +115,9 @@ producers:
 	}
 }
 
-// TestEachGroupGetsEnoughConsumers uses two groups: 2000 records/s of 4 KiB at 3 ms each keep 6
-// consumers busy, and 20,000 records/s of 500 B at 0.75 ms keep 15 busy. Recovering from a
-// 10-minute outage within 30 minutes takes one third more.
+// TestEachGroupGetsEnoughConsumers uses two consumer groups. In the first, 2000 records/s at 3 ms
+// each keep 6 consumers busy. In the second, 20,000 records/s at 0.75 ms each keep 15 busy. To
+// recover from a 10-minute outage within 30 minutes, each group needs one third more consumers.
 func TestEachGroupGetsEnoughConsumers(t *testing.T) {
 	t.Parallel()
 	spec, problems := scenarios.Parse("groups.yaml", []byte(`scenario: groups
@@ -132,21 +134,21 @@ consumers:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	d := Demand{ConsumerOutage: 10 * time.Minute, CatchUpTime: 30 * time.Minute}
+	d := Demand{ToleratedConsumerOutage: 10 * time.Minute, MaxCatchUpTime: 30 * time.Minute}
 	if err := d.SetLoadFromScenario(spec); err != nil {
 		t.Fatal(err)
 	}
 	if billing, stats := d.ConsumersForGroup(spec, &spec.Groups[0]), d.ConsumersForGroup(spec, &spec.Groups[1]); billing != 8 || stats != 20 {
 		t.Errorf("%d and %d members, want 8 and 20", billing, stats)
 	}
-	if all := float64(d.MinConsumers()) * d.Groups; all != 28 {
+	if all := float64(d.MinConsumers()) * d.ConsumerGroupsPerByte; all != 28 {
 		t.Errorf("%g members in all, want 28", all)
 	}
 }
 
-// TestDiskReserveOnlyIfBrokersExceedReplicas checks that disk space for a lost broker's replicas is
+// TestDiskSpaceForLostBrokerIsReservedOnlyAboveReplicationFactor checks that disk space for a lost broker's replicas is
 // reserved only if there are more brokers than the replication factor.
-func TestDiskReserveOnlyIfBrokersExceedReplicas(t *testing.T) {
+func TestDiskSpaceForLostBrokerIsReservedOnlyAboveReplicationFactor(t *testing.T) {
 	t.Parallel()
 	d := Demand{PeakIngress: mbPerSecond, RetainedBytes: 1e12, ReplicationFactor: 3, Partitions: 12, ToleratedFailure: BrokerLost}
 	three, _ := d.diskUsage(3)
@@ -170,7 +172,7 @@ func mskLimitsOf(name string) *MSKLimits {
 // factor 3. The table rounds to 5 MB/s and counts only consumer traffic as reads.
 func TestTrafficMatchesRedpandaTable(t *testing.T) {
 	t.Parallel()
-	d := Demand{PeakIngress: 500 * mbPerSecond, ReplicationFactor: 3, Groups: 3}
+	d := Demand{PeakIngress: 500 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 3}
 	for _, c := range []struct {
 		nodes         int
 		written, read unit.ByteRate

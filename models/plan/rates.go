@@ -20,8 +20,8 @@ func HasTraffic(spec *scenario.Spec) bool {
 	return false
 }
 
-// ZeroRateOverrides returns overrides that set to 0 the placeholder rates that `init
-// --from-cluster` leaves to be filled in.
+// ZeroRateOverrides returns overrides that replace each "fill-in" producer rate with 0. `init
+// --from-cluster` writes these placeholders for the user to complete.
 func ZeroRateOverrides(source string) []scenario.Override {
 	root, problems := yamltree.Read([]byte(normalizeText(source)), false)
 	if len(problems) > 0 || root.Get("producers") == nil {

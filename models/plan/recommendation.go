@@ -8,44 +8,44 @@ import (
 
 // A Request describes the load for which a capacity plan is wanted.
 type Request struct {
-	Demand        Demand  // the expected demand
-	LowFactor     float64 // lowest demand as a multiple of Demand; 1 if Demand is certain
-	HighFactor    float64
-	MonthlyGrowth float64 // load growth per month, as a fraction
+	Demand         Demand  // the expected demand
+	LowLoadFactor  float64 // lowest demand as a multiple of Demand; 1 if Demand is certain
+	HighLoadFactor float64
+	MonthlyGrowth  float64 // load growth per month, as a fraction
 }
 
-// DefaultUncertainty is the factor by which a load given as a single figure may turn out higher or
+// DefaultLoadUncertaintyFactor is the factor by which a load given as a single figure may turn out higher or
 // lower. It is an estimate, because there is no published data on the accuracy of traffic
 // forecasts.
-const DefaultUncertainty = 2
+const DefaultLoadUncertaintyFactor = 2
 
-// UsesDefaultRange reports whether the request gives no load range, so that DefaultUncertainty
+// UsesDefaultLoadRange reports whether the request gives no load range, so that DefaultLoadUncertaintyFactor
 // applies.
-func (q *Request) UsesDefaultRange() bool { return q.LowFactor == q.HighFactor }
+func (req *Request) UsesDefaultLoadRange() bool { return req.LowLoadFactor == req.HighLoadFactor }
 
 // loadFactors returns the low, expected and high loads as multiples of the expected load.
-func (q *Request) loadFactors() []float64 {
-	if q.UsesDefaultRange() {
-		return []float64{1. / DefaultUncertainty, 1, DefaultUncertainty}
+func (req *Request) loadFactors() []float64 {
+	if req.UsesDefaultLoadRange() {
+		return []float64{1. / DefaultLoadUncertaintyFactor, 1, DefaultLoadUncertaintyFactor}
 	}
-	return []float64{q.LowFactor, 1, q.HighFactor}
+	return []float64{req.LowLoadFactor, 1, req.HighLoadFactor}
 }
 
 // A Recommendation holds the plans for a Request and the analysis of the best plan.
 type Recommendation struct {
 	Plans        []Plan        // plans that cover the load range: the best one, then two runners-up
 	Alternatives []Alternative // plans for the remaining instance types, sorted by price
-	Rejected     []Rejection
-	ByLoad       []LoadPlan // the cheapest plan for the low, expected and high load
+	Rejected     []RejectedInstanceType
+	PlansByLoad  []PlanForLoadLevel // the cheapest plan for the low, expected and high load
 	Tradeoffs    []Tradeoff
-	// VolumeFullFactor is the multiple of the highest demand at which the volumes must be enlarged.
+	// LoadFactorAtFullVolumes is the multiple of the highest demand at which the volumes must be enlarged.
 	// It is 0 if the plan uses no volumes.
-	VolumeFullFactor float64
+	LoadFactorAtFullVolumes float64
 	// Bottleneck is the resource that saturates first as the load grows, assuming that volumes grow
 	// with the load.
 	Bottleneck                  Usage
-	BottleneckFactor            float64              // multiple of the highest demand at which Bottleneck saturates
-	ScaleOut, BrokerReplacement ReassignmentEstimate // data movement to add a broker per zone, or to refill an empty broker
+	LoadFactorAtSaturation      float64              // multiple of the highest demand at which Bottleneck saturates
+	ScaleOut, BrokerReplacement ReassignmentEstimate // data movement to add a broker per zone, or to re-replicate an empty broker
 	ResyncTime                  time.Duration        // catch-up time after a zone or broker was down for an hour at peak
 	AWSGuideBrokers             int                  // brokers of the same instance type according to AWS's sizing guide
 	MSKScriptBrokers            int                  // brokers according to AWS's MSK sizing script; 0 for an unknown type
@@ -55,13 +55,14 @@ type Recommendation struct {
 // An Alternative is a plan for an instance type that is not among the best, with the reason.
 type Alternative struct {
 	Plan Plan
-	// Short is the most strained resource if this instance type had as many brokers as the best
-	// plan. If its strain is at most 1, those brokers would suffice but cost more.
-	Short Usage
+	// BottleneckAtBestPlanSize is the resource closest to its limit if this instance type had as
+	// many brokers as the best plan. If it is within its limit, those brokers would suffice but
+	// cost more.
+	BottleneckAtBestPlanSize Usage
 }
 
-// A LoadPlan is the cheapest plan for one point in the load range.
-type LoadPlan struct {
+// A PlanForLoadLevel is the cheapest capacity plan for the low, expected or high load of a Request.
+type PlanForLoadLevel struct {
 	LoadFactor    float64 // load as a multiple of the expected demand
 	Plan          Plan
 	MaxLoadFactor float64 // highest multiple of the expected demand that fits, with larger volumes
@@ -69,80 +70,82 @@ type LoadPlan struct {
 
 // A Tradeoff is a cheaper plan that relaxes one requirement.
 type Tradeoff struct {
-	Change string // the relaxed requirement, as in "with one replica less"
-	Plan   Plan
+	RelaxedRequirement string // the relaxed requirement, as in "with one replica less"
+	Plan               Plan
 }
 
-// maxShownPlans is the number of plans that are compared side by side.
-const maxShownPlans = 3
+// maxDisplayedPlans is the number of plans that are compared side by side.
+const maxDisplayedPlans = 3
 
 // Recommend finds the plans for a request.
-func (c *Catalogue) Recommend(q *Request) Recommendation {
-	high := q.Demand.Scaled(q.HighFactor)
+func (c *Catalogue) Recommend(req *Request) Recommendation {
+	high := req.Demand.Scaled(req.HighLoadFactor)
 	plans, rejected := ChoosePlans(c, &high)
 	a := Recommendation{Rejected: rejected}
 	if len(plans) == 0 {
 		return a
 	}
 	var others []Plan
-	a.Plans, others = selectShownPlans(plans, &high)
+	a.Plans, others = selectPlansToDisplay(plans, &high)
 	for _, p := range others {
 		a.Alternatives = append(a.Alternatives, Alternative{Plan: p})
 	}
-	for _, f := range q.loadFactors() {
-		d := q.Demand.Scaled(f)
+	for _, f := range req.loadFactors() {
+		d := req.Demand.Scaled(f)
 		if candidates, _ := ChoosePlans(c, &d); len(candidates) > 0 {
-			a.ByLoad = append(a.ByLoad, LoadPlan{f, candidates[0], f * candidates[0].SafeGrowthFactor(&d)})
+			a.PlansByLoad = append(a.PlansByLoad, PlanForLoadLevel{f, candidates[0], f * candidates[0].SafeGrowthFactor(&d)})
 		}
 	}
-	c.FillDetails(&a, q)
+	c.AnalyzeBestPlan(&a, req)
 	return a
 }
 
-// FillDetails fills in the parts of a recommendation that depend on its first plan.
-func (c *Catalogue) FillDetails(a *Recommendation, q *Request) {
-	high, best := q.Demand.Scaled(q.HighFactor), &a.Plans[0]
+// AnalyzeBestPlan fills in the fields of a recommendation that depend on its first plan, such as
+// the bottleneck, the trade-offs and the vendors' broker counts.
+func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *Request) {
+	high, best := req.Demand.Scaled(req.HighLoadFactor), &a.Plans[0]
 	b := best.BrokerCapacity()
 	for i := range a.Alternatives {
-		a.Alternatives[i].Short = MostStrained(c.usagesWithBrokers(&a.Alternatives[i].Plan, &high, best.Brokers))
+		a.Alternatives[i].BottleneckAtBestPlanSize = UsageClosestToLimit(c.usagesWithBrokers(&a.Alternatives[i].Plan, &high, best.Brokers))
 	}
 	a.Tradeoffs = c.findTradeoffs(&high, best)
 	a.Bottleneck = best.FirstToSaturate(&high)
-	a.BottleneckFactor, a.VolumeFullFactor = a.Bottleneck.SaturationFactor(), 0
+	a.LoadFactorAtSaturation, a.LoadFactorAtFullVolumes = a.Bottleneck.LoadFactorAtSaturation(), 0
 	if best.Disk.Volume != nil {
-		a.VolumeFullFactor = DiskSpace.saturationFactor(best.Usages)
+		a.LoadFactorAtFullVolumes = DiskSpace.loadFactorAtSaturation(best.ResourceUsages)
 	}
-	a.ScaleOut, a.BrokerReplacement = high.EstimateScaleOut(&b, best.Brokers, max(1, high.Zones)), high.EstimateReplacement(&b, best.Brokers)
+	a.ScaleOut, a.BrokerReplacement = high.EstimateScaleOut(&b, best.Brokers, max(1, high.Zones)), high.EstimateBrokerReplacement(&b, best.Brokers)
 	if high.ToleratedFailure != Healthy {
 		a.ResyncTime = high.ResyncTime(&b, best.Brokers, high.ToleratedFailure, ZoneOutageDuration)
 	}
 	largest := best.capacityWithMaxVolume()
-	a.AWSGuideBrokers, a.MSKScriptBrokers, a.MSKExpressBrokers = BrokersByAWSGuide(&largest, &high), 0, 0
-	if k := best.Machine.MSK; k != nil && high.Groups > 0 {
-		mskDemand := MSKDemand{Ingress: high.PeakIngress, Egress: high.PeakIngress * unit.ByteRate(high.Groups), Tiered: high.TieredBytes > 0}
-		a.MSKScriptBrokers = k.BrokersByScript(&mskDemand)
+	a.AWSGuideBrokers, a.MSKScriptBrokers, a.MSKExpressBrokers = BrokerCountByAWSGuide(&largest, &high), 0, 0
+	if k := best.Machine.MSK; k != nil && high.ConsumerGroupsPerByte > 0 {
+		mskDemand := MSKDemand{Ingress: high.PeakIngress, Egress: high.PeakIngress * unit.ByteRate(high.ConsumerGroupsPerByte), UsesTieredStorage: high.TieredBytes > 0}
+		a.MSKScriptBrokers = k.BrokerCountByMSKScript(&mskDemand)
 		if k.ExpressIngress > 0 {
-			a.MSKExpressBrokers = k.ExpressBrokersByScript(&mskDemand)
+			a.MSKExpressBrokers = k.ExpressBrokerCountByMSKScript(&mskDemand)
 		}
 	}
 }
 
-// selectShownPlans selects the best plan and the next cheapest plans that improve on all earlier
-// ones, with either fewer brokers or 10 % more headroom before saturation. If too few plans
-// qualify, it adds the next cheapest.
-func selectShownPlans(plans []Plan, d *Demand) (first, others []Plan) {
+// selectPlansToDisplay returns the capacity plans to compare side by side, and the remaining ones.
+// It takes the best plan, then each next cheapest plan that beats all selected ones with fewer
+// brokers or 10 % more headroom before saturation. If too few plans qualify, it adds the next
+// cheapest.
+func selectPlansToDisplay(plans []Plan, d *Demand) (first, others []Plan) {
 	first = plans[:1:1]
-	fewest, factor := plans[0].Brokers, plans[0].FirstToSaturate(d).SaturationFactor()
+	fewest, factor := plans[0].Brokers, plans[0].FirstToSaturate(d).LoadFactorAtSaturation()
 	for _, p := range plans[1:] {
-		f := p.FirstToSaturate(d).SaturationFactor()
-		if len(first) < maxShownPlans && (p.Brokers < fewest || f > factor*1.1) {
+		f := p.FirstToSaturate(d).LoadFactorAtSaturation()
+		if len(first) < maxDisplayedPlans && (p.Brokers < fewest || f > factor*1.1) {
 			first = append(first, p)
 			fewest, factor = min(fewest, p.Brokers), max(factor, f)
 			continue
 		}
 		others = append(others, p)
 	}
-	more := min(maxShownPlans-len(first), len(others))
+	more := min(maxDisplayedPlans-len(first), len(others))
 	return append(first, others[:more]...), others[more:]
 }
 
@@ -164,7 +167,7 @@ func (c *Catalogue) findTradeoffs(d *Demand, best *Plan) []Tradeoff {
 	}
 	if best.BindingConstraint.State == Rereplicating {
 		less = *d
-		less.RereplicationTime *= 3
+		less.MaxRereplicationTime *= 3
 		try("with three times as long to re-replicate a lost disk", less)
 	}
 	if d.ReplicationFactor > 2 {

@@ -19,7 +19,7 @@ const (
 // objectives require, and returns the reason. The demand's ingress and retained bytes must already
 // be set.
 func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reason string) {
-	required := requiredNines(objectives)
+	required := requiredDurabilityNines(objectives)
 	d.ReplicationFactor = 1
 	switch {
 	case d.ToleratedFailure != Healthy:
@@ -51,14 +51,14 @@ func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reaso
 // Source: the birth-death chain of n replicas with parallel repairs, for λ·τ far below 1
 // (models/markov solves it exactly).
 func (d *Demand) durabilityNines() float64 {
-	lossesPerYear, repairYears := scenario.DataLossesPerYear(scenario.AWSNVMe), max(d.RereplicationTime, time.Hour).Hours()/year.Hours()
+	lossesPerYear, repairYears := scenario.DataLossesPerYear(scenario.AWSNVMe), max(d.MaxRereplicationTime, time.Hour).Hours()/year.Hours()
 	retainedFraction := float64(d.RetainedBytes+d.TieredBytes) / (float64(d.PeakIngress) * d.MeanToPeakRatio * year.Seconds())
 	return max(0, -math.Log10(d.ReplicationFactor*lossesPerYear*math.Pow(lossesPerYear*repairYears, d.ReplicationFactor-1)*min(1, retainedFraction)))
 }
 
-// requiredNines returns the highest durability, in nines, that the objectives require, or 0 if they
+// requiredDurabilityNines returns the highest durability, in nines, that the objectives require, or 0 if they
 // require none.
-func requiredNines(objectives []scenario.Objective) float64 {
+func requiredDurabilityNines(objectives []scenario.Objective) float64 {
 	most := 0.0
 	for i := range objectives {
 		o := &objectives[i]

@@ -40,10 +40,10 @@ func formatRacks(names []string) string {
 	return "[" + strings.Join(quoted, ", ") + "]"
 }
 
-// retargetScenario returns a scenario's source without references to brokers, controllers or racks
+// adaptScenarioToPlannedCluster returns a scenario's source without references to brokers, controllers or racks
 // that the planned cluster lacks. Faults are redirected to existing targets, and manual replica
 // assignments are removed.
-func (p *Plan) retargetScenario(text string, spec *scenario.Spec, d *Demand) string {
+func (p *Plan) adaptScenarioToPlannedCluster(text string, spec *scenario.Spec, d *Demand) string {
 	root, problems := yamltree.Read([]byte(text), false)
 	if len(problems) > 0 {
 		return text
@@ -55,7 +55,7 @@ func (p *Plan) retargetScenario(text string, spec *scenario.Spec, d *Demand) str
 		if n == nil {
 			return
 		}
-		if remapped := p.remapTarget(n.Text, racks); n.Kind == yamltree.Scalar && remapped != n.Text {
+		if remapped := p.remapFaultTarget(n.Text, racks); n.Kind == yamltree.Scalar && remapped != n.Text {
 			edits = append(edits, scalarEdit{n, remapped})
 		}
 		for _, item := range n.Items {
@@ -70,18 +70,18 @@ func (p *Plan) retargetScenario(text string, spec *scenario.Spec, d *Demand) str
 	topics, placed := root.Get("topics"), false
 	if topics != nil {
 		for _, item := range topics.Items {
-			placed = removeAssignment(item) || placed
+			placed = removeManualAssignment(item) || placed
 		}
 	}
 	if !placed {
 		return text
 	}
-	return withSection(text, formatSection("topics", topics))
+	return setTopLevelSection(text, formatTopLevelSection("topics", topics))
 }
 
-// remapTarget returns a fault's target if the planned cluster has it, or else an existing target of
+// remapFaultTarget returns a fault's target if the planned cluster has it, or else an existing target of
 // the same kind.
-func (p *Plan) remapTarget(text string, racks []string) string {
+func (p *Plan) remapFaultTarget(text string, racks []string) string {
 	kind, name, _ := strings.Cut(text, " ")
 	number, err := strconv.Atoi(name)
 	switch {
@@ -95,9 +95,9 @@ func (p *Plan) remapTarget(text string, racks []string) string {
 	return text
 }
 
-// removeAssignment replaces a topic's manual replica assignment with the equivalent partition count
+// removeManualAssignment replaces a topic's manual replica assignment with the equivalent partition count
 // and replication factor. It reports whether the topic had an assignment.
-func removeAssignment(topic *yamltree.Node) bool {
+func removeManualAssignment(topic *yamltree.Node) bool {
 	at := slices.IndexFunc(topic.Entries, func(e yamltree.Entry) bool { return e.Key == "assignment" && len(e.Value.Items) > 0 })
 	if at < 0 {
 		return false

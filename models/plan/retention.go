@@ -32,13 +32,13 @@ func maxRetainedRecords(c *workload.Curve, window time.Duration) float64 {
 func retainedBytes(spec *scenario.Spec, topic int) unit.Bytes {
 	t := &spec.Topics[topic]
 	bytes := 0.0
-	for _, in := range spec.Inflows(topic) {
+	for _, in := range spec.TopicInflows(topic) {
 		records := workload.NewCurve(in.Producer.Rate, spec.Duration)
 		n := records.Integral(records.End())
 		if t.Config.RetentionTime != scenario.Forever {
 			n = maxRetainedRecords(records, t.Config.RetentionTime)
 		}
-		bytes += n * in.RecordSize * in.Share
+		bytes += n * in.MeanRecordBytes * in.RecordFraction
 	}
 	if t.Config.RetentionBytes != scenario.Unbounded {
 		bytes = min(bytes, float64(t.Config.RetentionBytes)*float64(t.Partitions))

@@ -41,8 +41,8 @@ func (p *Plan) ScenarioYAML(d *Demand, l *DailyLoad, objectives []string) string
 	line("\nproducers:\n  - name: apps\n    topic: events\n    instances: %d", max(3, ceilInt(float64(l.Peak/safePartitionWriteRate))))
 	line("    rate: {shape: diurnal, peak: %s, peak_to_trough: %s, period: 24 h}   # the peak is at noon", rate, formatDecimal(l.PeakToTrough))
 	line("    record_size: %d B\n    client: java\n    config: {acks: all}", int64(d.RecordSize))
-	if d.Groups > 0 {
-		line("\nconsumers:\n  - group: readers-*\n    count: %g\n    topics: [events]\n    members: %d", d.Groups, p.ConsumersPerGroup)
+	if d.ConsumerGroupsPerByte > 0 {
+		line("\nconsumers:\n  - group: readers-*\n    count: %g\n    topics: [events]\n    members: %d", d.ConsumerGroupsPerByte, p.ConsumersPerGroup)
 		if x := p.KEDASettings(d); d.Autoscaled {
 			line("    autoscaler: {kind: keda, lag_threshold: %d, min: %d, max: %d, ensure_even_distribution_of_partitions: true}", x.LagThreshold, x.MinConsumers, x.MaxConsumers)
 		}
@@ -79,8 +79,8 @@ func (d *Demand) minInSyncReplicas() int {
 func (d *Demand) FaultsYAML(group string) string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, "  - {"+format+"}\n", args...) }
-	if d.ConsumerOutage > 0 && d.Groups > 0 {
-		line("at: %g h, kind: consumer_crash, target: members of %s, duration: %g s", consumerOutageAt.Hours(), group, d.ConsumerOutage.Seconds())
+	if d.ToleratedConsumerOutage > 0 && d.ConsumerGroupsPerByte > 0 {
+		line("at: %g h, kind: consumer_crash, target: members of %s, duration: %g s", consumerOutageAt.Hours(), group, d.ToleratedConsumerOutage.Seconds())
 	}
 	if d.ToleratedFailure != Healthy {
 		line("at: %g h, kind: broker_crash, target: random, duration: 10 min", brokerCrashAt.Hours())
@@ -108,8 +108,8 @@ func (d *Demand) OutageWindow() (from, to time.Duration) {
 // impliedObjectives returns the objectives that a simulated day must meet to satisfy the demand.
 func (d *Demand) impliedObjectives() []string {
 	all := []string{"max(records.lost.acked) < 1", "max(records.lost.buffer) < 1"}
-	if d.Groups > 0 {
-		all = append(all, fmt.Sprintf("max(lag.time) < %g s", (d.ConsumerOutage+consumerRejoinTime).Seconds()), fmt.Sprintf("max(lag.drain) < %g s", d.CatchUpTime.Seconds()))
+	if d.ConsumerGroupsPerByte > 0 {
+		all = append(all, fmt.Sprintf("max(lag.time) < %g s", (d.ToleratedConsumerOutage+consumerRejoinTime).Seconds()), fmt.Sprintf("max(lag.drain) < %g s", d.MaxCatchUpTime.Seconds()))
 	}
 	return all
 }
@@ -137,7 +137,7 @@ func (p *Plan) ClusterYAML(was *scenario.Cluster, zones int) string {
 	line("  brokers: %d\n  controllers: %d\n  racks: %s", p.Brokers, controllerCount, formatRacks(plannedRackNames(was, zones)))
 	line("  hardware:   # %s with %s, sustained", m.Name, p.Disk)
 	line("    profile: %s      # for latencies", base)
-	line("    cores: %d\n    speed: %s", m.Cores, formatDecimal(m.Speed))
+	line("    cores: %d\n    speed: %s", m.Cores, formatDecimal(m.RelativeCPUSpeed))
 	line("    network: %s MB/s\n    disk_write: %s MB/s\n    disk_read: %s MB/s", formatDecimal(float64(b.NetworkRate)/1e6), formatDecimal(float64(b.DiskWriteRate)/1e6), formatDecimal(float64(b.DiskReadRate)/1e6))
 	line("    cpu_per_mb: %s ms\n    page_cache: %s MiB", formatDecimal(b.CPUPerMB.Seconds()*1e3), formatDecimal(math.Floor(float64(b.PageCache)/float64(unit.MiB))))
 	line("    price_per_hour: %s", formatDecimal(hourlyPrice))

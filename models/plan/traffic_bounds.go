@@ -47,11 +47,12 @@ func TrafficBounds(spec *scenario.Spec) []guarantee.Bound {
 // topicDemand returns the demand that one topic places on its cluster.
 func topicDemand(spec *scenario.Spec, topic int) Demand {
 	d := Demand{PeakIngress: peakIngress(spec, topic), ReplicationFactor: float64(spec.Topics[topic].ReplicationFactor), RetainedBytes: retainedBytes(spec, topic)}
-	// The cap keeps the product within an int64 when the delay is unlimited.
+	// Cap file.delete.delay.ms at one year, so that the byte count fits in an int64 even if the
+	// delay is unlimited.
 	d.PendingDeleteBytes = unit.Bytes(float64(d.PeakIngress) * min(spec.Topics[topic].Config.FileDeleteDelay, year).Seconds())
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; slices.Contains(g.Topics, topic) && spec.Clusters[g.Cluster].CanCreateOffsetsTopic() {
-			d.Groups++
+			d.ConsumerGroupsPerByte++
 		}
 	}
 	return d
@@ -61,9 +62,9 @@ func topicDemand(spec *scenario.Spec, topic int) Demand {
 // that consumer groups forward to it.
 func peakIngress(spec *scenario.Spec, topic int) unit.ByteRate {
 	sum := unit.ByteRate(0)
-	for _, in := range spec.Inflows(topic) {
+	for _, in := range spec.TopicInflows(topic) {
 		c := workload.NewCurve(in.Producer.Rate, spec.Duration)
-		sum += unit.ByteRate(float64(c.MaxRate(0, c.End())) * in.RecordSize * in.Share)
+		sum += unit.ByteRate(float64(c.MaxRate(0, c.End())) * in.MeanRecordBytes * in.RecordFraction)
 	}
 	return sum
 }
@@ -74,7 +75,7 @@ func trafficTerm(spec *scenario.Spec, topic int, d *Demand, formula string, traf
 		Inputs: []guarantee.Input{
 			{Name: "bytes in", Value: float64(d.PeakIngress), Unit: "bytes/s"},
 			{Name: "RF", Value: d.ReplicationFactor},
-			{Name: "groups", Value: d.Groups},
+			{Name: "groups", Value: d.ConsumerGroupsPerByte},
 			{Name: "brokers", Value: float64(len(spec.Clusters[spec.Topics[topic].Cluster].Brokers))},
 		},
 	}

@@ -57,13 +57,13 @@ type Usage struct {
 // Utilization returns the load as a fraction of the capacity.
 func (u Usage) Utilization() float64 { return u.Load / u.Capacity }
 
-// Strain returns the utilization divided by MaxUtilization. A plan is insufficient if any strain
-// exceeds 1.
-func (u Usage) Strain() float64 { return u.Utilization() / u.MaxUtilization }
+// FractionOfAllowedLoad returns the utilization divided by MaxUtilization. A plan is insufficient
+// if this exceeds 1 for any resource.
+func (u Usage) FractionOfAllowedLoad() float64 { return u.Utilization() / u.MaxUtilization }
 
-// SaturationFactor returns the multiple of the demand at which the resource reaches its full
+// LoadFactorAtSaturation returns the multiple of the demand at which the resource reaches its full
 // capacity.
-func (u Usage) SaturationFactor() float64 {
+func (u Usage) LoadFactorAtSaturation() float64 {
 	if u.Load <= u.FixedLoad {
 		return math.Inf(1)
 	}
@@ -81,7 +81,7 @@ func (u Usage) SafeGrowthFactor() float64 {
 // Usages returns the load that the demand puts on each of n brokers, for every required state and
 // resource.
 func (d *Demand) Usages(b *BrokerCapacity, n int) []Usage {
-	states := d.requiredStates()
+	states := d.clusterStatesToTolerate()
 	all := make([]Usage, 0, 4*len(states)+2)
 	add := func(r Resource, s ClusterState, load, fixed, limit float64) {
 		most := r.maxUtilization(s)
@@ -92,7 +92,7 @@ func (d *Demand) Usages(b *BrokerCapacity, n int) []Usage {
 	}
 	for _, s := range states {
 		t := d.Traffic(n, s)
-		if s == CatchingUp && b.pageCacheSeconds(t.DiskWrite) > d.ConsumerOutage.Seconds() {
+		if s == CatchingUp && b.pageCacheSeconds(t.DiskWrite) > d.ToleratedConsumerOutage.Seconds() {
 			t.DiskRead = 0
 		}
 		disk := float64(t.DiskWrite) + float64(t.DiskRead)*float64(b.DiskWriteRate)/float64(b.DiskReadRate)
@@ -115,14 +115,15 @@ func (b *BrokerCapacity) pageCacheSeconds(write unit.ByteRate) float64 {
 	return float64(b.PageCache) / float64(write)
 }
 
-// diskUsage returns the disk space that each of n brokers uses. It includes the broker's share of
-// all replicas and of files awaiting deletion, up to one extra segment per replica because the
-// active segment is never deleted (UnifiedLog.deleteOldSegments), and a share of a lost broker's
-// data if the plan tolerates that loss. fixed is the part used by the extra segments.
+// diskUsage returns the disk space in bytes that each of n brokers uses. It includes the broker's
+// part of all replicas and of the files awaiting deletion. It adds up to one segment per replica,
+// because the active segment is never deleted (UnifiedLog.deleteOldSegments); fixed is the space
+// for those segments. If the plan tolerates the loss of a broker, both include room for a part of
+// that broker's data.
 func (d *Demand) diskUsage(n int) (bytes, fixed float64) {
 	fixed = float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n) * min(defaultSegmentBytes, float64(d.RetainedBytes)/float64(d.PartitionCountFor(n)))
 	bytes = float64(d.RetainedBytes+d.PendingDeleteBytes)*d.ReplicationFactor/float64(n) + fixed
-	if d.ToleratedFailure != Healthy && float64(n) > d.ReplicationFactor { // otherwise every surviving broker already has a replica
+	if d.ToleratedFailure != Healthy && float64(n) > d.ReplicationFactor { // with fewer brokers, each survivor already holds every partition
 		bytes, fixed = bytes*float64(n)/float64(n-1), fixed*float64(n)/float64(n-1)
 	}
 	return bytes, fixed
@@ -134,11 +135,12 @@ func (d *Demand) RequiredDiskSize(n int) float64 {
 	return bytes / DiskSpace.maxUtilization(Healthy)
 }
 
-// MostStrained returns the usage with the highest strain.
-func MostStrained(uses []Usage) Usage {
-	most := uses[0]
-	for _, u := range uses[1:] {
-		if u.Strain() > most.Strain() {
+// UsageClosestToLimit returns the usage whose utilization is highest relative to its
+// MaxUtilization.
+func UsageClosestToLimit(usages []Usage) Usage {
+	most := usages[0]
+	for _, u := range usages[1:] {
+		if u.FractionOfAllowedLoad() > most.FractionOfAllowedLoad() {
 			most = u
 		}
 	}
@@ -157,14 +159,14 @@ func (p *Plan) FirstToSaturate(d *Demand) Usage {
 // volume of their volume type.
 func (p *Plan) capacityWithMaxVolume() BrokerCapacity {
 	if v := p.Disk.Volume; v != nil {
-		return p.Machine.capacityWith(Disk{v, v.MaxSize, v.maxSustainedThroughput(v.MaxSize)})
+		return p.Machine.brokerCapacityWithDisk(Disk{v, v.MaxSize, v.maxSustainedThroughput(v.MaxSize)})
 	}
 	return p.BrokerCapacity()
 }
 
 // FirstToSaturate returns the usage that first reaches full capacity as the demand on an unchanged
 // cluster grows.
-func FirstToSaturate(uses []Usage) Usage { return minUsageBy(uses, Usage.SaturationFactor) }
+func FirstToSaturate(usages []Usage) Usage { return minUsageBy(usages, Usage.LoadFactorAtSaturation) }
 
 // SafeGrowthFactor returns the highest multiple of the demand that the plan can handle if its
 // volumes are enlarged.
@@ -176,12 +178,14 @@ func (p *Plan) SafeGrowthFactor(d *Demand) float64 {
 	return least
 }
 
-// FirstToExceedTarget returns the usage that first reaches its MaxUtilization as the demand grows.
-func FirstToExceedTarget(uses []Usage) Usage { return minUsageBy(uses, Usage.SafeGrowthFactor) }
+// FirstToExceedMaxUtilization returns the usage that first reaches its MaxUtilization as the demand grows.
+func FirstToExceedMaxUtilization(usages []Usage) Usage {
+	return minUsageBy(usages, Usage.SafeGrowthFactor)
+}
 
-func minUsageBy(uses []Usage, factor func(Usage) float64) Usage {
-	least := uses[0]
-	for _, u := range uses[1:] {
+func minUsageBy(usages []Usage, factor func(Usage) float64) Usage {
+	least := usages[0]
+	for _, u := range usages[1:] {
 		if u.isHardLimit() && factor(u) < factor(least) {
 			least = u
 		}
@@ -189,13 +193,13 @@ func minUsageBy(uses []Usage, factor func(Usage) float64) Usage {
 	return least
 }
 
-// saturationFactor returns the multiple of the demand at which resource r reaches full capacity in
+// loadFactorAtSaturation returns the multiple of the demand at which resource r reaches full capacity in
 // any state.
-func (r Resource) saturationFactor(uses []Usage) float64 {
+func (r Resource) loadFactorAtSaturation(usages []Usage) float64 {
 	least := math.Inf(1)
-	for _, u := range uses {
+	for _, u := range usages {
 		if u.Resource == r {
-			least = min(least, u.SaturationFactor())
+			least = min(least, u.LoadFactorAtSaturation())
 		}
 	}
 	return least

@@ -6,14 +6,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// BrokersByAWSGuide returns the broker count according to AWS's sizing guide: the fewest brokers
+// BrokerCountByAWSGuide returns the broker count according to AWS's sizing guide: the fewest brokers
 // whose volumes, volume bandwidth and network sustain the peak in a healthy cluster, with no
 // headroom.
 //
 // Source: AWS, "Best practices for right-sizing your Apache Kafka clusters to optimize performance
 // and cost" (2022), equation 1.
-func BrokersByAWSGuide(b *BrokerCapacity, d *Demand) int {
-	plain := Demand{PeakIngress: d.PeakIngress, ReplicationFactor: max(1, math.Round(d.ReplicationFactor)), Groups: math.Round(d.Groups)}
+func BrokerCountByAWSGuide(b *BrokerCapacity, d *Demand) int {
+	plain := Demand{PeakIngress: d.PeakIngress, ReplicationFactor: max(1, math.Round(d.ReplicationFactor)), ConsumerGroupsPerByte: math.Round(d.ConsumerGroupsPerByte)}
 	for n := int(plain.ReplicationFactor); ; n++ {
 		if traffic := plain.Traffic(n, Healthy); traffic.DiskWrite <= b.DiskWriteRate && traffic.Out <= b.NetworkRate { // the guide counts only outgoing network traffic
 			return n
@@ -23,35 +23,35 @@ func BrokersByAWSGuide(b *BrokerCapacity, d *Demand) int {
 
 // An MSKDemand holds the inputs of AWS's MSK sizing script.
 type MSKDemand struct {
-	Ingress, Egress unit.ByteRate // peak client traffic
-	Tiered          bool
+	Ingress, Egress   unit.ByteRate // peak client traffic
+	UsesTieredStorage bool
 }
 
-// BrokersByScript returns the broker count according to AWS's MSK sizing script. The script allows
-// each broker half of what it sustains during a simultaneous zone outage, partition reassignment
-// and lagging consumer group. It therefore gives two to three times as many brokers as
-// BrokersByAWSGuide.
+// BrokerCountByMSKScript returns the broker count according to AWS's MSK sizing script. The script
+// computes the throughput that a broker sustains during a zone outage, a partition reassignment and
+// a lagging consumer group all at once, and allows half of that. It therefore gives two to three
+// times as many brokers as BrokerCountByAWSGuide.
 //
 // Source: aws/agent-toolkit-for-aws 4833eef, msk_sizing.py (2026).
-func (k *MSKLimits) BrokersByScript(d *MSKDemand) int {
+func (l *MSKLimits) BrokerCountByMSKScript(d *MSKDemand) int {
 	storage, network := 6.5, 5.7
-	if d.Tiered {
+	if d.UsesTieredStorage {
 		storage, network = 8, 7.2
 	}
-	each := min(float64(k.VolumeThroughput)/storage, float64(k.NetworkThroughput)/(1.5*float64(d.Egress/d.Ingress)+network)) / 2
-	return roundUpToThreeZones(float64(d.Ingress) / each)
+	each := min(float64(l.VolumeThroughput)/storage, float64(l.NetworkThroughput)/(1.5*float64(d.Egress/d.Ingress)+network)) / 2
+	return roundUpToMultipleOfThree(float64(d.Ingress) / each)
 }
 
-// ExpressBrokersByScript returns the number of MSK Express brokers according to AWS's sizing
+// ExpressBrokerCountByMSKScript returns the number of MSK Express brokers according to AWS's sizing
 // script. Each broker is allowed 0.75 times its rated client ingress, and 2.5 times that rating as
 // egress.
-func (k *MSKLimits) ExpressBrokersByScript(d *MSKDemand) int {
-	return max(roundUpToThreeZones(float64(d.Ingress/k.ExpressIngress)/0.75), roundUpToThreeZones(float64(d.Egress/k.ExpressIngress)/2.5))
+func (l *MSKLimits) ExpressBrokerCountByMSKScript(d *MSKDemand) int {
+	return max(roundUpToMultipleOfThree(float64(d.Ingress/l.ExpressIngress)/0.75), roundUpToMultipleOfThree(float64(d.Egress/l.ExpressIngress)/2.5))
 }
 
-// roundUpToThreeZones rounds a broker count up to a multiple of three, so that three zones have
+// roundUpToMultipleOfThree rounds a broker count up to a multiple of three, so that three zones have
 // equally many.
-func roundUpToThreeZones(brokers float64) int { return ceilInt(brokers/3) * 3 }
+func roundUpToMultipleOfThree(brokers float64) int { return ceilInt(brokers/3) * 3 }
 
 // MissingBrokers returns how many brokers of the given capacity must be added for the load to stay
 // within maxUtilization of their total capacity. A negative result is a surplus; at least as many

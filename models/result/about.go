@@ -16,18 +16,18 @@ type About struct {
 	Overrides   []string // PATH=VALUE overrides that were applied to Text
 	Duration    time.Duration
 	Warmup      time.Duration // initial period excluded from latency, lag and stall metrics
-	Begins      string        // wall-clock start of the run, formatted for display; "" unless a traffic trace sets it
+	Begins      string        // wall-clock start of the run, formatted for display; "" unless recorded traffic sets it
 	RecordSize  float64       // mean record size after compression, in bytes; 0 if producers differ
 	Compression string        // the compression ratios that were applied, as a sentence; "" if nothing is compressed
-	Settings    string        // how many Kafka settings come from each imported file, followed by fixed pod counts; "" if there are neither
+	Settings    string        // summary of the Kafka settings imported from each file and of fixed pod counts; "" if there are none
 	Faults      []Fault       // scheduled faults, in scenario order
 	Random      []string      // descriptions of random faults, such as "broker crash: each broker, at random"
 	Doubts      []string      // warnings that the result may not apply, for example because it assumes other files or larger machines
 }
 
-// OtherWarnings returns the warnings that are not in About.Doubts. Reports show those separately,
-// at the top.
-func (s *Set) OtherWarnings() []string {
+// WarningsWithoutCaveats returns the Set's warnings except those in About.Doubts, which are caveats
+// that the result may not apply. Reports show the caveats separately, at the top.
+func (s *Set) WarningsWithoutCaveats() []string {
 	return slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return slices.Contains(s.About.Doubts, w) })
 }
 
@@ -54,7 +54,7 @@ func NewAbout(spec *scenario.Spec) About {
 			a.Settings = sources
 		}
 	}
-	a.Settings = appendPodCounts(a.Settings, spec)
+	a.Settings = appendPodCountsToSummary(a.Settings, spec)
 	for _, o := range spec.Overrides {
 		a.Overrides = append(a.Overrides, o.String())
 	}
@@ -73,15 +73,15 @@ func NewAbout(spec *scenario.Spec) About {
 	return a
 }
 
-// appendPodCounts appends to settings the sizes of the first few groups that have a fixed number of
-// pods with several consumers in each. Autoscaled groups are skipped because their sizes are
-// reported with the autoscaler's decisions.
-func appendPodCounts(settings string, spec *scenario.Spec) string {
+// appendPodCountsToSummary appends the sizes of up to three consumer groups to the settings
+// summary. It lists only groups that have a fixed number of pods and run several consumers per pod.
+// The sizes of autoscaled groups are reported with the autoscaler's decisions instead.
+func appendPodCountsToSummary(settings string, spec *scenario.Spec) string {
 	const maxGroupsShown = 3
 	var sizes []string
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Concurrency > 1 && g.Autoscaler == nil && len(sizes) < maxGroupsShown {
-			sizes = append(sizes, g.Name+" runs "+g.FormatSize(g.InitialPods()))
+			sizes = append(sizes, g.Name+" runs "+g.FormatPodCount(g.InitialPodCount()))
 		}
 	}
 	if len(sizes) == 0 {

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// An Alert is the outcome of one alerting rule for one stream, which is the cluster, topic or
-// consumer group that the alert's labels name. Brokers and partitions are not told apart, because
-// which of them a fault hits differs from run to run.
+// An Alert is the outcome of one Prometheus alerting rule for one cluster, topic or consumer group.
+// Firings for different brokers or partitions are combined, because an injected fault hits
+// different ones in each run.
 type Alert struct {
 	Rule    string            `json:"rule"`
 	Labels  map[string]string `json:"labels"` // labels common to all firings; the rule's own labels if it never fired
@@ -19,18 +19,18 @@ type Alert struct {
 	After   AlertTimes        `json:"after"`
 	False   int               `json:"false"`             // number of false alarms (firings without a fault or another real problem) in all runs
 	Unknown []string          `json:"unknown,omitempty"` // selectors in the rule that match no series
-	// Blind is true if the rule cannot observe the cluster at all because of the selectors in
-	// Unknown.
+	// Blind is true if the rule can never observe the cluster, because its selectors listed in
+	// Unknown match no series.
 	Blind       bool              `json:"blind,omitempty"`
 	Error       string            `json:"error,omitempty"`       // error from the first evaluation that failed
 	Annotations map[string]string `json:"annotations,omitempty"` // the rule's annotations at its first firing
 	For         Figure            `json:"for"`                   // the rule's "for" duration, in seconds
 	FalseTime   Figure            `json:"false_time"`            // total seconds of false alarms in all runs
 	Groups      bool              `json:"of_groups,omitempty"`   // whether the rule queries consumer group series
-	Faulted     int               `json:"faulted"`               // number of runs in which a fault occurred
-	// Times and Due have one value per run, in seconds since the start of the run's first fault.
-	// Times is when the alert fired. Due is when it would have fired, if it was still pending when
-	// the load ended. Both are NaN where they do not apply.
+	Faulted     int               `json:"faulted"`               // number of runs with at least one injected fault
+	// Times holds, for each run, when the alert fired. Due holds when it would have fired, for runs
+	// in which it was still pending when the producers stopped. Both are in seconds since the start
+	// of the run's first injected fault, and are NaN where they do not apply.
 	Times numbers `json:"times"`
 	Due   numbers `json:"due"`
 
@@ -41,14 +41,15 @@ type Alert struct {
 	Stream string `json:"stream,omitempty"` // labels of the cluster, topic or group concerned, such as consumergroup=billing
 }
 
-// AlertTimes holds the median and the maximum of Alert.Times, in seconds.
+// AlertTimes holds the median and the maximum delay, in seconds, from the first injected fault of a
+// run until an alert fired.
 type AlertTimes struct {
 	P50 Figure `json:"p50"`
 	Max Figure `json:"max"`
 }
 
-// SummarizeAlertTimes returns the median and the maximum of times, ignoring NaN values.
-func SummarizeAlertTimes(times []float64) AlertTimes {
+// SummarizeAlertDelays returns the median and the maximum of times, ignoring NaN values.
+func SummarizeAlertDelays(times []float64) AlertTimes {
 	sorted := slices.Sorted(slices.Values(DropNaN(times)))
 	n := len(sorted)
 	if n == 0 {
@@ -57,10 +58,12 @@ func SummarizeAlertTimes(times []float64) AlertTimes {
 	return AlertTimes{Figure(RoundSignificant((sorted[(n-1)/2]+sorted[n/2])/2, 9)), Figure(sorted[n-1])}
 }
 
-// DetectedRuns returns the number of runs in which the alert fired because of a fault.
-func (a *Alert) DetectedRuns() int { return len(DropNaN(a.Times)) }
+// RunsWithFaultDetected returns the number of runs in which the alert fired because of an injected
+// fault.
+func (a *Alert) RunsWithFaultDetected() int { return len(DropNaN(a.Times)) }
 
-// Title returns the rule name followed by the labels of the alert's stream.
+// Title returns the rule name followed by the labels of the cluster, topic or consumer group that
+// the alert concerns.
 func (a *Alert) Title() string { return a.InstanceTitle(a.Stream) }
 
 // MergeAlerts combines several alerts into one that fires, in each run, as soon as any of them
@@ -70,8 +73,8 @@ func MergeAlerts(alerts []Alert) Alert {
 	merged.Times, merged.Due, merged.Instances = slices.Clone(merged.Times), slices.Clone(merged.Due), slices.Clone(merged.Instances)
 	for i := 1; i < len(alerts); i++ {
 		a := &alerts[i]
-		KeepEarliest(merged.Times, a.Times)
-		KeepEarliest(merged.Due, a.Due)
+		KeepEarliestTimes(merged.Times, a.Times)
+		KeepEarliestTimes(merged.Due, a.Due)
 		merged.Instances = append(merged.Instances, a.Instances...)
 		merged.Fired, merged.False, merged.Blind = max(merged.Fired, a.Fired), merged.False+a.False, merged.Blind && a.Blind
 		merged.Error, merged.FalseTime, merged.Labels = cmp.Or(merged.Error, a.Error), max(merged.FalseTime, a.FalseTime), SharedLabels(merged.Labels, a.Labels)
@@ -79,13 +82,12 @@ func MergeAlerts(alerts []Alert) Alert {
 			merged.Stream = ""
 		}
 	}
-	merged.Fired, merged.After = max(merged.Fired, merged.DetectedRuns()), SummarizeAlertTimes(merged.Times)
+	merged.Fired, merged.After = max(merged.Fired, merged.RunsWithFaultDetected()), SummarizeAlertDelays(merged.Times)
 	return merged
 }
 
-// KeepEarliest replaces each element of times with the corresponding element of others if that is
-// earlier, or if the element of times is NaN.
-func KeepEarliest(times, others []float64) {
+// KeepEarliestTimes sets each times[i] to others[i] if others[i] is earlier or times[i] is NaN.
+func KeepEarliestTimes(times, others []float64) {
 	for run := range min(len(times), len(others)) {
 		if math.IsNaN(times[run]) || others[run] < times[run] {
 			times[run] = others[run]
@@ -134,26 +136,26 @@ func SharedLabels(a, b map[string]string) map[string]string {
 func AggregateAlerts(runs [][]Alert) []Alert {
 	var agg alertAggregator
 	for _, run := range runs {
-		agg.add(run)
+		agg.addRun(run)
 	}
-	return agg.list()
+	return agg.aggregatedAlerts()
 }
 
-// alertAggregator accumulates alerts over runs. For each rule, a run reports one alert with an
-// empty Stream, which describes the rule itself, and one alert for each stream in which the rule
-// was pending or firing.
+// alertAggregator accumulates alerts over runs. For each alerting rule, a run reports one Alert
+// with an empty Stream field, which describes the rule itself. It also reports one Alert for each
+// cluster, topic or consumer group for which the rule was pending or firing.
 type alertAggregator struct {
-	runs       int
+	runCount   int
 	alerts     []Alert
 	indexByKey map[alertKey]int
 }
 
 type alertKey struct {
-	ruleNumber int
-	stream     string
+	ruleNumber     int
+	resourceLabels string
 }
 
-func (agg *alertAggregator) add(run []Alert) {
+func (agg *alertAggregator) addRun(run []Alert) {
 	if len(run) == 0 {
 		return
 	}
@@ -169,13 +171,14 @@ func (agg *alertAggregator) add(run []Alert) {
 			at, agg.alerts = len(agg.alerts), append(agg.alerts, first)
 			agg.indexByKey[alertKey{a.Number, a.Stream}] = at
 		}
-		agg.alerts[at].add(a, agg.runs)
+		agg.alerts[at].mergeRun(a, agg.runCount)
 	}
-	agg.runs++
+	agg.runCount++
 }
 
-// add merges the alert of one more run into a. previousRuns is the number of runs before that one.
-func (a *Alert) add(run *Alert, previousRuns int) {
+// mergeRun merges one more run's outcome of the same alert into a. previousRuns is the number of
+// runs that were aggregated earlier.
+func (a *Alert) mergeRun(run *Alert, previousRuns int) {
 	switch {
 	case run.Fired == 0:
 	case a.Fired == 0:
@@ -186,7 +189,7 @@ func (a *Alert) add(run *Alert, previousRuns int) {
 	a.Fired, a.False, a.FalseTime, a.Faulted = a.Fired+run.Fired, a.False+run.False, a.FalseTime+run.FalseTime, a.Faulted+run.Faulted
 	a.Times, a.Due = append(padWithNaN(a.Times, previousRuns), run.Times...), append(padWithNaN(a.Due, previousRuns), run.Due...)
 	a.Unknown = slices.DeleteFunc(slices.Clone(a.Unknown), func(text string) bool { return !slices.Contains(run.Unknown, text) })
-	a.Blind, a.Error, a.Instances = a.Blind && run.Blind, cmp.Or(a.Error, run.Error), addInstances(a.Instances, run.Instances)
+	a.Blind, a.Error, a.Instances = a.Blind && run.Blind, cmp.Or(a.Error, run.Error), mergeAlertInstances(a.Instances, run.Instances)
 }
 
 // padWithNaN appends NaN to times until it has one value for each of the given number of runs.
@@ -197,9 +200,10 @@ func padWithNaN(times numbers, runs int) numbers {
 	return times
 }
 
-// list returns the aggregated alerts. It omits a rule's stream-less alert if the rule has
-// per-stream alerts and the stream-less one neither fired nor was pending.
-func (agg *alertAggregator) list() []Alert {
+// aggregatedAlerts returns the alerts of all runs combined. Each rule has a general entry with an
+// empty Stream field. That entry is omitted if it neither fired nor was pending and the rule also
+// has entries for specific clusters, topics or consumer groups.
+func (agg *alertAggregator) aggregatedAlerts() []Alert {
 	hasStreams := map[int]bool{}
 	for i := range agg.alerts {
 		hasStreams[agg.alerts[i].Number] = hasStreams[agg.alerts[i].Number] || agg.alerts[i].Stream != ""
@@ -210,9 +214,9 @@ func (agg *alertAggregator) list() []Alert {
 			continue
 		}
 		rule := &agg.alerts[agg.indexByKey[alertKey{a.Number, ""}]]
-		a.Runs, a.Faulted, a.Unknown, a.Blind, a.Error = agg.runs, rule.Faulted, rule.Unknown, rule.Blind, rule.Error
-		a.Times, a.Due = padWithNaN(slices.Clone(a.Times), agg.runs), padWithNaN(slices.Clone(a.Due), agg.runs)
-		a.After = SummarizeAlertTimes(a.Times)
+		a.Runs, a.Faulted, a.Unknown, a.Blind, a.Error = agg.runCount, rule.Faulted, rule.Unknown, rule.Blind, rule.Error
+		a.Times, a.Due = padWithNaN(slices.Clone(a.Times), agg.runCount), padWithNaN(slices.Clone(a.Due), agg.runCount)
+		a.After = SummarizeAlertDelays(a.Times)
 		all = append(all, a)
 	}
 	slices.SortStableFunc(all, func(a, b Alert) int {

@@ -11,57 +11,58 @@ type AlertCause string
 
 // The causes of an alert firing. All but the first three are false alarms.
 const (
-	CausedByFault      AlertCause = "fault"
-	PendingAfterFault  AlertCause = "still_pending"    // the fault made the alert pending, but the load ended before it fired
-	ScenarioTrouble    AlertCause = "scenario_trouble" // a real problem that no injected fault caused
-	FiresWithoutFault  AlertCause = "fires_without_fault"
-	PendingBeforeFault AlertCause = "pending_before_fault"
-	NothingBroken      AlertCause = "nothing_broken"
+	CausedByFault        AlertCause = "fault"
+	PendingAfterFault    AlertCause = "still_pending"    // an injected fault made the alert pending, but the producers stopped before it fired
+	CausedByOtherProblem AlertCause = "scenario_trouble" // a real problem that no injected fault caused
+	FiresWithoutFault    AlertCause = "fires_without_fault"
+	PendingBeforeFault   AlertCause = "pending_before_fault"
+	FiredWhileHealthy    AlertCause = "nothing_broken"
 )
 
-// An AlertInstance is one label set of an alerting rule. Each run contributes, for each stream and
-// cause, the instance that fired first.
+// An AlertInstance is one label set for which an alerting rule fired. A run contributes only the
+// first instance to fire for each combination of cause and affected cluster, topic or consumer
+// group.
 type AlertInstance struct {
 	Labels map[string]string `json:"labels"`
-	// Name is the label set in short form, without the labels that repeat the pod or that all targets
-	// share: consumergroup=billing,severity=page.
+	// Name is a short form of the labels, such as consumergroup=billing,severity=page. It omits
+	// labels that only repeat the pod name and labels that all scrape targets share.
 	Name  string     `json:"name"`
 	Cause AlertCause `json:"cause"`
 	Runs  int        `json:"runs"`
-	// Trouble describes the real problem in the run, as a clause. It is set only if Cause is
-	// ScenarioTrouble.
+	// Trouble describes the real problem that made the alert fire although no injected fault caused
+	// it. It is set only if Cause is CausedByOtherProblem.
 	Trouble string `json:"trouble,omitempty"`
 }
 
 // FalseAlarmCauses returns the causes of false alarms, the most informative first.
 func FalseAlarmCauses() []AlertCause {
-	return []AlertCause{FiresWithoutFault, PendingBeforeFault, NothingBroken}
+	return []AlertCause{FiresWithoutFault, PendingBeforeFault, FiredWhileHealthy}
 }
 
 // IsFalseAlarm reports whether the alert fired without a fault or another real problem.
 func (c AlertCause) IsFalseAlarm() bool { return slices.Contains(FalseAlarmCauses(), c) }
 
-// Reason returns a clause that explains why a firing is a false alarm, or "" if it is not one.
-func (c AlertCause) Reason() string {
+// FalseAlarmReason returns a clause that explains why a firing is a false alarm, or "" if it is not one.
+func (c AlertCause) FalseAlarmReason() string {
 	switch c {
 	case FiresWithoutFault:
 		return "it also fires without the fault"
 	case PendingBeforeFault:
 		return "it was already pending before the fault"
-	case NothingBroken:
+	case FiredWhileHealthy:
 		return "it fired while nothing was broken"
-	case CausedByFault, PendingAfterFault, ScenarioTrouble:
+	case CausedByFault, PendingAfterFault, CausedByOtherProblem:
 	}
 	return ""
 }
 
-// DescribeTrouble returns a phrase that names the real problems which the alert detected without
+// DescribeProblemsWithoutFault returns a phrase that names the real problems which the alert detected without
 // any injected fault, or "" if it detected none.
-func (a *Alert) DescribeTrouble() string {
+func (a *Alert) DescribeProblemsWithoutFault() string {
 	const maxShown = 3
 	var troubles []string
 	for _, x := range a.Instances {
-		if x.Cause == ScenarioTrouble && len(troubles) < maxShown && !slices.Contains(troubles, x.Trouble) {
+		if x.Cause == CausedByOtherProblem && len(troubles) < maxShown && !slices.Contains(troubles, x.Trouble) {
 			troubles = append(troubles, x.Trouble)
 		}
 	}
@@ -93,8 +94,8 @@ func (a *Alert) InstanceTitle(name string) string {
 	return a.Rule + "{" + name + "}"
 }
 
-// addInstances merges the alert instances of one more run into a copy of sum and returns the copy.
-func addInstances(sum, run []AlertInstance) []AlertInstance {
+// mergeAlertInstances merges the alert instances of one more run into a copy of sum and returns the copy.
+func mergeAlertInstances(sum, run []AlertInstance) []AlertInstance {
 	sum = slices.Clone(sum) // copy, because a Set returned earlier may share the slice
 	for _, x := range run {
 		if i := slices.IndexFunc(sum, func(y AlertInstance) bool { return y.Name == x.Name && y.Cause == x.Cause }); i >= 0 {
@@ -106,9 +107,9 @@ func addInstances(sum, run []AlertInstance) []AlertInstance {
 	return sum
 }
 
-// DescribeUnknown lists the rule's selectors that match no series, each with the most similar
+// DescribeUnmatchedSelectors lists the rule's selectors that match no series, each with the most similar
 // existing series.
-func (a *Alert) DescribeUnknown() string {
+func (a *Alert) DescribeUnmatchedSelectors() string {
 	parts := make([]string, len(a.Unknown))
 	for i, selector := range a.Unknown {
 		if parts[i] = selector; len(a.Nearest[selector]) > 0 {

@@ -2,8 +2,9 @@ package result
 
 import "strings"
 
-// An Approximation reports that a model is known to estimate some metrics only roughly in this
-// scenario, and why. The other metrics of the flow model are within the tolerances of docs/days.md.
+// An Approximation lists metrics that a simulation model is known to estimate only roughly in this
+// scenario, and explains why. Flow model metrics that are not listed are within the tolerances
+// given in docs/days.md.
 type Approximation struct {
 	Metrics    []string `json:"metrics"`              // metric names without labels
 	Statistics []string `json:"statistics,omitempty"` // affected statistics of a distribution, such as "max"; empty means all

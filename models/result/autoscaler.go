@@ -10,18 +10,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// CollectDecisions merges the autoscaler records of a replication into one list sorted by time.
-// records is indexed like spec.Groups.
-func CollectDecisions(spec *scenario.Spec, records []autoscale.History) []Decision {
+// CollectScalingDecisions merges the decisions of all autoscalers in one run into a list sorted by
+// time. histories is indexed like spec.Groups.
+func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History) []Decision {
 	var out []Decision
-	for g, record := range records {
+	for g, history := range histories {
 		config := spec.Groups[g].Autoscaler
-		for _, e := range record {
+		for _, e := range history {
 			metric, perMember := "", false
 			if config != nil {
 				metric = config.Metrics()[e.MetricIndex]
-				perMember = config.IsPerMember(metric)
-				if metric == "cpu" { // convert from a share of the pod's CPU request to a share of time spent busy
+				perMember = config.IsPerMemberMetric(metric)
+				if metric == "cpu" { // convert from a fraction of the pod's CPU request to the fraction of time spent busy
 					e.MetricValue /= config.CPUWhenBusy()
 				}
 			}
@@ -35,9 +35,9 @@ func CollectDecisions(spec *scenario.Spec, records []autoscale.History) []Decisi
 	return out
 }
 
-// KEDAStuckWarnings returns a warning for each consumer group that KEDA kept at fewer members than
-// partitions for longer than the HPA's scale-down stabilization window. decisions belong to one
-// replication, which ended at end.
+// KEDAStuckWarnings returns a warning for each consumer group that the KEDA autoscaler kept just
+// below one member per partition for longer than the HPA's scale-down stabilization window. All
+// decisions must come from one run, and end is the time at which that run ended.
 func KEDAStuckWarnings(decisions []Decision, end time.Duration) (messages []string) {
 	var warnedGroups []string
 	for i := range decisions {
@@ -51,7 +51,7 @@ func KEDAStuckWarnings(decisions []Decision, end time.Duration) (messages []stri
 		if until-d.At > autoscale.DownscaleWindow {
 			warnedGroups = append(warnedGroups, d.Group)
 			messages = append(messages, fmt.Sprintf("KEDA kept group %s at %s however much waited: it asks for no more members than there are partitions, and the last ones are within the tolerance of its HPA, "+
-				"which is 10 %% if nothing else is said; write ensureEvenDistributionOfPartitions: \"true\" in its trigger, or a smaller tolerance in its scaleUp", d.Group, d.DescribeSize(d.To, d.To)))
+				"which is 10 %% if nothing else is said; write ensureEvenDistributionOfPartitions: \"true\" in its trigger, or a smaller tolerance in its scaleUp", d.Group, d.DescribeGroupSize(d.To, d.To)))
 		}
 	}
 	return messages

@@ -7,63 +7,63 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Decision is one scaling decision by the autoscaler of a consumer group. A replication lists
-// only the decisions that differ from the previous one.
+// A Decision is one scaling decision by the autoscaler of a consumer group. A run records a
+// decision only if it differs from the previous one.
 type Decision struct {
 	At       time.Duration // time since the start of the run
 	Group    string
 	From, To int     // requested pod count before and after the decision
 	Wanted   int     // pod count that the metric alone calls for, before limits apply
 	Metric   string  // the scaling metric, by its name in the scenario; "" if there is none
-	Saw      float64 // observed value of Metric, in base units; NaN if unavailable
-	Each     bool    // whether Saw is per member rather than for the whole group
+	Saw      float64 // value of Metric that the autoscaler observed; NaN if unavailable
+	Each     bool    // whether the observed metric value is per member rather than for the whole group
 	Held     string  // short name of the limit that prevented scaling to Wanted; "" if none did
 	// Concurrency is the number of consumers in each pod; 0 means 1.
 	Concurrency int
 }
 
-// DescribeSize formats a range of group sizes in the decision's unit, as in "8 pods (24
+// DescribeGroupSize formats a range of consumer group sizes in pods or members, as in "8 pods (24
 // consumers)".
-func (d *Decision) DescribeSize(low, high int) string {
+func (d *Decision) DescribeGroupSize(low, high int) string {
 	return scenario.FormatGroupSize(low, high, d.Concurrency)
 }
 
-// Unit returns what the autoscaler counts: "member" or "pod".
-func (d *Decision) Unit() string {
+// ScalingUnit returns what the autoscaler counts: "member" or "pod".
+func (d *Decision) ScalingUnit() string {
 	if d.Concurrency > 1 {
 		return "pod"
 	}
 	return "member"
 }
 
-type fileDecision struct {
-	At          Figure `json:"at"`
+type scalingDecisionJSON struct {
+	AtSeconds   Figure `json:"at"`
 	Group       string `json:"group"`
-	From        int    `json:"from"`
-	To          int    `json:"to"`
-	Wanted      int    `json:"wanted"`
+	PodsBefore  int    `json:"from"`
+	PodsAfter   int    `json:"to"`
+	DesiredPods int    `json:"wanted"`
 	MetricValue Figure `json:"saw"`
 	PerMember   bool   `json:"each"`
 	Metric      string `json:"metric"`
 	LimitReason string `json:"held"`
 
-	Concurrency int `json:"concurrency,omitempty"`
+	ConsumersPerPod int `json:"concurrency,omitempty"`
 }
 
-func (d *Decision) toFile() fileDecision {
-	return fileDecision{Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held, d.Concurrency}
+func (d *Decision) toJSON() scalingDecisionJSON {
+	return scalingDecisionJSON{Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held, d.Concurrency}
 }
 
-func (f *fileSet) decodeDecisions(errs *decodeErrors) []Decision {
+func (f *resultJSON) decodeScalingDecisions(errs *decodeErrors) []Decision {
 	var out []Decision
-	for i := range f.Decisions {
-		in := &f.Decisions[i]
-		if !(in.At >= 0) || in.From < 0 || in.To < 0 {
-			errs.addf("decisions: number %d, at %v, goes from %d members to %d", i+1, in.At, in.From, in.To)
+	for i := range f.ScalingDecisions {
+		in := &f.ScalingDecisions[i]
+		if !(in.AtSeconds >= 0) || in.PodsBefore < 0 || in.PodsAfter < 0 {
+			errs.addf("decisions: number %d, at %v, goes from %d members to %d", i+1, in.AtSeconds, in.PodsBefore, in.PodsAfter)
 		}
 		out = append(out, Decision{
-			At: secondsToDuration(in.At), Group: in.Group, From: in.From, To: in.To, Wanted: in.Wanted,
-			Saw: float64(in.MetricValue), Each: in.PerMember, Metric: in.Metric, Held: in.LimitReason, Concurrency: in.Concurrency,
+			At: secondsToDuration(in.AtSeconds), Group: in.Group, From: in.PodsBefore, To: in.PodsAfter, Wanted: in.DesiredPods,
+			Saw: float64(in.MetricValue), Each: in.PerMember, Metric: in.Metric, Held: in.LimitReason, Concurrency: in.ConsumersPerPod,
 		})
 	}
 	return out
@@ -88,19 +88,19 @@ func (d *Decision) DescribeMetric() string {
 	case "records_per_second":
 		text = FormatNumber(math.Round(d.Saw)) + " records/s"
 	case "cpu":
-		return FormatPercent(math.Round(1000*d.Saw)/1000) + " of a " + d.Unit() + "'s time in use"
+		return FormatPercent(math.Round(1000*d.Saw)/1000) + " of a " + d.ScalingUnit() + "'s time in use"
 	default:
 		return ""
 	}
 	if d.Each {
-		text += " a " + d.Unit()
+		text += " a " + d.ScalingUnit()
 	}
 	return text
 }
 
-// DescribeLimit explains why the autoscaler did not scale to the desired size. It returns "" if
+// DescribeScalingLimit explains why the autoscaler did not scale to the desired size. It returns "" if
 // nothing limited it.
-func (d *Decision) DescribeLimit() string {
+func (d *Decision) DescribeScalingLimit() string {
 	switch d.Held {
 	case "tolerance":
 		return "near enough to its target"

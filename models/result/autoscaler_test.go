@@ -19,7 +19,7 @@ func TestAutoscalerDecisionsAreSortedByTime(t *testing.T) {
 	a.Add(20*time.Second, 1, autoscale.Decision{Members: 4, DesiredMembers: 9, LimitedBy: autoscale.LimitedByPolicy})
 	b.Add(10*time.Second, 2, autoscale.Decision{Members: 2, DesiredMembers: 2, LimitedBy: autoscale.WithinTolerance})
 	b.Add(20*time.Second, 2, autoscale.Decision{Members: 2, DesiredMembers: 2, LimitedBy: autoscale.WithinTolerance})
-	got := result.CollectDecisions(spec, []autoscale.History{a, nil, b})
+	got := result.CollectScalingDecisions(spec, []autoscale.History{a, nil, b})
 	want := []result.Decision{
 		{At: 10 * time.Second, Group: "b", From: 2, To: 2, Wanted: 2, Held: "tolerance"},
 		{At: 20 * time.Second, Group: "a", From: 1, To: 4, Wanted: 9, Held: "policy"},
@@ -40,9 +40,9 @@ func TestWarnsWhenKEDAIsStuckBelowPartitionCount(t *testing.T) {
 	}, 0)
 	var record autoscale.History
 	for range 4 {
-		record.Add(s.Next(), 23, s.Evaluate(&autoscale.GroupState{Members: 23, ReadyMembers: 23, Partitions: []autoscale.PartitionOffsets{{End: 1e8, MergedPartitions: 23}}}))
+		record.Add(s.NextEvaluationAt(), 23, s.Evaluate(&autoscale.GroupState{RequestedMembers: 23, ReadyMembers: 23, Partitions: []autoscale.PartitionOffsets{{LogEnd: 1e8, MergedPartitionCount: 23}}}))
 	}
-	decisions := result.CollectDecisions(&scenario.Spec{Groups: []scenario.Group{{Name: "g"}}}, []autoscale.History{record})
+	decisions := result.CollectScalingDecisions(&scenario.Spec{Groups: []scenario.Group{{Name: "g"}}}, []autoscale.History{record})
 	if len(decisions) != 1 || decisions[0].To != 23 || decisions[0].Held != "tolerance of KEDA's HPA" {
 		t.Errorf("%+v, want one decision to stay at 23", decisions)
 	}

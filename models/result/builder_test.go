@@ -15,17 +15,17 @@ import (
 
 func TestBuilderRejectsUnaccountedRecords(t *testing.T) {
 	t.Parallel()
-	b := result.NewBuilder(resulttest.SampleHeader())
-	good := resulttest.NewRunBuilder().Count("delivered", 90).Count("lost.expired", 7).Count("in_flight_at_end", 3).Count("acked", 95)
-	if err := b.Add(good.Replication(0)); err != nil {
+	b := result.NewBuilder(resulttest.NewExampleHeader())
+	good := resulttest.NewRunBuilder().WithRecordCount("delivered", 90).WithRecordCount("lost.expired", 7).WithRecordCount("in_flight_at_end", 3).WithRecordCount("acked", 95)
+	if err := b.Add(good.Build(0)); err != nil {
 		t.Fatal(err)
 	}
-	err := b.Add(good.Count("generated", 101).Replication(1))
+	err := b.Add(good.WithRecordCount("generated", 101).Build(1))
 	want := "replication 1 does not conserve records: 101 generated, 100 accounted for (records.delivered 90, records.lost.expired 7, records.in_flight_at_end 3)"
 	if err == nil || err.Error() != want {
 		t.Errorf("error = %v\nwant    %s", err, want)
 	}
-	if n := b.Set().Replications; n != 1 {
+	if n := b.Build().Replications; n != 1 {
 		t.Errorf("%d replications after a refusal, want 1", n)
 	}
 }
@@ -36,31 +36,31 @@ func withoutObservation(r result.Replication, name string) result.Replication {
 	return r
 }
 
-func TestBuilderRejectsInvalidReplications(t *testing.T) {
+func TestBuilderRejectsInvalidRuns(t *testing.T) {
 	t.Parallel()
 	run := func() *resulttest.RunBuilder {
-		return resulttest.NewRunBuilder().Count("delivered", 1).Value("produce.stall", 2)
+		return resulttest.NewRunBuilder().WithRecordCount("delivered", 1).WithValue("produce.stall", 2)
 	}
-	header := resulttest.SampleHeader()
+	header := resulttest.NewExampleHeader()
 	header.Grid = result.Grid{Step: time.Second, Count: 2}
-	series := func(values ...float64) *resulttest.RunBuilder { return run().Series("rate", values...) }
+	series := func(values ...float64) *resulttest.RunBuilder { return run().WithSeries("rate", values...) }
 	for _, c := range []struct {
 		name          string
 		first, second result.Replication
 		want          string
 	}{
-		{"an index that does not grow", series(1, 2).Replication(4), series(1, 2).Replication(4), "replication 4 was added after replication 4"},
-		{"another number of observations", series(1, 2).Replication(0), withoutObservation(series(1, 2).Replication(1), "produce.stall"), "has 16 observations"},
-		{"another observation", series(1, 2).Replication(0), withoutObservation(series(1, 2).Value("fencings", 0).Replication(1), "produce.stall"), "observed fencings where the first observed produce.stall"},
-		{"a series off the grid", series(1, 2).Replication(0), series(1, 2, 3).Replication(1), "the grid has at most 2 instants"},
-		{"a missing end of records", withoutObservation(series(1, 2).Replication(0), "records.lost.skipped"), result.Replication{}, "replication 0 has no records.lost.skipped"},
-		{"half a record", series(1, 2).Count("lost.buffer", 0.5).Replication(0), result.Replication{}, "not a whole number"},
-		{"an unknown metric", series(1, 2).Value("produce.lateness", 1).Replication(0), result.Replication{}, "produce.lateness, which is not in the catalogue"},
-		{"a derived metric", series(1, 2).Value("durability.acked.nines", 1).Replication(0), result.Replication{}, "follows from other metrics"},
-		{"a metric twice", series(1, 2).Value("fencings", 1).Value("fencings", 1).Replication(0), result.Replication{}, "observed fencings twice"},
-		{"a series twice", series(1, 2).Series("rate", 1, 2).Replication(0), result.Replication{}, `the series "rate" stands twice`},
-		{"an infinite gauge", series(1, 2).Value("lag.drain", math.Inf(1)).Replication(0), result.Replication{}, "the gauge lag.drain is +Inf"},
-		{"a ratio above 1", series(1, 2).Ratio("produce.availability", 3, 2).Replication(0), result.Replication{}, "the ratio produce.availability is 3 of 2"},
+		{"an index that does not grow", series(1, 2).Build(4), series(1, 2).Build(4), "replication 4 was added after replication 4"},
+		{"another number of observations", series(1, 2).Build(0), withoutObservation(series(1, 2).Build(1), "produce.stall"), "has 16 observations"},
+		{"another observation", series(1, 2).Build(0), withoutObservation(series(1, 2).WithValue("fencings", 0).Build(1), "produce.stall"), "observed fencings where the first observed produce.stall"},
+		{"a series off the grid", series(1, 2).Build(0), series(1, 2, 3).Build(1), "the grid has at most 2 instants"},
+		{"a missing end of records", withoutObservation(series(1, 2).Build(0), "records.lost.skipped"), result.Replication{}, "replication 0 has no records.lost.skipped"},
+		{"half a record", series(1, 2).WithRecordCount("lost.buffer", 0.5).Build(0), result.Replication{}, "not a whole number"},
+		{"an unknown metric", series(1, 2).WithValue("produce.lateness", 1).Build(0), result.Replication{}, "produce.lateness, which is not in the catalogue"},
+		{"a derived metric", series(1, 2).WithValue("durability.acked.nines", 1).Build(0), result.Replication{}, "follows from other metrics"},
+		{"a metric twice", series(1, 2).WithValue("fencings", 1).WithValue("fencings", 1).Build(0), result.Replication{}, "observed fencings twice"},
+		{"a series twice", series(1, 2).WithSeries("rate", 1, 2).Build(0), result.Replication{}, `the series "rate" stands twice`},
+		{"an infinite gauge", series(1, 2).WithValue("lag.drain", math.Inf(1)).Build(0), result.Replication{}, "the gauge lag.drain is +Inf"},
+		{"a ratio above 1", series(1, 2).WithRatio("produce.availability", 3, 2).Build(0), result.Replication{}, "the ratio produce.availability is 3 of 2"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -83,15 +83,15 @@ func TestBuilderSummarizesEachMetricKind(t *testing.T) {
 	t.Parallel()
 	var all []*resulttest.RunBuilder
 	for i := range 4 {
-		r := resulttest.NewRunBuilder().Value("fencings", float64(i)).Ratio("produce.availability", float64(3*i), float64(4*i))
+		r := resulttest.NewRunBuilder().WithValue("fencings", float64(i)).WithRatio("produce.availability", float64(3*i), float64(4*i))
 		if i == 2 {
-			r.Value("lag.drain", math.NaN()).Distribution("leader.failover")
+			r.WithValue("lag.drain", math.NaN()).WithDistribution("leader.failover")
 		} else {
-			r.Value("lag.drain", 10*float64(i)).Distribution("leader.failover", int64(i+1)*1e9, int64(i+1)*3e9)
+			r.WithValue("lag.drain", 10*float64(i)).WithDistribution("leader.failover", int64(i+1)*1e9, int64(i+1)*3e9)
 		}
 		all = append(all, r)
 	}
-	s := resulttest.NewSet(t, resulttest.SampleHeader(), all...)
+	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), all...)
 
 	// The values 0, 1, 2, 3 have mean 1.5 and standard error 0.645497. Student's t with 3 degrees
 	// of freedom is 3.182446. The interval is clamped at 0 because a count cannot be negative.
@@ -100,20 +100,22 @@ func TestBuilderSummarizesEachMetricKind(t *testing.T) {
 	}
 	// The values 0, 10, 30 have mean 13.3333 and standard error 8.819171. Student's t with 2
 	// degrees of freedom is 4.302653.
-	if m := mustMetric(t, s, "lag.drain"); !approxEqual(m.Mean, 13.333333) || !approxEqual(m.CI95.High, 51.279166) || !math.IsNaN(m.Column("value")[2]) {
-		t.Errorf("gauge with a gap: %v %v %v", m.Mean, m.CI95, m.Column("value"))
+	if m := mustMetric(t, s, "lag.drain"); !approxEqual(m.Mean, 13.333333) || !approxEqual(m.CI95.High, 51.279166) || !math.IsNaN(m.PerRunValues("value")[2]) {
+		t.Errorf("gauge with a gap: %v %v %v", m.Mean, m.CI95, m.PerRunValues("value"))
 	}
-	// The first ratio is 0/0 and counts as not observed. The others are all 3/4.
-	if m := mustMetric(t, s, "produce.availability"); m.Mean != 0.75 || !math.IsNaN(m.Column("value")[0]) || m.CI95 != (result.Interval{Low: 0.75, High: 0.75}) {
-		t.Errorf("ratio: %v %v %v", m.Mean, m.CI95, m.Column("value"))
+	// The first run's ratio is 0/0 and counts as not observed. The ratios of the other runs are all
+	// 3/4.
+	if m := mustMetric(t, s, "produce.availability"); m.Mean != 0.75 || !math.IsNaN(m.PerRunValues("value")[0]) || m.CI95 != (result.Interval{Low: 0.75, High: 0.75}) {
+		t.Errorf("ratio: %v %v %v", m.Mean, m.CI95, m.PerRunValues("value"))
 	}
 	m := mustMetric(t, s, "leader.failover")
-	// The values 1, 3, 2, 6, 4, 12 s have mean 28/6. The residuals of the ratio of totals are 4 −
-	// 9.3333, 8 − 9.3333 and 16 − 9.3333, which gives a standard error of 3.527668/2.
+	// The values 1, 3, 2, 6, 4, 12 s have mean 28/6. Each run has two values, so its expected sum
+	// is 9.3333. The residuals of the actual sums 4, 8 and 16 have a standard error of 3.527668, or
+	// half of that per value.
 	if !approxEqual(m.Mean, 28.0/6) || !approxEqual(m.CI95.High, 28.0/6+4.302653*3.527668/2) || m.CI95.Low != 0 {
 		t.Errorf("distribution: %v %v", m.Mean, m.CI95)
 	}
-	if got := m.Column("max"); got[0] != 3 || got[1] != 6 || !math.IsNaN(got[2]) || got[3] != 12 {
+	if got := m.PerRunValues("max"); got[0] != 3 || got[1] != 6 || !math.IsNaN(got[2]) || got[3] != 12 {
 		t.Errorf("max samples, in seconds: %v", got)
 	}
 	if q := m.Quantiles[len(m.Quantiles)-1]; q.P != 1 || q.Value != 12 {
@@ -121,9 +123,9 @@ func TestBuilderSummarizesEachMetricKind(t *testing.T) {
 	}
 }
 
-func TestLedgerHasMeansAndTotals(t *testing.T) {
+func TestRecordCountsHaveMeansAndTotals(t *testing.T) {
 	t.Parallel()
-	s := resulttest.NewSet(t, resulttest.SampleHeader(), runsWithLoss(4, 1000, 0, 40)...)
+	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithLoss(4, 1000, 0, 40)...)
 	for _, e := range s.Ledger {
 		switch e.Name {
 		case "records.generated":
@@ -136,19 +138,19 @@ func TestLedgerHasMeansAndTotals(t *testing.T) {
 			}
 		}
 	}
-	if len(s.Ledger) != len(result.LedgerNames()) {
-		t.Errorf("%d entries of %d", len(s.Ledger), len(result.LedgerNames()))
+	if len(s.Ledger) != len(result.RecordCountMetricNames()) {
+		t.Errorf("%d entries of %d", len(s.Ledger), len(result.RecordCountMetricNames()))
 	}
 }
 
 func TestBuilderAggregatesSeriesAndWarnings(t *testing.T) {
 	t.Parallel()
-	h := resulttest.SampleHeader()
+	h := resulttest.NewExampleHeader()
 	h.Grid = result.Grid{Start: time.Second, Step: 500 * time.Millisecond, Count: 3}
 	nan := math.NaN()
-	s := resulttest.NewSet(t, h,
-		resulttest.NewRunBuilder().Series("b", 1, nan, nan).Series("a", 0, 0, 0).Warn("same").Warn("same").Warn("once"),
-		resulttest.NewRunBuilder().Series("b", 4, 2, nan).Series("a", 0, 0, 0).Warn("same"))
+	s := resulttest.NewResultSet(t, h,
+		resulttest.NewRunBuilder().WithSeries("b", 1, nan, nan).WithSeries("a", 0, 0, 0).WithWarning("same").WithWarning("same").WithWarning("once"),
+		resulttest.NewRunBuilder().WithSeries("b", 4, 2, nan).WithSeries("a", 0, 0, 0).WithWarning("same"))
 	if s.Series[0].Name != "a" || s.Series[1].Name != "b" {
 		t.Fatalf("series %+v, want them by name", s.Series)
 	}
@@ -165,17 +167,17 @@ func TestBuilderAggregatesSeriesAndWarnings(t *testing.T) {
 // sketches, and checks that the pooled quantiles equal those of a single sketch of all values.
 func TestMergingSketchesPreservesQuantiles(t *testing.T) {
 	t.Parallel()
-	b := result.NewBuilder(resulttest.SampleHeader())
+	b := result.NewBuilder(resulttest.NewExampleHeader())
 	reference := new(stats.Sketch)
 	stream := rng.New(1, "pooling", "values")
 	for i := range 1500 {
 		v := int64(stream.Uint64N(1500)) * 1e6
 		reference.Add(v, 1)
-		if err := b.Add(resulttest.NewRunBuilder().Distribution("produce.latency", v).Replication(i)); err != nil {
+		if err := b.Add(resulttest.NewRunBuilder().WithDistribution("produce.latency", v).Build(i)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	s := b.Set()
+	s := b.Build()
 	m := mustMetric(t, s, "produce.latency")
 	for _, q := range m.Quantiles {
 		if want := reference.Quantile(q.P) / 1e9; q.Value != want {
@@ -183,30 +185,30 @@ func TestMergingSketchesPreservesQuantiles(t *testing.T) {
 		}
 	}
 	e := s.EstimateQuantile(m, 0.5)
-	if e.Replications != 1500 || !(e.CI95.Low < e.Value && e.Value < e.CI95.High) {
+	if e.RunCount != 1500 || !(e.CI95.Low < e.Value && e.Value < e.CI95.High) {
 		t.Errorf("median %+v", e)
 	}
-	// Each replication has one uniformly distributed value. The median of 1500 values has a
-	// standard error of 0.5/√1500 of the 1.5 s range, so the interval is 76 ms wide. Resampling 375
-	// groups changes that by less than 20 %.
+	// Each run has one uniformly distributed value. The median of 1500 values has a standard error
+	// of 0.5/√1500 of the 1.5 s range, so the confidence interval is 76 ms wide. The bootstrap
+	// resamples 375 sketches of 4 runs each, which changes the width by less than 20 %.
 	if width := e.CI95.High - e.CI95.Low; width < 0.061 || width > 0.091 {
 		t.Errorf("interval %v is %v s wide", e.CI95, width)
 	}
 }
 
-func TestSetIsUnaffectedByLaterReplications(t *testing.T) {
+func TestBuiltResultIsUnaffectedByLaterRuns(t *testing.T) {
 	t.Parallel()
-	b := result.NewBuilder(resulttest.SampleHeader())
+	b := result.NewBuilder(resulttest.NewExampleHeader())
 	add := func(from, to int) {
 		for i := from; i < to; i++ {
-			run := resulttest.NewRunBuilder().Distribution("produce.latency", int64(i+1)*1e6).Value("fencings", float64(i))
-			if err := b.Add(run.Replication(i)); err != nil {
+			run := resulttest.NewRunBuilder().WithDistribution("produce.latency", int64(i+1)*1e6).WithValue("fencings", float64(i))
+			if err := b.Add(run.Build(i)); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	add(0, 601) // exceeds the limit on sketch groups and leaves the last group partly filled
-	s := b.Set()
+	add(0, 601) // enough runs to make the Builder merge sketches and leave the last one partly filled
+	s := b.Build()
 	text, quantile, minimum := mustWriteJSON(t, s), s.EstimateQuantile(mustMetric(t, s, "produce.latency"), 0.9), s.EstimateMin(mustMetric(t, s, "produce.latency"))
 	add(601, 1400)
 	if mustWriteJSON(t, s) != text {
@@ -218,24 +220,25 @@ func TestSetIsUnaffectedByLaterReplications(t *testing.T) {
 	if again := s.EstimateMin(mustMetric(t, s, "produce.latency")); again != minimum {
 		t.Errorf("the minimum was %+v and is %+v", minimum, again)
 	}
-	if n := b.Set().Replications; n != 1400 {
+	if n := b.Build().Replications; n != 1400 {
 		t.Errorf("the Builder has %d replications", n)
 	}
 }
 
-// TestSetKeepsDecisionsOfFirstReplication checks that a Set has the autoscaler decisions of one run
-// only. A report follows a single run, and the other runs are just further random samples.
-func TestSetKeepsDecisionsOfFirstReplication(t *testing.T) {
+// TestResultKeepsAutoscalerDecisionsOfFirstRun checks that a result has the autoscaler decisions of
+// one run only. A report shows a single run's decisions as an example, because the other runs
+// differ only in their random numbers.
+func TestResultKeepsAutoscalerDecisionsOfFirstRun(t *testing.T) {
 	t.Parallel()
-	b := result.NewBuilder(resulttest.SampleHeader())
+	b := result.NewBuilder(resulttest.NewExampleHeader())
 	for i := range 2 {
-		r := resulttest.NewRunBuilder().Replication(i)
+		r := resulttest.NewRunBuilder().Build(i)
 		r.Decisions = []result.Decision{{Group: "g", From: 1, To: 2 + i}}
 		if err := b.Add(r); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got := b.Set().Decisions; len(got) != 1 || got[0].To != 2 {
+	if got := b.Build().Decisions; len(got) != 1 || got[0].To != 2 {
 		t.Errorf("decisions %+v, want those of the first replication", got)
 	}
 }

@@ -11,10 +11,10 @@ type Cause struct {
 	Metric   string        // the metric being explained, such as records.lost.acked or produce.stall
 	Run      int           // number of the diagnosed run, from 1
 	At       time.Duration // when the problem began in that run; 0 if it has no specific time
-	Where    string        // set if a single incident was simulated separately and diagnosed; "" for a whole run
+	Where    string        // describes the incident if it was simulated and diagnosed on its own; "" if a whole run was diagnosed
 	Title    string        // one sentence on what happened
-	Why      string        // the cause in a few words, for use within a line
-	Topics   []string      // for a loss, the topics that Why applies to; empty if they are not known
+	Why      string        // the root cause in a few words, to be embedded in a line of output
+	Topics   []string      // topics that lost records because of this cause; empty if unknown
 	Machines []Machine
 	Steps    []TimelineEvent // events that led to the problem, in chronological order
 	Rules    []KafkaRule
@@ -46,25 +46,27 @@ type KafkaRule struct {
 // A Fix is a change that would have prevented or reduced a loss or stall, together with its cost.
 type Fix struct {
 	Setting       string   `json:"setting"`
-	Cost          string   `json:"price"`
+	TradeOff      string   `json:"price"`
 	Overrides     []string `json:"set"`                // PATH=VALUE arguments for --set; empty if a scenario cannot express the change
-	Gain          string   `json:"gain,omitempty"`     // description of the improvement when the fix was simulated
+	Improvement   string   `json:"gain,omitempty"`     // description of the improvement when the fix was simulated
 	NeedsHardware bool     `json:"machines,omitempty"` // whether the fix needs more machines or more copies of the data
-	// Step numbers the fixes that were simulated cumulatively, from 1. Overrides includes those of
-	// the earlier steps, and Gain is relative to the previous step. Step is 0 if the fix was not
-	// tested this way.
-	Step   int     `json:"step,omitempty"`
-	Effect *Effect `json:"effect,omitempty"` // the numbers that Gain describes
+	// StepNumber is the position of the fix, from 1, in a sequence of fixes that were simulated one
+	// on top of the other. Overrides then includes the overrides of the earlier fixes, and
+	// Improvement is relative to the previous fix. StepNumber is 0 if the fix was not tested in
+	// such a sequence.
+	StepNumber int        `json:"step,omitempty"`
+	Effect     *FixEffect `json:"effect,omitempty"` // the simulated metric values before and after the fix
 }
 
-// Headline returns Setting without the explanation that follows its colon.
+// Headline returns the part of the fix's Setting text before the colon, which omits the
+// explanation.
 func (f *Fix) Headline() string {
 	headline, _, _ := strings.Cut(f.Setting, ": ")
 	return headline
 }
 
-// Flags returns the --set flags that apply the fix, quoted for a shell.
-func (f *Fix) Flags() []string {
+// OverrideFlags returns the --set flags that apply the fix, quoted for a shell.
+func (f *Fix) OverrideFlags() []string {
 	flags := make([]string, len(f.Overrides))
 	for i, override := range f.Overrides {
 		flags[i] = "--set " + ShellQuote(override)
@@ -84,35 +86,35 @@ func ShellQuote(word string) string {
 }
 
 type (
-	fileCause struct {
-		Metric   string       `json:"metric"`
-		Run      int          `json:"run"`
-		At       Figure       `json:"at,omitempty"`
-		Context  string       `json:"where,omitempty"`
-		Title    string       `json:"title"`
-		Why      string       `json:"why"`
-		Topics   []string     `json:"topics,omitempty"`
-		Machines []Machine    `json:"machines"`
-		Steps    []fileMoment `json:"steps"`
-		Rules    []KafkaRule  `json:"rules"`
-		Fixes    []Fix        `json:"cures"`
+	causeJSON struct {
+		Metric              string              `json:"metric"`
+		RunNumber           int                 `json:"run"`
+		AtSeconds           Figure              `json:"at,omitempty"`
+		IncidentDescription string              `json:"where,omitempty"`
+		Title               string              `json:"title"`
+		ShortReason         string              `json:"why"`
+		Topics              []string            `json:"topics,omitempty"`
+		Machines            []Machine           `json:"machines"`
+		Timeline            []timelineEventJSON `json:"steps"`
+		Rules               []KafkaRule         `json:"rules"`
+		Fixes               []Fix               `json:"cures"`
 	}
-	fileMoment struct {
-		At          Figure `json:"at"`
+	timelineEventJSON struct {
+		AtSeconds   Figure `json:"at"`
 		Description string `json:"words"`
 	}
 )
 
-func (c *Cause) toFile() *fileCause {
+func (c *Cause) toJSON() *causeJSON {
 	if c == nil {
 		return nil
 	}
-	f := &fileCause{
-		Metric: c.Metric, Run: c.Run, At: Figure(c.At.Seconds()), Context: c.Where, Title: c.Title, Why: c.Why, Topics: c.Topics,
-		Machines: nonNilCopy(c.Machines), Steps: []fileMoment{}, Rules: nonNilCopy(c.Rules), Fixes: nonNilCopy(c.Cures),
+	f := &causeJSON{
+		Metric: c.Metric, RunNumber: c.Run, AtSeconds: Figure(c.At.Seconds()), IncidentDescription: c.Where, Title: c.Title, ShortReason: c.Why, Topics: c.Topics,
+		Machines: nonNilCopy(c.Machines), Timeline: []timelineEventJSON{}, Rules: nonNilCopy(c.Rules), Fixes: nonNilCopy(c.Cures),
 	}
 	for _, s := range c.Steps {
-		f.Steps = append(f.Steps, fileMoment{Figure(s.At.Seconds()), s.Words})
+		f.Timeline = append(f.Timeline, timelineEventJSON{Figure(s.At.Seconds()), s.Words})
 	}
 	for i := range f.Fixes {
 		f.Fixes[i].Overrides = nonNilCopy(f.Fixes[i].Overrides)
@@ -121,20 +123,20 @@ func (c *Cause) toFile() *fileCause {
 }
 
 // decodeCause converts the cause in a result file to a Cause. It returns nil if the file has none.
-func (f *fileSet) decodeCause(errs *decodeErrors) *Cause {
-	in := f.Cause
+func (f *resultJSON) decodeCause(errs *decodeErrors) *Cause {
+	in := f.RootCause
 	if in == nil {
 		return nil
 	}
-	if in.Run < 1 || in.Run > f.Replications {
-		errs.addf("cause: it is told of run %d of %d", in.Run, f.Replications)
+	if in.RunNumber < 1 || in.RunNumber > f.Replications {
+		errs.addf("cause: it is told of run %d of %d", in.RunNumber, f.Replications)
 	}
 	c := &Cause{
-		Metric: in.Metric, Run: in.Run, At: secondsToDuration(in.At), Where: in.Context, Title: in.Title, Why: in.Why, Topics: in.Topics,
+		Metric: in.Metric, Run: in.RunNumber, At: secondsToDuration(in.AtSeconds), Where: in.IncidentDescription, Title: in.Title, Why: in.ShortReason, Topics: in.Topics,
 		Machines: in.Machines, Rules: in.Rules, Cures: in.Fixes,
 	}
-	for _, s := range in.Steps {
-		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(s.At), s.Description})
+	for _, s := range in.Timeline {
+		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(s.AtSeconds), s.Description})
 	}
 	return c
 }

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// FormatClock formats a time within a run for use in a sentence. In a run of an hour or more, it
+// FormatTimeInRun formats a time within a run for use in a sentence. In a run of an hour or more, it
 // returns hours and minutes since the start, as in "07:20". In a shorter run, and in the first ten
 // minutes of any run, it returns a rounded duration.
-func FormatClock(at, runLength time.Duration) string {
+func FormatTimeInRun(at, runLength time.Duration) string {
 	if runLength < time.Hour || at > 0 && at < 10*time.Minute {
 		return formatRoundedDuration(at)
 	}

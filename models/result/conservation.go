@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// CheckConservation returns an error unless every record of the replication has exactly one
+// CheckRecordConservation returns an error unless every record of the replication has exactly one
 // outcome: generated = delivered + Σ lost.* + in_flight_at_end (docs/contract.md). All of these
 // counts must be present and be integers, which float64 adds exactly below 2⁵³.
-func CheckConservation(r Replication) error {
+func CheckRecordConservation(r Replication) error {
 	generated, err := r.lookupCount(recordsGenerated)
 	if err != nil {
 		return err
 	}
-	outcomes := append([]string{recordsDelivered}, LostNames()...)
+	outcomes := append([]string{recordsDelivered}, LostRecordMetricNames()...)
 	outcomes = append(outcomes, recordsInFlight)
 	sum := 0.0
 	parts := make([]string, 0, len(outcomes))
@@ -46,7 +46,7 @@ func (r *Replication) lookupCount(name string) (float64, error) {
 		if !o.Observed {
 			return 0, fmt.Errorf("replication %d did not observe %s, which every run has", r.Index, name)
 		}
-		if !isCount(o.Value) {
+		if !isValidCount(o.Value) {
 			return 0, fmt.Errorf("replication %d: %s is %v, not a whole number from 0 to 2^53", r.Index, name, o.Value)
 		}
 		return o.Value, nil
@@ -54,8 +54,8 @@ func (r *Replication) lookupCount(name string) (float64, error) {
 	return 0, fmt.Errorf("replication %d has no %s", r.Index, name)
 }
 
-// isCount reports whether v is a non-negative integer that float64 represents exactly.
-func isCount(v float64) bool { return v >= 0 && v <= 1<<53 && v == math.Trunc(v) }
+// isValidCount reports whether v is a non-negative integer that float64 represents exactly.
+func isValidCount(v float64) bool { return v >= 0 && v <= 1<<53 && v == math.Trunc(v) }
 
 // TooManyInFlight reports whether more than 1 % of all requests are still in flight, which is more
 // than is normal at the end of a run.

@@ -2,24 +2,24 @@ package result
 
 import "testing"
 
-func TestDisturbedWarningRoundTrips(t *testing.T) {
+func TestDisturbedMeasurementWarningRoundTrips(t *testing.T) {
 	t.Parallel()
 	b := NewBuilder(Header{Origin: Measured})
 	for i := range 3 {
 		r := Replication{Index: i}
-		for _, name := range LedgerNames() {
+		for _, name := range RecordCountMetricNames() {
 			r.Observations = append(r.Observations, Observation{Name: name, Observed: true})
 		}
 		if i == 1 {
-			r.Warnings = []string{"a fault was skipped", DisturbedWarning(i+1, "the load generator was late: 300 ms (twice)")}
+			r.Warnings = []string{"a fault was skipped", DisturbedMeasurementWarning(i+1, "the load generator was late: 300 ms (twice)")}
 		}
 		if err := b.Add(r); err != nil {
 			t.Fatal(err)
 		}
 	}
 	var got []string
-	for _, w := range b.Set().Warnings {
-		if n, reason, found := ParseDisturbedWarning(w); found {
+	for _, w := range b.Build().Warnings {
+		if n, reason, found := ParseDisturbedMeasurementWarning(w); found {
 			if n != 2 {
 				t.Errorf("repetition %d, want 2", n)
 			}

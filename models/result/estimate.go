@@ -10,29 +10,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// An Estimate is an estimated value with its 95 % confidence interval and the number of
-// replications that contributed an observation.
+// An Estimate is an estimated value with its 95 % confidence interval and the number of runs that
+// contributed an observation.
 type Estimate struct {
-	Value        float64 // NaN if there were no observations
-	CI95         Interval
-	Replications int
+	Value    float64 // NaN if there were no observations
+	CI95     Interval
+	RunCount int
 }
 
 // bootstrapResamples is the number of resamples in a bootstrap. The ends of a 95 % interval are
 // then the 26th and the 975th value in sorted order, each uncertain by about 5 ranks.
 const bootstrapResamples = 1000
 
-// MinRunsForQuantiles is the minimum number of replications that gives a distribution-free 95 %
+// MinRunsForQuantileInterval is the minimum number of replications that gives a distribution-free 95 %
 // confidence interval for a quantile. The extremes of n independent values enclose the true median
 // with probability 1 − 2^(1−n), which is 96.9 % for n = 6 and 93.8 % for n = 5.
-const MinRunsForQuantiles = 6
+const MinRunsForQuantileInterval = 6
 
-// Values returns the per-replication values of a count, gauge or ratio for use in comparisons, or
-// nil for a distribution. For a nines metric, a replication that lost nothing yields +Inf. NaN
+// Values returns the value of a count, gauge or ratio metric in each run, or nil for a distribution
+// metric. For a metric that gives durability in nines, a run that lost nothing yields +Inf. NaN
 // means that nothing was observed.
 func (s *Set) Values(m *Metric) []float64 {
-	values := m.Column("value")
-	base, labels := SplitName(m.Name)
+	values := m.PerRunValues("value")
+	base, labels := SplitMetricName(m.Name)
 	ratio, isNines := strings.CutSuffix(base, ninesSuffix)
 	if !isNines {
 		return values
@@ -42,7 +42,7 @@ func (s *Set) Values(m *Metric) []float64 {
 		return values
 	}
 	values = slices.Clone(values)
-	for i, v := range durability.Column("value") {
+	for i, v := range durability.PerRunValues("value") {
 		if math.IsNaN(values[i]) && !math.IsNaN(v) {
 			values[i] = math.Inf(1)
 		}
@@ -50,27 +50,27 @@ func (s *Set) Values(m *Metric) []float64 {
 	return values
 }
 
-// EstimateMean estimates the value that an objective without an aggregate function evaluates: the
-// mean per replication of a count or gauge, the pooled value of a ratio, or the mean of all
-// observations of a distribution.
+// EstimateMean estimates the mean of m. This is the mean per run for a count or gauge, the ratio of
+// the totals of all runs for a ratio, and the mean of all observations for a distribution. An
+// objective uses this value unless it names a function such as max.
 func (s *Set) EstimateMean(m *Metric) Estimate {
 	values := s.Values(m)
 	if m.Kind == Distribution {
-		values = m.Column("mean")
+		values = m.PerRunValues("mean")
 	}
-	return Estimate{Value: m.Mean, CI95: m.CI95, Replications: len(DropNaN(values))}
+	return Estimate{Value: m.Mean, CI95: m.CI95, RunCount: len(DropNaN(values))}
 }
 
-// EstimateShare estimates the share of replications whose value of m satisfies matches, among those
-// that observed a value, with a Clopper-Pearson interval. A distribution has no single value per
-// replication, so its estimate has no data.
+// EstimateFractionOfRuns estimates the fraction of runs whose value of m satisfies matches, with a
+// Clopper-Pearson interval. Runs without a value are left out. A distribution has no single value
+// per run, so its estimate has no data.
 //
 // For a result of the yearly model, the probability of losing any acknowledged record is taken from
 // the metric loss.probability, which is more precise than counting a few runs.
-func (s *Set) EstimateShare(m *Metric, matches func(float64) bool) Estimate {
-	if base, labels := SplitName(m.Name); s.Years != nil && base == recordsLostAcked && !matches(0) && matches(1) {
+func (s *Set) EstimateFractionOfRuns(m *Metric, matches func(float64) bool) Estimate {
+	if base, labels := SplitMetricName(m.Name); s.Years != nil && base == recordsLostAcked && !matches(0) && matches(1) {
 		if p, found := s.Metric(lossProbability + labels); found {
-			return Estimate{Value: p.Mean, CI95: p.CI95, Replications: s.Replications}
+			return Estimate{Value: p.Mean, CI95: p.CI95, RunCount: s.Replications}
 		}
 	}
 	values := DropNaN(s.Values(m))
@@ -84,18 +84,18 @@ func (s *Set) EstimateShare(m *Metric, matches func(float64) bool) Estimate {
 		}
 	}
 	n := len(values)
-	return Estimate{Value: float64(k) / float64(n), CI95: fromStatsInterval(stats.ClopperPearsonInterval(k, n, confidenceLevel)), Replications: n}
+	return Estimate{Value: float64(k) / float64(n), CI95: fromStatsInterval(stats.ClopperPearsonInterval(k, n, confidenceLevel)), RunCount: n}
 }
 
 // EstimateMax estimates the maximum of m: over all observations for a distribution, and over
 // replications otherwise. The interval is a percentile bootstrap over replications, computed in
 // closed form: the maximum of a resample is at most the k-th smallest of n values with probability
 // (k/n)^n. The interval ends at the observed maximum, so it does not predict values that no
-// replication reached. It is unknown with fewer than MinRunsForQuantiles replications.
+// replication reached. It is unknown with fewer than MinRunsForQuantileInterval replications.
 func (s *Set) EstimateMax(m *Metric) Estimate {
 	values := s.Values(m)
 	if m.Kind == Distribution {
-		values = m.Column("max")
+		values = m.PerRunValues("max")
 	}
 	return estimateMax(values)
 }
@@ -115,7 +115,7 @@ func (s *Set) EstimateMin(m *Metric) Estimate {
 		negated[i] = -v
 	}
 	e := estimateMax(negated)
-	return Estimate{Value: -e.Value, CI95: Interval{-e.CI95.High, -e.CI95.Low}, Replications: e.Replications}
+	return Estimate{Value: -e.Value, CI95: Interval{-e.CI95.High, -e.CI95.Low}, RunCount: e.RunCount}
 }
 
 func estimateMax(values []float64) Estimate {
@@ -125,8 +125,8 @@ func estimateMax(values []float64) Estimate {
 	if n == 0 {
 		return Estimate{Value: math.NaN(), CI95: UnknownInterval()}
 	}
-	e := Estimate{Value: sorted[n-1], CI95: UnknownInterval(), Replications: n}
-	if n >= MinRunsForQuantiles {
+	e := Estimate{Value: sorted[n-1], CI95: UnknownInterval(), RunCount: n}
+	if n >= MinRunsForQuantileInterval {
 		k := 1 + sort.Search(n-1, func(i int) bool { return math.Pow(float64(i+1)/float64(n), float64(n)) >= 0.025 })
 		e.CI95 = Interval{sorted[k-1], sorted[n-1]}
 	}
@@ -142,7 +142,7 @@ func estimateMax(values []float64) Estimate {
 // from a file, only the stored quantiles are available, without intervals.
 func (s *Set) EstimateQuantile(m *Metric, q float64) Estimate {
 	if m.Kind != Distribution {
-		return quantileOverReplications(s.Values(m), q)
+		return quantileOverRuns(s.Values(m), q)
 	}
 	if m.distribution == nil {
 		return s.storedQuantile(m, q)
@@ -151,11 +151,11 @@ func (s *Set) EstimateQuantile(m *Metric, q float64) Estimate {
 	if n == 0 {
 		return Estimate{Value: math.NaN(), CI95: UnknownInterval()}
 	}
-	e := Estimate{Value: m.distribution.sketches.merged().Quantile(q) / m.distribution.unitsPerBase, CI95: UnknownInterval(), Replications: n}
-	if n >= MinRunsForQuantiles {
+	e := Estimate{Value: m.distribution.sketches.mergedSketch().Quantile(q) / m.distribution.sketchUnitsPerBaseUnit, CI95: UnknownInterval(), RunCount: n}
+	if n >= MinRunsForQuantileInterval {
 		stream := rng.New(s.Seed, "bootstrap/"+m.Name, "resamples")
-		i := stats.BootstrapQuantiles(m.distribution.sketches.groups, []float64{q}, confidenceLevel, bootstrapResamples, &stream)[0]
-		e.CI95 = fromStatsInterval(stats.Interval{Low: i.Low / m.distribution.unitsPerBase, High: i.High / m.distribution.unitsPerBase})
+		i := stats.BootstrapQuantiles(m.distribution.sketches.sketches, []float64{q}, confidenceLevel, bootstrapResamples, &stream)[0]
+		e.CI95 = fromStatsInterval(stats.Interval{Low: i.Low / m.distribution.sketchUnitsPerBaseUnit, High: i.High / m.distribution.sketchUnitsPerBaseUnit})
 	}
 	return e
 }
@@ -167,26 +167,27 @@ func (s *Set) storedQuantile(m *Metric, q float64) Estimate {
 	for _, l := range m.Quantiles {
 		if l.P == q {
 			e.Value = l.Value
-			e.Replications = len(DropNaN(m.Column("mean")))
+			e.RunCount = len(DropNaN(m.PerRunValues("mean")))
 		}
 	}
 	return e
 }
 
-func quantileOverReplications(values []float64, q float64) Estimate {
+func quantileOverRuns(values []float64, q float64) Estimate {
 	observed := DropNaN(values)
 	return Estimate{
-		Value:        stats.Quantile(observed, q),
-		CI95:         fromStatsInterval(stats.QuantileInterval(observed, q, confidenceLevel)),
-		Replications: len(observed),
+		Value:    stats.Quantile(observed, q),
+		CI95:     fromStatsInterval(stats.QuantileInterval(observed, q, confidenceLevel)),
+		RunCount: len(observed),
 	}
 }
 
-// confidenceLevel applies to every interval and verdict (docs/contract.md).
+// confidenceLevel is the confidence level of all confidence intervals and of the pass or fail
+// verdicts on objectives (docs/contract.md).
 const confidenceLevel = 0.95
 
-// fromStatsInterval converts a stats.Interval to an Interval. An end that the data cannot bound is
-// infinite in the former and NaN in the latter.
+// fromStatsInterval converts a stats.Interval to an Interval. An unbounded end is infinite in a
+// stats.Interval and becomes NaN.
 func fromStatsInterval(i stats.Interval) Interval {
 	out := Interval{i.Low, i.High}
 	if math.IsInf(i.Low, 0) {

@@ -22,7 +22,7 @@ func (f *Fault) Describe() string {
 	case "clients":
 		subject, verb = "all "+target, " were "
 	}
-	if participle, ok := passiveVerbs()[kind]; ok {
+	if participle, ok := participleByFaultKind()[kind]; ok {
 		return subject + verb + participle
 	}
 	switch kind {
@@ -39,16 +39,16 @@ func (f *Fault) Describe() string {
 	case "service errors":
 		return subject + " answered with errors"
 	case "network delay":
-		return "messages " + describeLink(subject) + " were delayed"
+		return "messages " + describeAffectedTraffic(subject) + " were delayed"
 	case "network loss":
-		return "packets " + describeLink(subject) + " were lost"
+		return "packets " + describeAffectedTraffic(subject) + " were lost"
 	}
-	return cmp.Or(describeOperation(kind, subject, target), f.Words)
+	return cmp.Or(describeAdminOperation(kind, subject, target), f.Words)
 }
 
-// describeOperation describes a fault that is an administrative operation, such as a reassignment.
+// describeAdminOperation describes a fault that is an administrative operation, such as a reassignment.
 // It returns "" for other kinds of faults.
-func describeOperation(kind, subject, target string) string {
+func describeAdminOperation(kind, subject, target string) string {
 	switch kind {
 	case "config change":
 		return "settings changed: " + target
@@ -68,9 +68,9 @@ func describeOperation(kind, subject, target string) string {
 	return ""
 }
 
-// passiveVerbs maps each fault kind that can be described as "<target> was <participle>" to that
+// participleByFaultKind maps each fault kind that can be described as "<target> was <participle>" to that
 // participle.
-func passiveVerbs() map[string]string {
+func participleByFaultKind() map[string]string {
 	return map[string]string{
 		"broker crash": "killed", "controller crash": "killed", "consumer crash": "killed", "producer crash": "killed", "service crash": "killed",
 		"broker pause": "paused", "consumer pause": "paused", "broker stop": "stopped", "consumer stop": "stopped",
@@ -97,9 +97,9 @@ func joinLastWithAnd(list string) string {
 	return list
 }
 
-// describeLink names the traffic that a network fault affects: that of one node, or that between
-// two sides.
-func describeLink(target string) string {
+// describeAffectedTraffic describes the traffic that a network fault affects, as in "of broker 1"
+// or "between broker 1 and clients".
+func describeAffectedTraffic(target string) string {
 	if one, other, hasTwoSides := strings.Cut(target, " from "); hasTwoSides {
 		return "between " + one + " and " + other
 	}

@@ -12,7 +12,7 @@ type Figure float64
 
 // MarshalJSON encodes n as the shortest decimal that parses back to the same value.
 func (n Figure) MarshalJSON() ([]byte, error) {
-	return appendFigure(nil, float64(n)), nil
+	return appendJSONNumber(nil, float64(n)), nil
 }
 
 // UnmarshalJSON decodes a number. It decodes null as NaN.

@@ -23,9 +23,9 @@ func FormatQuantity(value float64, unit string) string {
 	case "s":
 		return formatSeconds(value)
 	case "bytes":
-		return formatWithPrefix(value, 1024, []string{"B", "KiB", "MiB", "GiB", "TiB", "PiB"})
+		return formatWithUnitPrefix(value, 1024, []string{"B", "KiB", "MiB", "GiB", "TiB", "PiB"})
 	case "bytes/s":
-		return formatWithPrefix(value, 1000, []string{"B/s", "KB/s", "MB/s", "GB/s", "TB/s", "PB/s"})
+		return formatWithUnitPrefix(value, 1000, []string{"B/s", "KB/s", "MB/s", "GB/s", "TB/s", "PB/s"})
 	case "ratio":
 		return FormatPercent(value)
 	case "member-seconds":
@@ -36,9 +36,9 @@ func FormatQuantity(value float64, unit string) string {
 	return FormatNumber(value)
 }
 
-// Plural formats a count followed by a noun in the singular or plural, as in "1 run" or "1,000
+// FormatCount formats a count followed by a noun in the singular or plural, as in "1 run" or "1,000
 // runs".
-func Plural(n int, noun string) string {
+func FormatCount(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}
@@ -57,19 +57,19 @@ func FormatNumber(value float64) string {
 	return formatSignificant(value)
 }
 
-// FormatPercent formats a share in [0, 1] as a percentage with 4 significant digits. Above 99 %, it
-// uses enough decimals to show 2 digits of the distance from 100 %. A share below 1e-5 is formatted
-// as a plain number with 2 digits, as in scenario files: 1e-06.
-func FormatPercent(share float64) string {
-	if a := math.Abs(share); a > 0 && a < 1e-5 {
-		return strconv.FormatFloat(share, 'g', 2, 64)
+// FormatPercent formats a fraction in [0, 1] as a percentage with 4 significant digits. Above 99 %,
+// it uses enough decimals to show 2 digits of the distance from 100 %. A fraction below 1e-5 is
+// formatted as a plain number with 2 digits, as in scenario files: 1e-06.
+func FormatPercent(fraction float64) string {
+	if a := math.Abs(fraction); a > 0 && a < 1e-5 {
+		return strconv.FormatFloat(fraction, 'g', 2, 64)
 	}
-	const roundingError = 1e-14 // error in float sums; no run has enough records for a real loss to be this small
-	if missing := 1 - share; missing > roundingError && missing < 0.01 {
+	const roundingError = 1e-14 // rounding error of float sums; a real fraction of lost records is never this small
+	if missing := 1 - fraction; missing > roundingError && missing < 0.01 {
 		digits := int(math.Ceil(-math.Log10(missing)))
-		return strconv.FormatFloat(100*share, 'f', max(digits-1, 0), 64) + " %"
+		return strconv.FormatFloat(100*fraction, 'f', max(digits-1, 0), 64) + " %"
 	}
-	return formatSignificant(100*share) + " %"
+	return formatSignificant(100*fraction) + " %"
 }
 
 // formatSignificant formats a value with up to 4 significant digits and no trailing zeros.
@@ -106,9 +106,9 @@ func addThousandsSeparators(digits string) string {
 // formatSeconds formats a duration in seconds using the unit that keeps the number readable.
 func formatSeconds(seconds float64) string {
 	steps := []struct {
-		below float64 // exclusive upper limit, in seconds
-		unit  float64
-		name  string
+		upperLimitSeconds float64 // exclusive upper limit, in seconds
+		unitSeconds       float64
+		name              string
 	}{
 		{1e-6, 1e-9, "ns"},
 		{1e-3, 1e-6, "µs"},
@@ -124,16 +124,16 @@ func formatSeconds(seconds float64) string {
 	for _, s := range steps {
 		// A value that would round up to the limit uses the next unit: 999.97 ms is formatted as 1
 		// s.
-		if math.Abs(seconds) < s.below*(1-5e-5) {
-			return FormatNumber(seconds/s.unit) + " " + s.name
+		if math.Abs(seconds) < s.upperLimitSeconds*(1-5e-5) {
+			return FormatNumber(seconds/s.unitSeconds) + " " + s.name
 		}
 	}
 	return FormatNumber(seconds) + " s" // unreachable: the last step has no upper limit
 }
 
-// formatWithPrefix formats a value with the unit from names that keeps the number between 1 and
-// base.
-func formatWithPrefix(value, base float64, names []string) string {
+// formatWithUnitPrefix divides value by base until it is less than base, and formats it with the
+// matching unit from names, as in "1.5 KiB".
+func formatWithUnitPrefix(value, base float64, names []string) string {
 	i := 0
 	for i < len(names)-1 && math.Abs(value) >= base*(1-5e-5) {
 		value /= base

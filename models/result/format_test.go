@@ -60,11 +60,11 @@ func TestFormatQuantityAndInterval(t *testing.T) {
 		i    result.Interval
 		want string
 	}{
-		{interval(0.001, 0.25), "1 … 250 ms"},
-		{interval(0.001, 2), "1 ms … 2 s"},
-		{interval(nan, 0.25), "≤ 250 ms"},
-		{interval(0.001, nan), "≥ 1 ms"},
-		{interval(nan, nan), ""},
+		{newInterval(0.001, 0.25), "1 … 250 ms"},
+		{newInterval(0.001, 2), "1 ms … 2 s"},
+		{newInterval(nan, 0.25), "≤ 250 ms"},
+		{newInterval(0.001, nan), "≥ 1 ms"},
+		{newInterval(nan, nan), ""},
 	} {
 		if got := result.FormatInterval(c.i, "s"); got != c.want {
 			t.Errorf("QuantityInterval(%v) = %q, want %q", c.i, got, c.want)

@@ -6,24 +6,26 @@ import (
 	"strings"
 )
 
-// A Guarantee is a property that follows from the settings, replica placement and racks alone,
-// whatever happens in a run. At Level 0 the property does not hold, and Words describes the
-// consequence.
+// A Guarantee is a durability, availability or ordering property that follows from the settings,
+// replica placement and racks alone, without simulation. If Level is 0, the property does not hold,
+// and Words describes the consequence.
 type Guarantee struct {
 	Kind string `json:"kind"` // stable identifier, such as "copies"
-	// Subjects lists everything that the guarantee applies to, such as "playback → events". Names
-	// that differ only in a number are collapsed into one, with * in place of the number.
+	// Subjects names the clients and topics that the guarantee applies to, such as "playback →
+	// events" for a producer and its topic. Names that differ only in a number are collapsed into
+	// one, with * in place of the number.
 	Subjects []string `json:"subjects"`
 	Level    int      `json:"level"` // strength of the guarantee; higher is better
 	Words    string   `json:"words"`
 	Settings []string `json:"settings"` // settings that the guarantee follows from, such as acks=all
 }
 
-// Subject returns an abbreviated list of what the guarantee applies to.
-func (g *Guarantee) Subject() string { return abbreviateList(g.Subjects) }
+// DescribeScope returns an abbreviated list of the clients and topics that the guarantee applies
+// to.
+func (g *Guarantee) DescribeScope() string { return abbreviateList(g.Subjects) }
 
-// Why returns the settings that the guarantee follows from, separated by commas.
-func (g *Guarantee) Why() string { return strings.Join(g.Settings, ", ") }
+// DescribeSettings returns the settings that the guarantee follows from, separated by commas.
+func (g *Guarantee) DescribeSettings() string { return strings.Join(g.Settings, ", ") }
 
 // Summary returns the guarantee in a few words and reports whether it holds.
 func (g *Guarantee) Summary() (promise string, holds bool) {
@@ -71,9 +73,9 @@ func abbreviateList(names []string) string {
 	return strings.Join(names[:maxShown-1], ", ") + " and " + FormatNumber(float64(len(names)-maxShown+1)) + " more"
 }
 
-// AckModes reports whether any producer waits for acknowledgements, and whether any producer does
+// ProducerAckModes reports whether any producer waits for acknowledgements, and whether any producer does
 // not (acks=0).
-func (s *Set) AckModes() (withAcks, withoutAcks bool) {
+func (s *Set) ProducerAckModes() (withAcks, withoutAcks bool) {
 	for _, g := range s.Guarantees {
 		if g.Kind == "copies" {
 			isAcksZero := slices.Contains(g.Settings, "acks=0")

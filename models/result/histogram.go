@@ -10,24 +10,24 @@ import (
 // in base units, and holds the fraction Shares[i] of the observations. The first bin may have zero
 // width; it then holds the observations that are exactly 0.
 type Histogram struct {
-	Edges  []float64 // bin boundaries in ascending order; one more than len(Shares)
+	Edges  []float64 // bin boundaries in ascending order; one more than the number of bins
 	Shares []float64 // fraction of the observations in each bin; they sum to 1
 }
 
-// Limits on histogram bins. A sketch stores a value with a relative error of 1/256. A bin is at
-// least bucketsPerBin times as wide as that error, so an edge that falls inside a sketch bucket
-// causes little distortion.
+// Limits on histogram bins. A quantile sketch stores a value with a relative error of 1/256. A bin
+// is at least minSketchBucketsPerBin times as wide as that error, so a bin edge that falls inside a
+// sketch bucket causes little distortion.
 const (
-	maxBins             = 60
-	bucketsPerBin       = 4
-	sketchRelativeError = 1. / 256
-	// logScaleRatio is the ratio of the largest to the smallest positive value above which bins are
+	maxBins                = 60
+	minSketchBucketsPerBin = 4
+	sketchRelativeError    = 1. / 256
+	// minRangeRatioForLogBins is the ratio of the largest to the smallest positive value above which bins are
 	// logarithmic.
-	logScaleRatio = 20
+	minRangeRatioForLogBins = 20
 )
 
-// newHistogram bins a sketch that has scale units per base unit. It returns nil if the sketch is
-// empty.
+// newHistogram converts a quantile sketch to a Histogram. The sketch's values are divided by scale,
+// such as 1e9 to convert nanoseconds to seconds. It returns nil if the sketch is empty.
 func newHistogram(s *stats.Sketch, scale float64) *Histogram {
 	total := float64(s.Count())
 	if total == 0 {
@@ -46,7 +46,7 @@ func newHistogram(s *stats.Sketch, scale float64) *Histogram {
 	if low == 0 { // all observations are 0
 		return &Histogram{Edges: []float64{0, 0}, Shares: []float64{1}}
 	}
-	logarithmic := high > logScaleRatio*low
+	logarithmic := high > minRangeRatioForLogBins*low
 	switch {
 	case zeroWeight > 0 && logarithmic:
 		h.Edges, h.Shares = append(h.Edges, 0), append(h.Shares, zeroWeight/total)
@@ -80,8 +80,8 @@ func binEdges(low, high float64, logarithmic bool) []float64 {
 	if high <= low {
 		return []float64{low, high}
 	}
-	width := high * sketchRelativeError * bucketsPerBin
-	n := math.Min(maxBins, (high-low)/math.Max(width, 1)) // a bin is at least one sketch unit wide
+	width := high * sketchRelativeError * minSketchBucketsPerBin
+	n := math.Min(maxBins, (high-low)/math.Max(width, 1)) // sketch values are integers, so a bin is at least 1 wide
 	if logarithmic {
 		n = maxBins
 	}

@@ -29,13 +29,13 @@ func TestHistogramCountsEachObservationOnce(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			s := resulttest.NewSet(t, resulttest.SampleHeader(), resulttest.NewRunBuilder().Distribution(c.metric, c.values...))
+			s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithDistribution(c.metric, c.values...))
 			h := mustMetric(t, s, c.metric).Histogram
 			sum := 0.0
 			for _, share := range h.Shares {
 				sum += share
 			}
-			// The tolerance only allows for rounding errors in the sum of the shares.
+			// The tolerance only allows for rounding errors in the sum of the bin fractions.
 			if math.Abs(sum-1) > 1e-12 || len(h.Edges) != len(h.Shares)+1 || len(h.Shares) > c.maxBins || !slices.IsSorted(h.Edges) {
 				t.Errorf("%d bins that hold %v: %+v", len(h.Shares), sum, h)
 			}
@@ -48,18 +48,18 @@ func TestHistogramCountsEachObservationOnce(t *testing.T) {
 			}
 		})
 	}
-	empty := resulttest.NewSet(t, resulttest.SampleHeader(), resulttest.NewRunBuilder().Distribution("produce.latency"))
+	empty := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithDistribution("produce.latency"))
 	if h := mustMetric(t, empty, "produce.latency").Histogram; h != nil {
 		t.Errorf("a histogram of nothing: %+v", h)
 	}
 }
 
-// TestHistogramShares checks that ten latencies of 1 ms and thirty of 1 s fall into the first and
+// TestHistogramBinFractions checks that ten latencies of 1 ms and thirty of 1 s fall into the first and
 // the last logarithmic bin.
-func TestHistogramShares(t *testing.T) {
+func TestHistogramBinFractions(t *testing.T) {
 	t.Parallel()
 	values := slices.Concat(slices.Repeat([]int64{1e6}, 10), slices.Repeat([]int64{1e9}, 30))
-	s := resulttest.NewSet(t, resulttest.SampleHeader(), resulttest.NewRunBuilder().Distribution("produce.latency", values...))
+	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithDistribution("produce.latency", values...))
 	h := mustMetric(t, s, "produce.latency").Histogram
 	if n := len(h.Shares); n != 60 || h.Shares[0] != 0.25 || h.Shares[n-1] != 0.75 {
 		t.Errorf("shares %v", h.Shares)

@@ -10,26 +10,26 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// An Incident is a fault that was simulated with the batch model to give the flow model its outage
-// durations.
+// An Incident is a fault that was simulated in detail with the batch model. The coarser flow model
+// takes its outage durations from such simulations.
 type Incident struct {
 	What  string  // the failure, such as "a broker dies"
 	Rate  float64 // simulated records per second per partition; 0 if the durations do not depend on the rate
 	Key   string  // unique key of the simulated configuration
-	Draws []Draw  // simulated samples, ordered by Draw.Number
+	Draws []Draw  // outcome of each simulation of the incident, ordered by Draw.Number
 	Words string  // complete description; set only in part files written by older releases
 }
 
-// A Draw is one simulated sample of an incident. For the partitions whose leader was hit, Writes is
-// how long records waited for an acknowledgement and Reads is how long they waited for a consumer.
-// Either is scenarios.Forever if the wait never ended.
+// A Draw is the outcome of one simulation of an incident, for the partitions whose leader failed.
+// Writes is how long records waited for an acknowledgement, and Reads is how long they waited for a
+// consumer. A wait that never ended is scenario.Forever.
 type Draw struct {
 	Number        int
 	Writes, Reads time.Duration
 }
 
-// DescribeIncidents describes the incidents that the flow model took its outage durations from.
-// Each incident appears once, even if several runs sampled it.
+// DescribeIncidents returns a description of each simulated incident from which the flow model took
+// outage durations. An incident appears once, even if several runs used it.
 func DescribeIncidents(incidents []Incident) []string {
 	incidents = slices.Clone(incidents)
 	slices.SortStableFunc(incidents, func(a, b Incident) int {
@@ -60,8 +60,8 @@ func (i *Incident) describe() string {
 		describeMeanDuration(draws, func(d Draw) time.Duration { return d.Writes }), describeMeanDuration(draws, func(d Draw) time.Duration { return d.Reads }), len(draws))
 }
 
-// describeMeanDuration describes the mean of a duration over all draws. It returns "from then on"
-// if the duration is infinite in any draw.
+// describeMeanDuration describes the mean of an outage duration over all simulations of an
+// incident. It returns "from then on" if the outage never ended in one of them.
 func describeMeanDuration(draws []Draw, durationOf func(Draw) time.Duration) string {
 	sum := 0.0
 	for _, d := range draws {

@@ -13,11 +13,11 @@ import (
 	"strings"
 )
 
-// WriteJSON writes the set in the documented JSON result format. Equal sets produce identical
+// WriteJSON writes the results in the documented JSON format. Equal results produce identical
 // bytes.
 func (s *Set) WriteJSON(w io.Writer) error {
 	var text bytes.Buffer
-	err := newJSONEncoder(&text).Encode(s.toFile())
+	err := newJSONEncoder(&text).Encode(s.toJSON())
 	if err == nil {
 		_, err = w.Write(indentJSON(text.Bytes()))
 	}
@@ -77,8 +77,8 @@ func appendNewline(out []byte, depth int) []byte {
 }
 
 // isSingleLineValue reports whether the JSON array or object at the start of text is printed on one
-// line. That is the case if it is empty, an array that starts with neither a string nor an object,
-// or an object with numeric keys, such as quantiles.
+// line. This applies to empty values, to arrays whose first element is neither a string nor an
+// object, and to objects with numeric keys, such as quantiles.
 func isSingleLineValue(text []byte) bool {
 	switch text[1] {
 	case ']', '}':
@@ -89,7 +89,7 @@ func isSingleLineValue(text []byte) bool {
 	return text[1] != '{'
 }
 
-// numbers is a list of floats, each of which is encoded in JSON like a Figure.
+// numbers is a list of floats in which NaN and infinities are encoded as null in JSON.
 type numbers []float64
 
 // MarshalJSON implements json.Marshaler.
@@ -99,7 +99,7 @@ func (list numbers) MarshalJSON() ([]byte, error) {
 		if i > 0 {
 			out = append(out, ',')
 		}
-		out = appendFigure(out, v)
+		out = appendJSONNumber(out, v)
 	}
 	return append(out, ']'), nil
 }
@@ -115,9 +115,9 @@ func (list *numbers) UnmarshalJSON(text []byte) error {
 	return err
 }
 
-// appendFigure appends the shortest decimal that parses back to v, or null if v is not finite. Like
+// appendJSONNumber appends the shortest decimal that parses back to v, or null if v is not finite. Like
 // JavaScript, it uses no exponent from 1e-6 up to 1e21.
-func appendFigure(out []byte, v float64) []byte {
+func appendJSONNumber(out []byte, v float64) []byte {
 	switch a := math.Abs(v); {
 	case math.IsNaN(v) || math.IsInf(v, 0):
 		return append(out, "null"...)
@@ -129,16 +129,16 @@ func appendFigure(out []byte, v float64) []byte {
 	return strconv.AppendFloat(out, v, 'f', -1, 64)
 }
 
-// members holds the members of a JSON object and encodes them in slice order.
-type members[V any] []member[V]
+// orderedJSONObject holds the members of a JSON object and encodes them in slice order.
+type orderedJSONObject[V any] []jsonMember[V]
 
-type member[V any] struct {
+type jsonMember[V any] struct {
 	name  string
 	value V
 }
 
 // MarshalJSON implements json.Marshaler.
-func (list members[V]) MarshalJSON() ([]byte, error) {
+func (list orderedJSONObject[V]) MarshalJSON() ([]byte, error) {
 	var out bytes.Buffer
 	var errs []error
 	encoder := newJSONEncoder(&out)
@@ -156,18 +156,18 @@ func (list members[V]) MarshalJSON() ([]byte, error) {
 }
 
 // UnmarshalJSON implements json.Unmarshaler. The decoded members are sorted by name.
-func (list *members[V]) UnmarshalJSON(text []byte) error {
+func (list *orderedJSONObject[V]) UnmarshalJSON(text []byte) error {
 	var in map[string]V
 	err := json.Unmarshal(text, &in)
 	for _, name := range slices.Sorted(maps.Keys(in)) {
-		*list = append(*list, member[V]{name, in[name]})
+		*list = append(*list, jsonMember[V]{name, in[name]})
 	}
 	return err
 }
 
 // lookup returns the value of the member with the given name.
-func (list members[V]) lookup(name string) (value V, found bool) {
-	if i := slices.IndexFunc(list, func(m member[V]) bool { return m.name == name }); i >= 0 {
+func (list orderedJSONObject[V]) lookup(name string) (value V, found bool) {
+	if i := slices.IndexFunc(list, func(m jsonMember[V]) bool { return m.name == name }); i >= 0 {
 		return list[i].value, true
 	}
 	return value, false

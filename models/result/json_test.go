@@ -14,10 +14,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 )
 
-// newSampleSet returns a Set that exercises most parts of the JSON format.
-func newSampleSet(t *testing.T) *result.Set {
+// newExampleResult returns a Set that exercises most parts of the JSON format.
+func newExampleResult(t *testing.T) *result.Set {
 	t.Helper()
-	h := resulttest.SampleHeader()
+	h := resulttest.NewExampleHeader()
 	h.Seed = math.MaxUint64
 	h.Grid = result.Grid{Step: 250 * time.Millisecond, Count: 2}
 	h.About = result.About{
@@ -30,15 +30,15 @@ func newSampleSet(t *testing.T) *result.Set {
 	}
 	run := func(lost float64) *resulttest.RunBuilder {
 		return resulttest.NewRunBuilder().
-			Count("acked", 1000).Count("delivered", 1000-lost).Count("lost.acked", lost).
-			Value("loss.bound.acked", 50).
-			Value("lag.drain", math.NaN()).
-			Ratio("produce.availability", 2, 3).
-			Distribution("produce.latency", 1500000, 2500000).
-			Series("lag.records{group=g}", 3, math.NaN()).
-			Warn("fault 1 (broker_crash of \"leader of t-0\") was skipped: <none>")
+			WithRecordCount("acked", 1000).WithRecordCount("delivered", 1000-lost).WithRecordCount("lost.acked", lost).
+			WithValue("loss.bound.acked", 50).
+			WithValue("lag.drain", math.NaN()).
+			WithRatio("produce.availability", 2, 3).
+			WithDistribution("produce.latency", 1500000, 2500000).
+			WithSeries("lag.records{group=g}", 3, math.NaN()).
+			WithWarning("fault 1 (broker_crash of \"leader of t-0\") was skipped: <none>")
 	}
-	s := resulttest.NewSet(t, h, run(0), run(7))
+	s := resulttest.NewResultSet(t, h, run(0), run(7))
 	s.Partial = true
 	s.Decisions = []result.Decision{
 		{At: 15 * time.Second, Group: "g", From: 1, To: 4, Wanted: 30, Saw: 30000, Each: true, Metric: "lag", Held: "policy"},
@@ -75,7 +75,7 @@ func mustWriteJSON(t *testing.T, s *result.Set) string {
 
 func TestJSONGolden(t *testing.T) {
 	t.Parallel()
-	got := mustWriteJSON(t, newSampleSet(t))
+	got := mustWriteJSON(t, newExampleResult(t))
 	const path = "testdata/result.json"
 	if os.Getenv("GOLDEN") == "update" {
 		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
@@ -93,7 +93,7 @@ func TestJSONGolden(t *testing.T) {
 
 func TestJSONRoundTrip(t *testing.T) {
 	t.Parallel()
-	first := mustWriteJSON(t, newSampleSet(t))
+	first := mustWriteJSON(t, newExampleResult(t))
 	s, err := result.Read(strings.NewReader(first))
 	if err != nil {
 		t.Fatal(err)
@@ -102,13 +102,13 @@ func TestJSONRoundTrip(t *testing.T) {
 		t.Errorf("read and written again:\n%s\nwas:\n%s", second, first)
 	}
 	m := mustMetric(t, s, "produce.latency")
-	if e := s.EstimateMax(m); e.Value != 0.0025 || e.Replications != 2 {
+	if e := s.EstimateMax(m); e.Value != 0.0025 || e.RunCount != 2 {
 		t.Errorf("greatest latency of a set read back: %+v", e)
 	}
-	if e := s.EstimateQuantile(m, 0.99); e.Replications != 2 || e.CI95.Known() {
+	if e := s.EstimateQuantile(m, 0.99); e.RunCount != 2 || e.CI95.Known() {
 		t.Errorf("listed quantile of a set read back: %+v", e)
 	}
-	if e := s.EstimateQuantile(m, 0.123); e.Replications != 0 {
+	if e := s.EstimateQuantile(m, 0.123); e.RunCount != 0 {
 		t.Errorf("a quantile that the file does not list: %+v", e)
 	}
 	if s.About.Faults[1].Until != result.NoEndTime || s.Objectives[0].Limit != 5 || !math.IsNaN(s.Objectives[1].Limit) {
@@ -117,7 +117,7 @@ func TestJSONRoundTrip(t *testing.T) {
 	if h := m.Histogram; h == nil || h.Edges[0] != 0.0015 {
 		t.Errorf("the histogram is read back as %+v", h)
 	}
-	empty, err := result.Read(strings.NewReader(mustWriteJSON(t, &result.Set{Header: resulttest.SampleHeader()})))
+	empty, err := result.Read(strings.NewReader(mustWriteJSON(t, &result.Set{Header: resulttest.NewExampleHeader()})))
 	if err != nil || len(empty.Metrics) != 0 {
 		t.Errorf("an empty set reads back as %+v, %v", empty, err)
 	}
@@ -125,9 +125,9 @@ func TestJSONRoundTrip(t *testing.T) {
 
 func TestJSONOutputIsDeterministic(t *testing.T) {
 	t.Parallel()
-	first := mustWriteJSON(t, newSampleSet(t))
+	first := mustWriteJSON(t, newExampleResult(t))
 	for range 5 {
-		if again := mustWriteJSON(t, newSampleSet(t)); again != first {
+		if again := mustWriteJSON(t, newExampleResult(t)); again != first {
 			t.Fatalf("differs:\n%s\n%s", again, first)
 		}
 	}
@@ -135,7 +135,7 @@ func TestJSONOutputIsDeterministic(t *testing.T) {
 
 func TestReadReportsInvalidFiles(t *testing.T) {
 	t.Parallel()
-	valid := mustWriteJSON(t, newSampleSet(t))
+	valid := mustWriteJSON(t, newExampleResult(t))
 	for _, c := range []struct{ name, from, to, want string }{
 		{"nothing", valid, "", "not a result file: it is empty"},
 		{"half a file", valid, valid[:len(valid)/2], "not a result file: it ends too early"},
@@ -183,7 +183,7 @@ func (fullDiskWriter) Write([]byte) (int, error) { return 0, errDiskFull }
 
 func TestWriteJSONReturnsWriteError(t *testing.T) {
 	t.Parallel()
-	if err := newSampleSet(t).WriteJSON(fullDiskWriter{}); !errors.Is(err, errDiskFull) {
+	if err := newExampleResult(t).WriteJSON(fullDiskWriter{}); !errors.Is(err, errDiskFull) {
 		t.Errorf("error = %v, want %v", err, errDiskFull)
 	}
 }
@@ -198,7 +198,7 @@ func TestJSONDoesNotDependOnAggregationOrder(t *testing.T) {
 	}
 	b := result.NewBuilder(result.Header{Origin: result.Simulated, Grid: result.Grid{Step: time.Second, Count: 2}})
 	r := result.Replication{}
-	for _, name := range result.LedgerNames() {
+	for _, name := range result.RecordCountMetricNames() {
 		r.Observations = append(r.Observations, result.Observation{Name: name, Observed: true})
 	}
 	for i := range 3000 { // enough metrics for several chunks
@@ -209,7 +209,7 @@ func TestJSONDoesNotDependOnAggregationOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	var one, other bytes.Buffer
-	if err := errors.Join(b.Set().WriteJSON(&one), b.SetWith(backwards).WriteJSON(&other)); err != nil {
+	if err := errors.Join(b.Build().WriteJSON(&one), b.BuildWith(backwards).WriteJSON(&other)); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(one.Bytes(), other.Bytes()) {

@@ -6,45 +6,45 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// Records are lost in bursts, one per incident, so the independent statistical unit is the
-// replication rather than the record (docs/contract.md). Three rules follow:
-//   - If any replication lost a record, durability is a ratio of totals over replications. Its
-//     nines are computed from that ratio and from the ends of its confidence interval.
-//   - If none of n replications lost a record, P(loss) ≤ 1 − 0.05^(1/n) at 95 % confidence, and a
-//     single loss is at most the loss bound. The mean loss per replication is at most the product
-//     of the two, so nines ≥ −log10(product / acked).
-//   - The loss bound is loss.bound.acked if that was observed, and otherwise the number of
-//     acknowledged records. It is at least 1, because less than one record cannot be lost. For
-//     unacknowledged losses, the only known bound is the number of all records.
+// Records are lost in bursts, one per incident, so the independent statistical unit is the run
+// rather than the record (docs/contract.md). Three rules follow:
+//   - If any run lost a record, durability is a ratio of totals over all runs. Its number of nines
+//     is computed from that ratio and from the ends of its confidence interval.
+//   - If none of n runs lost a record, P(loss) ≤ 1 − 0.05^(1/n) at 95 % confidence. The mean loss
+//     per run is at most that probability times the worst-case loss, so nines ≥ −log10(P(loss) ·
+//     worst-case loss / acked records).
+//   - The worst-case loss is the metric loss.bound.acked if it was observed, and otherwise the
+//     number of acknowledged records. It is at least 1, because less than one record cannot be
+//     lost. For unacknowledged losses, the only known limit is the number of all records.
 
-// A lossScope identifies a population of records from which durability metrics are derived: either
-// the records of the whole run or those with one set of labels.
-type lossScope struct {
-	labels       string
-	ackedOnly    bool  // true for acknowledged records; false for all generated records
-	totalColumn  int   // index of the column that counts the records in scope
-	lostColumns  []int // indices of the columns whose sum is the number of lost records
-	boundColumn  int   // index of the column with the maximum possible loss; −1 if there is none
-	firstDerived int   // index into Builder.sortedIndex of the first derived metric
+// A durabilityScope selects the records for which durability metrics are computed: either all
+// records of a run, or those with given labels, such as one topic.
+type durabilityScope struct {
+	labels                  string
+	ackedOnly               bool  // true for acknowledged records; false for all generated records
+	totalMetricIndex        int   // index of the metric that counts all records in the scope
+	lostMetricIndices       []int // indices of the metrics whose sum is the number of lost records
+	lossBoundMetricIndex    int   // index of the metric with the maximum possible loss; −1 if there is none
+	firstDerivedMetricIndex int   // index into Builder.sortedMetricPositions of the scope's first durability metric
 }
 
-// findLossScopes returns the loss scopes for which all required columns exist. index maps metric
-// names to positions in columns.
-func findLossScopes(columns []metricColumn, index map[string]int) []lossScope {
-	var scopes []lossScope
-	lostNames := LostNames()
+// findDurabilityScopes returns a scope for the whole run and for each label set, provided that its
+// total and lost record counts are all reported. index maps metric names to positions in columns.
+func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []durabilityScope {
+	var scopes []durabilityScope
+	lostNames := LostRecordMetricNames()
 	for i := range columns {
-		base, labels := SplitName(columns[i].name)
-		s := lossScope{labels: labels, ackedOnly: base == recordsAcked, totalColumn: i, boundColumn: -1}
+		base, labels := SplitMetricName(columns[i].name)
+		s := durabilityScope{labels: labels, ackedOnly: base == recordsAcked, totalMetricIndex: i, lossBoundMetricIndex: -1}
 		var lost []string
 		switch base {
 		case recordsAcked:
 			lost = []string{recordsLostAcked}
-			// The loss bound of the whole run also applies to a labelled subset that has no bound
-			// of its own.
+			// A labelled subset, such as one topic, uses the worst-case loss of the whole run
+			// unless it reports its own.
 			for _, name := range []string{lossBoundAcked, lossBoundAcked + labels} {
 				if col, found := index[name]; found {
-					s.boundColumn = col
+					s.lossBoundMetricIndex = col
 				}
 			}
 		case recordsGenerated:
@@ -54,19 +54,19 @@ func findLossScopes(columns []metricColumn, index map[string]int) []lossScope {
 		}
 		for _, name := range lost {
 			if col, found := index[name+labels]; found {
-				s.lostColumns = append(s.lostColumns, col)
+				s.lostMetricIndices = append(s.lostMetricIndices, col)
 			}
 		}
-		if len(s.lostColumns) == len(lost) {
+		if len(s.lostMetricIndices) == len(lost) {
 			scopes = append(scopes, s)
 		}
 	}
 	return scopes
 }
 
-// derivedNames returns the names of the metrics derived from the scope, in the order in which
+// derivedMetricNames returns the names of the scope's durability metrics, in the order in which
 // derivedMetrics returns them.
-func (s *lossScope) derivedNames() []string {
+func (s *durabilityScope) derivedMetricNames() []string {
 	if !s.ackedOnly {
 		return []string{durabilityEndToEnd + s.labels, durabilityEndToEnd + ninesSuffix + s.labels}
 	}
@@ -74,33 +74,33 @@ func (s *lossScope) derivedNames() []string {
 }
 
 // derivedMetrics computes the durability metrics of the scope. If the scope covers acknowledged
-// records and no replication lost any, zeroLossCI is the confidence interval of the mean loss that
-// this number of replications supports. Student's t interval would have zero width in that case.
-func (s *lossScope) derivedMetrics(columns []metricColumn, sz *summarizer) (derived []Metric, zeroLossCI Interval) {
-	l := lossSamples{lost: make([]float64, len(columns[s.totalColumn].values)), total: columns[s.totalColumn].values}
-	for _, col := range s.lostColumns {
-		for i, v := range columns[col].values {
-			l.lost[i] += v
+// records and no run lost any, it also returns zeroLossCI, a confidence interval for the mean loss
+// that is based on the number of runs. Student's t interval would have zero width in that case.
+func (s *durabilityScope) derivedMetrics(columns []metricAccumulator, sz *metricSummarizer) (derived []Metric, zeroLossCI Interval) {
+	l := lossesByRun{lostRecords: make([]float64, len(columns[s.totalMetricIndex].valueByRun)), totalRecords: columns[s.totalMetricIndex].valueByRun}
+	for _, col := range s.lostMetricIndices {
+		for i, v := range columns[col].valueByRun {
+			l.lostRecords[i] += v
 		}
 	}
-	if s.boundColumn >= 0 {
-		l.bound = columns[s.boundColumn].values
+	if s.lossBoundMetricIndex >= 0 {
+		l.maxPossibleLoss = columns[s.lossBoundMetricIndex].valueByRun
 	}
-	names, e := s.derivedNames(), l.estimate(&sz.student)
+	names, e := s.derivedMetricNames(), l.estimateLostFraction(&sz.studentTIntervals)
 	derived = l.durabilityMetrics(names, e, sz)
 	if !s.ackedOnly {
 		return derived, UnknownInterval()
 	}
-	derived = append(derived, l.probabilityMetric(names[2], sz))
+	derived = append(derived, l.lossProbabilityMetric(names[2], sz))
 	if !e.noLoss {
 		return derived, UnknownInterval()
 	}
 	return derived, Interval{0, l.meanLossUpperBound()}
 }
 
-// isDerived reports whether a metric is computed by this package from other metrics rather than
+// isDerivedMetric reports whether a metric is computed by this package from other metrics rather than
 // observed.
-func isDerived(base string) bool {
+func isDerivedMetric(base string) bool {
 	switch base {
 	case durabilityAcked, durabilityAcked + ninesSuffix, durabilityEndToEnd, durabilityEndToEnd + ninesSuffix, lossProbability:
 		return true
@@ -108,33 +108,32 @@ func isDerived(base string) bool {
 	return false
 }
 
-// lossSamples holds, for each replication, the number of lost records and the total number of
-// records.
-type lossSamples struct {
-	lost, total []float64
-	bound       []float64 // maximum possible loss in each replication; nil if unknown
+// lossesByRun holds the number of lost records and the total number of records in each run.
+type lossesByRun struct {
+	lostRecords, totalRecords []float64
+	maxPossibleLoss           []float64 // maximum possible loss in each replication; nil if unknown
 }
 
-// A lossEstimate is the share of records that were lost, pooled over all replications.
+// A lossEstimate is the fraction of records that were lost in all runs together.
 type lossEstimate struct {
-	shareCI   Interval // confidence interval of the lost share, within [0, 1]
-	meanShare float64  // NaN if there were no records
-	noLoss    bool     // no replication lost a record, so shareCI comes from the loss bound
+	lostFractionCI   Interval // confidence interval of the lost fraction, within [0, 1]
+	meanLostFraction float64  // NaN if there were no records
+	noLoss           bool     // no run lost a record, so the interval is based on the worst-case loss
 }
 
-func (l *lossSamples) estimate(student *stats.IntervalCalculator) lossEstimate {
-	mean, share := ratioOfTotals(l.lost, l.total, student)
+func (l *lossesByRun) estimateLostFraction(student *stats.IntervalCalculator) lossEstimate {
+	mean, share := ratioOfTotals(l.lostRecords, l.totalRecords, student)
 	if mean == 0 {
-		_, atRisk := l.meanAtRisk()
-		return lossEstimate{meanShare: 0, shareCI: Interval{0, l.meanLossUpperBound() / atRisk}, noLoss: true}
+		_, atRisk := l.meanRecordsAtRisk()
+		return lossEstimate{meanLostFraction: 0, lostFractionCI: Interval{0, l.meanLossUpperBound() / atRisk}, noLoss: true}
 	}
-	return lossEstimate{meanShare: mean, shareCI: share.clamp(1)}
+	return lossEstimate{meanLostFraction: mean, lostFractionCI: share.clamp(1)}
 }
 
-// meanAtRisk returns the number of replications that had any records to lose, and their mean number
-// of records.
-func (l *lossSamples) meanAtRisk() (n int, atRisk float64) {
-	for _, w := range l.total {
+// meanRecordsAtRisk returns the number of runs that had any records to lose, and the mean number of
+// records in those runs.
+func (l *lossesByRun) meanRecordsAtRisk() (n int, atRisk float64) {
+	for _, w := range l.totalRecords {
 		if w > 0 {
 			n++
 			atRisk += w
@@ -145,62 +144,62 @@ func (l *lossSamples) meanAtRisk() (n int, atRisk float64) {
 
 // meanLossUpperBound returns the 95 % upper confidence bound on the mean loss per replication,
 // given that no replication lost a record.
-func (l *lossSamples) meanLossUpperBound() float64 {
-	n, atRisk := l.meanAtRisk()
+func (l *lossesByRun) meanLossUpperBound() float64 {
+	n, atRisk := l.meanRecordsAtRisk()
 	bound := atRisk
-	if observed := DropNaN(l.bound); len(observed) > 0 {
+	if observed := DropNaN(l.maxPossibleLoss); len(observed) > 0 {
 		bound = min(max(meanOf(observed), 1), atRisk)
 	}
 	return stats.ZeroEventUpperBound(n, confidenceLevel) * bound
 }
 
-// durabilityMetrics returns the share of records that were not lost, named names[0], and its number
-// of nines, named names[1].
-func (l *lossSamples) durabilityMetrics(names []string, e lossEstimate, sz *summarizer) []Metric {
-	kept := Metric{Name: names[0], Unit: "ratio", Kind: Ratio, Mean: 1 - e.meanShare, CI95: Interval{1 - e.shareCI.High, 1 - e.shareCI.Low}}
-	nines := Metric{Name: names[1], Unit: "nines", Kind: Gauge, Mean: ninesOf(e.meanShare), CI95: Interval{ninesOf(e.shareCI.High), ninesOf(e.shareCI.Low)}}
+// durabilityMetrics returns two metrics: the fraction of records that were not lost, named
+// names[0], and that fraction as a number of nines, named names[1].
+func (l *lossesByRun) durabilityMetrics(names []string, e lossEstimate, sz *metricSummarizer) []Metric {
+	kept := Metric{Name: names[0], Unit: "ratio", Kind: Ratio, Mean: 1 - e.meanLostFraction, CI95: Interval{1 - e.lostFractionCI.High, 1 - e.lostFractionCI.Low}}
+	nines := Metric{Name: names[1], Unit: "nines", Kind: Gauge, Mean: ninesOf(e.meanLostFraction), CI95: Interval{ninesOf(e.lostFractionCI.High), ninesOf(e.lostFractionCI.Low)}}
 	if e.noLoss {
 		nines.Mean, nines.Bound = nines.CI95.Low, true
 	}
-	keptValues, ninesValues := make([]float64, len(l.lost)), make([]float64, len(l.lost))
-	ranked := make([]float64, len(l.lost))
-	for i := range l.lost {
-		share := l.lost[i] / l.total[i] // NaN (0/0) if there were no records
-		keptValues[i], ninesValues[i] = 1-share, ninesOf(share)
+	keptValues, ninesValues := make([]float64, len(l.lostRecords)), make([]float64, len(l.lostRecords))
+	ranked := make([]float64, len(l.lostRecords))
+	for i := range l.lostRecords {
+		lostFraction := l.lostRecords[i] / l.totalRecords[i] // NaN (0/0) if there were no records
+		keptValues[i], ninesValues[i] = 1-lostFraction, ninesOf(lostFraction)
 		ranked[i] = ninesValues[i]
-		if share == 0 {
+		if lostFraction == 0 {
 			ranked[i] = math.Inf(1) // a run without loss ranks above any finite number of nines
 		}
 	}
 	k := sz.summarize(keptValues)
-	kept.Samples, kept.Quantiles = k.samples, k.quantiles
-	nines.Samples, nines.Quantiles = sz.summarize(ninesValues).samples, sz.summarize(ranked).quantiles
+	kept.Samples, kept.Quantiles = k.valueColumns, k.quantiles
+	nines.Samples, nines.Quantiles = sz.summarize(ninesValues).valueColumns, sz.summarize(ranked).quantiles
 	return []Metric{kept, nines}
 }
 
-// ninesOf returns −log10 of the lost share. If nothing was lost it returns NaN, because nines are
-// never reported as infinite.
-func ninesOf(share float64) float64 {
-	if !(share > 0) {
+// ninesOf converts a fraction of lost records to nines of durability: −log10(lostFraction). If
+// nothing was lost it returns NaN, because nines are never reported as infinite.
+func ninesOf(lostFraction float64) float64 {
+	if !(lostFraction > 0) {
 		return math.NaN()
 	}
-	return max(-math.Log10(share), 0)
+	return max(-math.Log10(lostFraction), 0)
 }
 
-// probabilityMetric returns the share of replications that lost any record, among those that had
-// records to lose, with a Clopper-Pearson interval.
-func (l *lossSamples) probabilityMetric(name string, sz *summarizer) Metric {
-	values := make([]float64, len(l.lost))
+// lossProbabilityMetric returns the fraction of runs that lost any record, with a Clopper-Pearson
+// interval. Runs without any records are left out.
+func (l *lossesByRun) lossProbabilityMetric(name string, sz *metricSummarizer) Metric {
+	values := make([]float64, len(l.lostRecords))
 	for i := range values {
 		switch {
-		case !(l.total[i] > 0):
+		case !(l.totalRecords[i] > 0):
 			values[i] = math.NaN()
-		case l.lost[i] > 0:
+		case l.lostRecords[i] > 0:
 			values[i] = 1
 		}
 	}
 	f := sz.summarize(values)
-	m := Metric{Name: name, Unit: "ratio", Kind: Ratio, Mean: f.mean, CI95: UnknownInterval(), Quantiles: f.quantiles, Samples: f.samples}
+	m := Metric{Name: name, Unit: "ratio", Kind: Ratio, Mean: f.mean, CI95: UnknownInterval(), Quantiles: f.quantiles, Samples: f.valueColumns}
 	if observed := DropNaN(values); len(observed) > 0 {
 		m.CI95 = sz.binomialInterval(int(sumOf(observed)), len(observed))
 	}

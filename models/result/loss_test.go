@@ -35,9 +35,9 @@ func runsWithLoss(n int, bound float64, lost ...float64) []*resulttest.RunBuilde
 		if i < len(lost) {
 			l = lost[i]
 		}
-		out[i] = resulttest.NewRunBuilder().Count("acked", 40000).Count("delivered", 40000-l).Count("lost.acked", l)
+		out[i] = resulttest.NewRunBuilder().WithRecordCount("acked", 40000).WithRecordCount("delivered", 40000-l).WithRecordCount("lost.acked", l)
 		if !math.IsNaN(bound) {
-			out[i].Value("loss.bound.acked", bound)
+			out[i].WithValue("loss.bound.acked", bound)
 		}
 	}
 	return out
@@ -45,7 +45,7 @@ func runsWithLoss(n int, bound float64, lost ...float64) []*resulttest.RunBuilde
 
 // The expected values were computed by hand: 0.05^(1/20) = 0.860892, so 20 replications without a
 // loss give P(loss) ≤ 0.139108.
-func TestZeroLossGivesLowerBoundOnNines(t *testing.T) {
+func TestZeroLossGivesLowerBoundOnDurabilityNines(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name      string
@@ -54,21 +54,21 @@ func TestZeroLossGivesLowerBoundOnNines(t *testing.T) {
 		wantNines float64
 		wantLost  float64 // upper confidence limit of the mean loss per replication
 	}{
-		{"a bound of 1000 records", 20, 1000, 2.458647, 139.108}, // 0.139108 · 1000/40000 = 0.00347770
+		{"a bound of 1000 records", 20, 1000, 2.458647, 139.108}, // lost fraction ≤ P(loss) · bound / acked = 0.139108 · 1000/40000 = 0.00347770
 		{"no bound known: all may go", 20, math.NaN(), 0.856648, 5564.32},
 		{"a bound of none counts as one record", 20, 0, 5.458647, 0.139108},
 		{"a bound above what there is", 20, 1e9, 0.856648, 5564.32},
-		{"one replication", 1, 1000, 1.624337, 950},    // 0.95 · 0.025
-		{"two hundred", 200, 1000, 3.429835, 14.86699}, // 1 − 0.05^(1/200) = 0.01486699
+		{"one replication", 1, 1000, 1.624337, 950},    // lost fraction ≤ P(loss) · bound / acked = 0.95 · 0.025
+		{"two hundred", 200, 1000, 3.429835, 14.86699}, // P(loss) ≤ 1 − 0.05^(1/200) = 0.01486699
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			s := resulttest.NewSet(t, resulttest.SampleHeader(), runsWithLoss(c.n, c.bound)...)
+			s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithLoss(c.n, c.bound)...)
 			nines := mustMetric(t, s, "durability.acked.nines")
 			if !nines.Bound || math.Abs(nines.Mean-c.wantNines) > 2e-4 || nines.CI95.Low != nines.Mean || !math.IsNaN(nines.CI95.High) {
 				t.Errorf("nines = %v %v, bound %v; want the bound %v and no upper end", nines.Mean, nines.CI95, nines.Bound, c.wantNines)
 			}
-			for i, v := range nines.Column("value") {
+			for i, v := range nines.PerRunValues("value") {
 				if !math.IsNaN(v) {
 					t.Errorf("sample %d = %v, want none where nothing was lost", i, v)
 				}
@@ -85,18 +85,19 @@ func TestZeroLossGivesLowerBoundOnNines(t *testing.T) {
 	}
 }
 
-// One of four replications loses 40 of its 40,000 records, so the lost share is 40/160000 =
-// 0.00025. The residuals are 30, −10, −10 and −10 records, with a standard error of 10. Student's t
-// with 3 degrees of freedom is 3.18245, so the upper limit is (10+31.8245)/40000 = 0.00104561.
+// One of four runs loses 40 of its 40,000 records, so the lost fraction is 40/160000 = 0.00025. The
+// runs deviate from the mean loss by 30, −10, −10 and −10 records, a standard error of 10.
+// Student's t with 3 degrees of freedom is 3.18245, so the upper limit is (10+31.8245)/40000 =
+// 0.00104561.
 func TestDurabilityWithLossIsRatioOfTotals(t *testing.T) {
 	t.Parallel()
-	s := resulttest.NewSet(t, resulttest.SampleHeader(), runsWithLoss(4, 1000, 0, 40)...)
+	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithLoss(4, 1000, 0, 40)...)
 	nines := mustMetric(t, s, "durability.acked.nines")
 	if nines.Bound || !approxEqual(nines.Mean, 3.60206) || !approxEqual(nines.CI95.Low, 2.98063) || !math.IsNaN(nines.CI95.High) {
 		t.Errorf("nines = %v %v bound %v, want 3.60206 from 2.98063, open above", nines.Mean, nines.CI95, nines.Bound)
 	}
 	want := []float64{math.NaN(), 3, math.NaN(), math.NaN()}
-	for i, v := range nines.Column("value") {
+	for i, v := range nines.PerRunValues("value") {
 		if !approxEqual(v, want[i]) {
 			t.Errorf("sample %d = %v, want %v", i, v, want[i])
 		}
@@ -115,14 +116,15 @@ func TestDurabilityWithLossIsRatioOfTotals(t *testing.T) {
 func TestEndToEndDurabilityCountsAllLossesAndIgnoresLossBound(t *testing.T) {
 	t.Parallel()
 	run := func() *resulttest.RunBuilder {
-		return resulttest.NewRunBuilder().Count("acked", 900).Count("delivered", 900).Value("loss.bound.acked", 1)
+		return resulttest.NewRunBuilder().WithRecordCount("acked", 900).WithRecordCount("delivered", 900).WithValue("loss.bound.acked", 1)
 	}
-	withoutLoss := resulttest.NewSet(t, resulttest.SampleHeader(), run(), run())
-	// With two runs and no loss bound, the lost share may be up to 1 − 0.05^(1/2) = 0.776393.
+	withoutLoss := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), run(), run())
+	// With two loss-free runs and no known worst-case loss, the lost fraction may be up to 1 −
+	// 0.05^(1/2) = 0.776393.
 	if m := mustMetric(t, withoutLoss, "durability.end_to_end.nines"); !m.Bound || !approxEqual(m.Mean, 0.109918) {
 		t.Errorf("nines without a loss = %v, bound %v", m.Mean, m.Bound)
 	}
-	withLoss := resulttest.NewSet(t, resulttest.SampleHeader(), run().Count("lost.buffer", 60).Count("lost.expired", 40), run())
+	withLoss := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), run().WithRecordCount("lost.buffer", 60).WithRecordCount("lost.expired", 40), run())
 	if m := mustMetric(t, withLoss, "durability.end_to_end"); !approxEqual(m.Mean, 1-100.0/1900) {
 		t.Errorf("durability.end_to_end = %v, want 1 − 100/1900", m.Mean)
 	}
@@ -135,14 +137,15 @@ func TestDurabilityIsDerivedPerTopic(t *testing.T) {
 	t.Parallel()
 	a := runsWithLoss(2, 1000)
 	for i, r := range a {
-		r.Value("records.acked{topic=t}", 20000).Value("records.lost.acked{topic=t}", float64(20*i))
-		r.Value("records.acked{topic=u}", 20000).Value("records.lost.acked{topic=u}", 0)
+		r.WithValue("records.acked{topic=t}", 20000).WithValue("records.lost.acked{topic=t}", float64(20*i))
+		r.WithValue("records.acked{topic=u}", 20000).WithValue("records.lost.acked{topic=u}", 0)
 	}
-	s := resulttest.NewSet(t, resulttest.SampleHeader(), a...)
+	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), a...)
 	if m := mustMetric(t, s, "durability.acked.nines{topic=t}"); m.Bound || !approxEqual(m.Mean, -math.Log10(20.0/40000)) {
 		t.Errorf("t: %v, bound %v", m.Mean, m.Bound)
 	}
-	// The loss bound of the whole run also applies to a single topic: 0.776393 · 1000/20000.
+	// The worst-case loss of the whole run (1000 records) also applies to a single topic, so the
+	// topic's lost fraction is at most 0.776393 · 1000/20000.
 	if m := mustMetric(t, s, "durability.acked.nines{topic=u}"); !m.Bound || !approxEqual(m.Mean, 1.410948) {
 		t.Errorf("u: %v, bound %v", m.Mean, m.Bound)
 	}
@@ -153,7 +156,7 @@ func TestDurabilityIsDerivedPerTopic(t *testing.T) {
 
 func TestDurabilityHasNoDataWithoutAckedRecords(t *testing.T) {
 	t.Parallel()
-	s := resulttest.NewSet(t, resulttest.SampleHeader(), resulttest.NewRunBuilder().Count("delivered", 5), resulttest.NewRunBuilder())
+	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithRecordCount("delivered", 5), resulttest.NewRunBuilder())
 	for _, name := range []string{"durability.acked", "durability.acked.nines", "loss.probability"} {
 		if m := mustMetric(t, s, name); !math.IsNaN(m.Mean) || m.CI95.Known() || m.Bound {
 			t.Errorf("%s = %v %v, want no data", name, m.Mean, m.CI95)

@@ -7,36 +7,38 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A summarizer turns a Builder's columns into metrics. It caches results because a large scenario
-// has many identical constant columns, such as losses that are always 0.
-type summarizer struct {
-	student           stats.IntervalCalculator
-	constantColumns   map[uint64]sampleStats // statistics of constant columns, keyed by the bits of the value
-	binomialIntervals map[[2]int]Interval    // keyed by the numbers of successes and trials
-	scratchSketch     stats.Sketch           // reusable buffer for merging the sketches of a pool
+// A metricSummarizer computes the statistics of metrics from their per-run values. It caches
+// results because many metrics of a large scenario have the same value in every run, such as losses
+// that are always 0.
+type metricSummarizer struct {
+	studentTIntervals    stats.IntervalCalculator
+	statsByConstantValue map[uint64]perRunStats // cache for metrics that have the same value in every run, keyed by the bits of that value
+	binomialIntervals    map[[2]int]Interval    // cache of confidence intervals, keyed by the numbers of successes and trials
+	scratchSketch        stats.Sketch           // reusable buffer for merging the quantile sketches of all runs
 }
 
-// sampleStats holds the statistics of a metric that has one value per replication.
-type sampleStats struct {
-	samples   []SampleColumn
-	quantiles []Quantile
-	mean      float64
-	ci95      Interval
+// perRunStats holds the statistics of a metric that has one value per replication.
+type perRunStats struct {
+	valueColumns []PerRunValues
+	quantiles    []Quantile
+	mean         float64
+	ci95         Interval
 }
 
-// summarize converts the column to a Metric. The interval of a mean is Student's t interval over
-// replications. A pooled ratio is a ratio of totals and has the corresponding interval. The mean of
-// a distribution is also a ratio of totals: Σ value·weight over Σ weight.
-func (c *metricColumn) summarize(sz *summarizer) Metric {
-	m := Metric{Name: c.name, Unit: c.unit, Kind: c.kind, Mean: math.NaN(), CI95: UnknownInterval(), Unfinished: c.unfinished}
+// summarize computes a Metric from the accumulated values. The confidence interval of a mean is
+// Student's t interval over runs. A ratio metric is Σ numerators / Σ denominators, with the
+// interval of a ratio estimator. The mean of a distribution is treated as a ratio too: Σ
+// value·weight / Σ weight.
+func (c *metricAccumulator) summarize(sz *metricSummarizer) Metric {
+	m := Metric{Name: c.name, Unit: c.unit, Kind: c.kind, Mean: math.NaN(), CI95: UnknownInterval(), Unfinished: c.unfinishedRuns}
 	switch c.kind {
 	case Count, Gauge:
-		f := sz.summarize(c.values)
-		m.Samples, m.Quantiles, m.Mean, m.CI95 = f.samples, f.quantiles, f.mean, f.ci95
+		f := sz.summarize(c.valueByRun)
+		m.Samples, m.Quantiles, m.Mean, m.CI95 = f.valueColumns, f.quantiles, f.mean, f.ci95
 	case Ratio:
-		m.Samples = []SampleColumn{{"value", snapshot(c.values)}}
-		m.Quantiles = replicationQuantiles(c.values)
-		m.Mean, m.CI95 = ratioOfTotals(c.numerators, c.denominators, &sz.student)
+		m.Samples = []PerRunValues{{"value", clipWithoutCopy(c.valueByRun)}}
+		m.Quantiles = quantilesOfRunValues(c.valueByRun)
+		m.Mean, m.CI95 = ratioOfTotals(c.numerators, c.denominators, &sz.studentTIntervals)
 		m.CI95 = m.CI95.clamp(1)
 	case Distribution:
 		c.distribution.summarizeInto(&m, sz)
@@ -45,31 +47,31 @@ func (c *metricColumn) summarize(sz *summarizer) Metric {
 }
 
 // summarize computes the statistics of values, which has one element per replication.
-func (sz *summarizer) summarize(values []float64) sampleStats {
-	value, isConstant := constantBits(values)
+func (sz *metricSummarizer) summarize(values []float64) perRunStats {
+	value, isConstant := commonValueBits(values)
 	if isConstant {
-		if f, cached := sz.constantColumns[value]; cached {
+		if f, cached := sz.statsByConstantValue[value]; cached {
 			return f
 		}
 	}
-	f := sampleStats{samples: []SampleColumn{{"value", snapshot(values)}}, quantiles: replicationQuantiles(values), mean: math.NaN(), ci95: UnknownInterval()}
+	f := perRunStats{valueColumns: []PerRunValues{{"value", clipWithoutCopy(values)}}, quantiles: quantilesOfRunValues(values), mean: math.NaN(), ci95: UnknownInterval()}
 	if observed := DropNaN(values); len(observed) > 0 {
-		f.mean, f.ci95 = meanOf(observed), fromStatsInterval(sz.student.MeanInterval(observed, confidenceLevel))
+		f.mean, f.ci95 = meanOf(observed), fromStatsInterval(sz.studentTIntervals.MeanInterval(observed, confidenceLevel))
 		if slices.Min(observed) >= 0 {
 			f.ci95 = f.ci95.clamp(math.Inf(1)) // non-negative values cannot have a negative mean
 		}
 	}
 	if isConstant {
-		if sz.constantColumns == nil {
-			sz.constantColumns = map[uint64]sampleStats{}
+		if sz.statsByConstantValue == nil {
+			sz.statsByConstantValue = map[uint64]perRunStats{}
 		}
-		sz.constantColumns[value] = f
+		sz.statsByConstantValue[value] = f
 	}
 	return f
 }
 
 // binomialInterval returns the Clopper-Pearson interval for k successes in n trials.
-func (sz *summarizer) binomialInterval(k, n int) Interval {
+func (sz *metricSummarizer) binomialInterval(k, n int) Interval {
 	i, cached := sz.binomialIntervals[[2]int{k, n}]
 	if !cached {
 		exact := stats.ClopperPearsonInterval(k, n, confidenceLevel)
@@ -82,9 +84,9 @@ func (sz *summarizer) binomialInterval(k, n int) Interval {
 	return i
 }
 
-// constantBits reports whether values is non-empty and all its elements are identical, and returns
-// the bits of that value.
-func constantBits(values []float64) (value uint64, isConstant bool) {
+// commonValueBits reports whether values is non-empty and all its elements are identical. If so, it
+// also returns the IEEE 754 bits of the common value.
+func commonValueBits(values []float64) (value uint64, isConstant bool) {
 	for i, v := range values {
 		if i == 0 {
 			value = math.Float64bits(v)
@@ -95,12 +97,12 @@ func constantBits(values []float64) (value uint64, isConstant bool) {
 	return value, len(values) > 0
 }
 
-func (d *distributionStats) summarizeInto(m *Metric, sz *summarizer) {
-	m.Samples = []SampleColumn{
-		{"p50", snapshot(d.p50)},
-		{"p99", snapshot(d.p99)},
-		{"max", snapshot(d.max)},
-		{"mean", snapshot(d.mean)},
+func (d *distributionStats) summarizeInto(m *Metric, sz *metricSummarizer) {
+	m.Samples = []PerRunValues{
+		{"p50", clipWithoutCopy(d.p50)},
+		{"p99", clipWithoutCopy(d.p99)},
+		{"max", clipWithoutCopy(d.max)},
+		{"mean", clipWithoutCopy(d.mean)},
 	}
 	merged := &sz.scratchSketch
 	merged.Reset()
@@ -111,13 +113,13 @@ func (d *distributionStats) summarizeInto(m *Metric, sz *summarizer) {
 	levels := pooledQuantileLevels()
 	m.Quantiles = make([]Quantile, len(levels))
 	for i, value := range merged.Quantiles(levels) {
-		m.Quantiles[i] = Quantile{P: levels[i], Value: value / d.unitsPerBase}
+		m.Quantiles[i] = Quantile{P: levels[i], Value: value / d.sketchUnitsPerBaseUnit}
 	}
-	m.Histogram = newHistogram(merged, d.unitsPerBase)
-	_, m.CI95 = ratioOfTotals(d.weightedSums, d.totalWeights, &sz.student)
-	m.Mean = merged.Mean() / d.unitsPerBase
+	m.Histogram = newHistogram(merged, d.sketchUnitsPerBaseUnit)
+	_, m.CI95 = ratioOfTotals(d.weightedSums, d.totalWeights, &sz.studentTIntervals)
+	m.Mean = merged.Mean() / d.sketchUnitsPerBaseUnit
 	m.CI95 = m.CI95.clamp(math.Inf(1)) // sketches hold no negative values
-	m.distribution = &distributionStats{min: snapshot(d.min), mean: snapshot(d.mean), unitsPerBase: d.unitsPerBase, sketches: d.sketches.clone()}
+	m.distribution = &distributionStats{min: clipWithoutCopy(d.min), mean: clipWithoutCopy(d.mean), sketchUnitsPerBaseUnit: d.sketchUnitsPerBaseUnit, sketches: d.sketches.clone()}
 }
 
 // pooledQuantileLevels returns the quantile levels that are reported for a distribution metric.
@@ -125,10 +127,10 @@ func pooledQuantileLevels() []float64 {
 	return []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 0.9999, 1}
 }
 
-// replicationQuantiles returns the quantiles of values, which has one element per replication. The
-// P-quantile is the smallest value that a share P of the replications does not exceed.
-func replicationQuantiles(values []float64) []Quantile {
-	observed := DropNaN(values) // Observed returns a copy, so sorting it is safe
+// quantilesOfRunValues returns the quantiles of values, which has one element per run. The
+// P-quantile is the smallest value that a fraction P of the runs do not exceed.
+func quantilesOfRunValues(values []float64) []Quantile {
+	observed := DropNaN(values) // DropNaN returns a copy, so sorting it is safe
 	if len(observed) == 0 {
 		return nil
 	}
@@ -166,6 +168,6 @@ func sumOf(values []float64) float64 {
 
 func meanOf(values []float64) float64 { return sumOf(values) / float64(len(values)) }
 
-// snapshot returns the current values without copying them. This is safe because a Builder only
+// clipWithoutCopy returns the current values without copying them. This is safe because a Builder only
 // ever appends to its slices.
-func snapshot(values []float64) []float64 { return slices.Clip(values) }
+func clipWithoutCopy(values []float64) []float64 { return slices.Clip(values) }

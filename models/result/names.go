@@ -7,9 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// SplitName splits a metric name into its base name and its labels: lag.records{group=g} becomes
+// SplitMetricName splits a metric name into its base name and its labels: lag.records{group=g} becomes
 // "lag.records" and "{group=g}". labels is empty if the name has none.
-func SplitName(name string) (base, labels string) {
+func SplitMetricName(name string) (base, labels string) {
 	if i := strings.IndexByte(name, '{'); i >= 0 {
 		return name[:i], name[i:]
 	}
@@ -31,18 +31,21 @@ const (
 	ninesSuffix        = ".nines"
 )
 
-// LostNames returns the names of the metrics that count lost records, one for each kind of loss.
-func LostNames() []string { return metricNamesWithPrefix("records.lost.") }
+// LostRecordMetricNames returns the names of the metrics that count lost records, one for each kind of loss.
+func LostRecordMetricNames() []string { return metricNamesWithPrefix("records.lost.") }
 
-// LedgerNames returns the names of the record counts that every run reports, in display order:
-// generated records, their outcomes, and then the counts that overlap with those outcomes.
-func LedgerNames() []string {
-	return slices.DeleteFunc(metricNamesWithPrefix("records."), func(name string) bool { return slices.Contains(ProcessingFailureNames(), name) })
+// RecordCountMetricNames returns the names of the record counts that every run reports, in display
+// order. Generated records and their outcomes come first. Counts that overlap with the outcomes,
+// such as duplicates, come last.
+func RecordCountMetricNames() []string {
+	return slices.DeleteFunc(metricNamesWithPrefix("records."), func(name string) bool { return slices.Contains(ProcessingFailureMetricNames(), name) })
 }
 
-// ProcessingFailureNames returns the names of the metrics that count records whose processing
+// ProcessingFailureMetricNames returns the names of the metrics that count records whose processing
 // failed. They have values only in runs where processing can fail.
-func ProcessingFailureNames() []string { return []string{"records.retried", "records.dead_lettered"} }
+func ProcessingFailureMetricNames() []string {
+	return []string{"records.retried", "records.dead_lettered"}
+}
 
 func metricNamesWithPrefix(prefix string) (names []string) {
 	for _, m := range scenario.Metrics() {

@@ -2,26 +2,26 @@ package result
 
 import "github.com/kafkasim/kafkasim/scenarios/operator"
 
-type fileStep struct {
-	At    Figure `json:"at"`
-	Goal  string `json:"goal"`
-	State string `json:"state"`
-	Step  string `json:"step"`
+type operatorLogEntryJSON struct {
+	AtSeconds Figure `json:"at"`
+	Goal      string `json:"goal"`
+	State     string `json:"state"`
+	Step      string `json:"step"`
 }
 
-func encodeOperatorLog(log []operator.Entry) (steps []fileStep) {
+func encodeOperatorLog(log []operator.Entry) (steps []operatorLogEntryJSON) {
 	for _, e := range log {
-		steps = append(steps, fileStep{Figure(e.At.Seconds()), e.Goal, e.State, e.Step})
+		steps = append(steps, operatorLogEntryJSON{Figure(e.At.Seconds()), e.Goal, e.State, e.Step})
 	}
 	return steps
 }
 
-func (f *fileSet) decodeOperatorLog(errs *decodeErrors) (log []operator.Entry) {
-	for i, s := range f.Operator {
-		if !(s.At >= 0) {
-			errs.addf("operator: step %d is at %v", i+1, s.At)
+func (f *resultJSON) decodeOperatorLog(errs *decodeErrors) (log []operator.Entry) {
+	for i, s := range f.OperatorLog {
+		if !(s.AtSeconds >= 0) {
+			errs.addf("operator: step %d is at %v", i+1, s.AtSeconds)
 		}
-		log = append(log, operator.Entry{At: secondsToDuration(s.At), Goal: s.Goal, State: s.State, Step: s.Step})
+		log = append(log, operator.Entry{At: secondsToDuration(s.AtSeconds), Goal: s.Goal, State: s.State, Step: s.Step})
 	}
 	return log
 }

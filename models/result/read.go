@@ -18,18 +18,18 @@ import (
 // lists every problem in the file.
 func Read(r io.Reader) (*Set, error) {
 	decoder := json.NewDecoder(r)
-	var f fileSet
+	var f resultJSON
 	if err := decoder.Decode(&f); err != nil {
 		return nil, fmt.Errorf("this is not a result file: %w", simplifyDecodeError(err))
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
 		return nil, errors.New("this is not a result file: something follows after its end")
 	}
-	if f.Part > 0 {
+	if f.PartFormatVersion > 0 {
 		return nil, errors.New("this is a part of a run; `kafkasim merge` makes the result of all parts")
 	}
 	errs := decodeErrors{}
-	s := f.decodeSet(&errs)
+	s := f.decodeResult(&errs)
 	if err := errors.Join(errs...); err != nil {
 		return nil, fmt.Errorf("the result file is damaged: %w", err)
 	}
@@ -48,71 +48,71 @@ func simplifyDecodeError(err error) error {
 	return err
 }
 
-// The file* types mirror the objects in a JSON result file.
+// These types mirror the objects in a JSON result file.
 type (
-	fileSet struct {
-		Part         int                   `json:"part,omitempty"` // non-zero only in files written by package part
-		Version      *string               `json:"version"`
-		Origin       Origin                `json:"origin"`
-		Model        string                `json:"plane"`
-		Scenario     string                `json:"scenario"`
-		About        *fileAbout            `json:"about,omitempty"`
-		SpecSHA256   string                `json:"spec_sha256"`
-		Seed         uint64                `json:"seed"`
-		Replications int                   `json:"replications"`
-		Partial      bool                  `json:"partial,omitempty"`
-		Metrics      map[string]fileMetric `json:"metrics"`
-		Objectives   []fileObjective       `json:"objectives"`
-		Ledger       members[fileEntry]    `json:"ledger"`
-		Series       members[fileSeries]   `json:"series"`
-		Fingerprints []string              `json:"fingerprints"`
-		Warnings     []string              `json:"warnings"`
-		Cause        *fileCause            `json:"cause,omitempty"`
-		Guarantees   []Guarantee           `json:"guarantees,omitempty"`
-		Decisions    []fileDecision        `json:"decisions,omitempty"`
-		Operator     []fileStep            `json:"operator,omitempty"`
-		Years        *fileYears            `json:"years,omitempty"`
-		Incidents    []string              `json:"incidents,omitempty"`
+	resultJSON struct {
+		PartFormatVersion    int                                `json:"part,omitempty"` // non-zero only in a partial result file, which `run --part` writes
+		Version              *string                            `json:"version"`
+		Origin               Origin                             `json:"origin"`
+		Model                string                             `json:"plane"`
+		Scenario             string                             `json:"scenario"`
+		ScenarioInfo         *scenarioInfoJSON                  `json:"about,omitempty"`
+		SpecSHA256           string                             `json:"spec_sha256"`
+		Seed                 uint64                             `json:"seed"`
+		Replications         int                                `json:"replications"`
+		Partial              bool                               `json:"partial,omitempty"`
+		Metrics              map[string]metricJSON              `json:"metrics"`
+		Objectives           []objectiveJSON                    `json:"objectives"`
+		RecordCounts         orderedJSONObject[recordCountJSON] `json:"ledger"`
+		Series               orderedJSONObject[seriesJSON]      `json:"series"`
+		RunFingerprints      []string                           `json:"fingerprints"`
+		Warnings             []string                           `json:"warnings"`
+		RootCause            *causeJSON                         `json:"cause,omitempty"`
+		Guarantees           []Guarantee                        `json:"guarantees,omitempty"`
+		ScalingDecisions     []scalingDecisionJSON              `json:"decisions,omitempty"`
+		OperatorLog          []operatorLogEntryJSON             `json:"operator,omitempty"`
+		YearlyResult         *yearlyResultJSON                  `json:"years,omitempty"`
+		IncidentDescriptions []string                           `json:"incidents,omitempty"`
 
 		Approximations []Approximation `json:"approximations,omitempty"`
 
 		Alerts []Alert `json:"alerts,omitempty"`
 	}
-	fileMetric struct {
-		Unit         string            `json:"unit"`
-		Kind         string            `json:"kind"`
-		Mean         Figure            `json:"mean"`
-		CI95         numbers           `json:"ci95"`
-		IsLowerBound bool              `json:"bound,omitempty"`
-		Unfinished   Unfinished        `json:"unfinished,omitzero"`
-		Quantiles    map[string]Figure `json:"quantiles"`
-		Histogram    *fileHistogram    `json:"histogram,omitempty"`
-		Samples      members[numbers]  `json:"samples"`
+	metricJSON struct {
+		Unit         string                     `json:"unit"`
+		Kind         string                     `json:"kind"`
+		Mean         Figure                     `json:"mean"`
+		CI95         numbers                    `json:"ci95"`
+		IsLowerBound bool                       `json:"bound,omitempty"`
+		Unfinished   UnfinishedRuns             `json:"unfinished,omitzero"`
+		Quantiles    map[string]Figure          `json:"quantiles"`
+		Histogram    *histogramJSON             `json:"histogram,omitempty"`
+		ValuesByRun  orderedJSONObject[numbers] `json:"samples"`
 	}
-	fileHistogram struct {
-		Edges  numbers `json:"edges"`
-		Shares numbers `json:"shares"`
+	histogramJSON struct {
+		BinEdges     numbers `json:"edges"`
+		BinFractions numbers `json:"shares"`
 	}
-	fileAbout struct {
-		Description  string      `json:"description"`
-		Duration     Figure      `json:"duration"`
-		Warmup       Figure      `json:"warmup"`
-		StartTime    string      `json:"begins,omitempty"`
-		RecordSize   Figure      `json:"record_size,omitempty"`
-		Compression  string      `json:"compression,omitempty"`
-		Settings     string      `json:"settings,omitempty"`
-		Faults       []fileFault `json:"faults"`
-		RandomFaults []string    `json:"random_faults,omitempty"`
-		Caveats      []string    `json:"doubts,omitempty"`
-		Overrides    []string    `json:"overrides"`
-		Text         string      `json:"text"`
+	scenarioInfoJSON struct {
+		Description     string      `json:"description"`
+		Duration        Figure      `json:"duration"`
+		Warmup          Figure      `json:"warmup"`
+		StartTime       string      `json:"begins,omitempty"`
+		RecordSize      Figure      `json:"record_size,omitempty"`
+		Compression     string      `json:"compression,omitempty"`
+		SettingsSummary string      `json:"settings,omitempty"`
+		Faults          []faultJSON `json:"faults"`
+		RandomFaults    []string    `json:"random_faults,omitempty"`
+		Caveats         []string    `json:"doubts,omitempty"`
+		Overrides       []string    `json:"overrides"`
+		ScenarioSource  string      `json:"text"`
 	}
-	fileFault struct {
-		At          Figure `json:"at"`
-		Until       Figure `json:"until"`
-		Description string `json:"words"`
+	faultJSON struct {
+		StartSeconds Figure `json:"at"`
+		EndSeconds   Figure `json:"until"`
+		Description  string `json:"words"`
 	}
-	fileObjective struct {
+	objectiveJSON struct {
 		Expression  string  `json:"expression"`
 		Metric      string  `json:"metric"`
 		Limit       *Figure `json:"limit"`
@@ -123,13 +123,13 @@ type (
 		Explanation string  `json:"words"`
 		RunsNeeded  int     `json:"needs,omitempty"`
 	}
-	fileEntry struct {
+	recordCountJSON struct {
 		Mean  Figure `json:"mean"`
 		Total Figure `json:"total"`
 	}
-	// fileSeries is one time series in a result file. The entry named "grid" instead holds the
+	// seriesJSON is one time series in a result file. The entry named "grid" instead holds the
 	// sample times that all series share.
-	fileSeries struct {
+	seriesJSON struct {
 		Start *Figure `json:"start,omitempty"`
 		Step  Figure  `json:"step,omitempty"`
 		Count int     `json:"count,omitempty"`
@@ -146,7 +146,7 @@ func (errs *decodeErrors) addf(format string, args ...any) {
 	*errs = append(*errs, fmt.Errorf(format, args...))
 }
 
-func (f *fileSet) decodeSet(errs *decodeErrors) *Set {
+func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	s := &Set{
 		Header: Header{
 			Origin: f.Origin, Plane: f.Model, Scenario: f.Scenario, SpecSHA256: f.SpecSHA256, Seed: f.Seed,
@@ -155,7 +155,7 @@ func (f *fileSet) decodeSet(errs *decodeErrors) *Set {
 		Replications: f.Replications,
 		Partial:      f.Partial,
 		Warnings:     f.Warnings,
-		Incidents:    f.Incidents,
+		Incidents:    f.IncidentDescriptions,
 		Alerts:       f.Alerts,
 	}
 	if f.Version == nil || f.Metrics == nil {
@@ -169,17 +169,17 @@ func (f *fileSet) decodeSet(errs *decodeErrors) *Set {
 	if f.Replications < 0 {
 		errs.addf("replications is %d", f.Replications)
 	}
-	s.About = f.About.decode(errs)
+	s.About = f.ScenarioInfo.decode(errs)
 	for _, name := range slices.Sorted(maps.Keys(f.Metrics)) {
 		s.Metrics = append(s.Metrics, f.decodeMetric(name, errs))
 	}
 	for _, o := range f.Objectives {
 		s.Objectives = append(s.Objectives, o.decode(errs))
 	}
-	f.decodeLedger(s, errs)
+	f.decodeRecordCounts(s, errs)
 	f.decodeSeries(s, errs)
 	f.decodeFingerprints(s, errs)
-	s.Decisions, s.Operator = f.decodeDecisions(errs), f.decodeOperatorLog(errs)
+	s.Decisions, s.Operator = f.decodeScalingDecisions(errs), f.decodeOperatorLog(errs)
 	s.Guarantees = f.Guarantees
 	for i, g := range s.Guarantees {
 		if g.Kind == "" || len(g.Subjects) == 0 || g.Level < 0 {
@@ -187,11 +187,11 @@ func (f *fileSet) decodeSet(errs *decodeErrors) *Set {
 		}
 	}
 	s.Cause = f.decodeCause(errs)
-	s.Years = f.decodeYears(errs)
+	s.Years = f.decodeYearlyResult(errs)
 	return s
 }
 
-func (f *fileSet) decodeMetric(name string, errs *decodeErrors) Metric {
+func (f *resultJSON) decodeMetric(name string, errs *decodeErrors) Metric {
 	in := f.Metrics[name]
 	location := "metrics: " + name
 	m := Metric{
@@ -217,18 +217,19 @@ func (f *fileSet) decodeMetric(name string, errs *decodeErrors) Metric {
 	}
 	slices.SortFunc(m.Quantiles, func(a, b Quantile) int { return cmp.Compare(a.P, b.P) })
 	m.Histogram = in.Histogram.decode(location, errs)
-	for _, column := range sampleColumnNames(m.Kind) {
-		values, found := in.Samples.lookup(column)
+	for _, column := range perRunStatisticNames(m.Kind) {
+		values, found := in.ValuesByRun.lookup(column)
 		if !found || len(values) != f.Replications {
 			errs.addf("%s: samples.%s has %d values for %d replications", location, column, len(values), f.Replications)
 		}
-		m.Samples = append(m.Samples, SampleColumn{column, values})
+		m.Samples = append(m.Samples, PerRunValues{column, values})
 	}
 	return m
 }
 
-// sampleColumnNames returns the names of the per-replication sample columns for a kind of metric.
-func sampleColumnNames(k Kind) []string {
+// perRunStatisticNames returns the names of the statistics that are stored for each run of a metric
+// of kind k.
+func perRunStatisticNames(k Kind) []string {
 	if k == Distribution {
 		return []string{"p50", "p99", "max", "mean"}
 	}
@@ -247,7 +248,7 @@ func decodeInterval(ends numbers, location string, errs *decodeErrors) Interval 
 	return i
 }
 
-func (o *fileObjective) decode(errs *decodeErrors) ObjectiveResult {
+func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 	location := fmt.Sprintf("objectives: %q", o.Expression)
 	v, found := parseVerdict(o.Verdict)
 	if !found {
@@ -263,21 +264,21 @@ func (o *fileObjective) decode(errs *decodeErrors) ObjectiveResult {
 	}
 }
 
-func (f *fileSet) decodeLedger(s *Set, errs *decodeErrors) {
-	names := LedgerNames()
+func (f *resultJSON) decodeRecordCounts(s *Set, errs *decodeErrors) {
+	names := RecordCountMetricNames()
 	for _, name := range names {
-		if e, found := f.Ledger.lookup(name); found {
-			s.Ledger = append(s.Ledger, LedgerEntry{Name: name, Mean: float64(e.Mean), Total: float64(e.Total)})
+		if e, found := f.RecordCounts.lookup(name); found {
+			s.Ledger = append(s.Ledger, RecordCountSummary{Name: name, Mean: float64(e.Mean), Total: float64(e.Total)})
 		}
 	}
-	for _, e := range f.Ledger {
+	for _, e := range f.RecordCounts {
 		if !slices.Contains(names, e.name) {
 			errs.addf("ledger: %s is not one of its counts", e.name)
 		}
 	}
 }
 
-func (f *fileSet) decodeSeries(s *Set, errs *decodeErrors) {
+func (f *resultJSON) decodeSeries(s *Set, errs *decodeErrors) {
 	if len(f.Series) == 0 {
 		return
 	}
@@ -304,8 +305,8 @@ func secondsToDuration(seconds Figure) time.Duration {
 	return time.Duration(math.Round(float64(seconds) * float64(time.Second)))
 }
 
-func (f *fileSet) decodeFingerprints(s *Set, errs *decodeErrors) {
-	for _, text := range f.Fingerprints {
+func (f *resultJSON) decodeFingerprints(s *Set, errs *decodeErrors) {
+	for _, text := range f.RunFingerprints {
 		v, err := strconv.ParseUint(text, 16, 64)
 		if err != nil {
 			errs.addf("fingerprints: %q is not a number of 16 hexadecimal digits", text)

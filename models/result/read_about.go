@@ -3,25 +3,25 @@ package result
 import "math"
 
 // decode validates the scenario description in a result file and converts it to an About.
-func (f *fileAbout) decode(errs *decodeErrors) About {
+func (f *scenarioInfoJSON) decode(errs *decodeErrors) About {
 	if f == nil {
 		return About{} // files from older versions have no "about" member
 	}
 	a := About{
-		Description: f.Description, Text: f.Text, Overrides: f.Overrides, Compression: f.Compression,
-		Duration: secondsToDuration(f.Duration), Warmup: secondsToDuration(f.Warmup), Random: f.RandomFaults, Doubts: f.Caveats, Begins: f.StartTime, RecordSize: float64(f.RecordSize), Settings: f.Settings,
+		Description: f.Description, Text: f.ScenarioSource, Overrides: f.Overrides, Compression: f.Compression,
+		Duration: secondsToDuration(f.Duration), Warmup: secondsToDuration(f.Warmup), Random: f.RandomFaults, Doubts: f.Caveats, Begins: f.StartTime, RecordSize: float64(f.RecordSize), Settings: f.SettingsSummary,
 	}
 	if !(f.Duration > 0) || !(f.Warmup >= 0) {
 		errs.addf("about: the duration or the warmup is no time")
 	}
 	for i, in := range f.Faults {
-		if !(in.At >= 0) || in.Until < in.At {
-			errs.addf("about: fault %d begins at %v and ends at %v", i+1, in.At, in.Until)
+		if !(in.StartSeconds >= 0) || in.EndSeconds < in.StartSeconds {
+			errs.addf("about: fault %d begins at %v and ends at %v", i+1, in.StartSeconds, in.EndSeconds)
 			continue
 		}
-		out := Fault{At: secondsToDuration(in.At), Until: NoEndTime, Words: in.Description}
-		if !math.IsNaN(float64(in.Until)) {
-			out.Until = secondsToDuration(in.Until)
+		out := Fault{At: secondsToDuration(in.StartSeconds), Until: NoEndTime, Words: in.Description}
+		if !math.IsNaN(float64(in.EndSeconds)) {
+			out.Until = secondsToDuration(in.EndSeconds)
 		}
 		a.Faults = append(a.Faults, out)
 	}
@@ -30,11 +30,11 @@ func (f *fileAbout) decode(errs *decodeErrors) About {
 
 // decode validates a histogram in a result file and converts it to a Histogram. It returns nil if
 // the histogram is missing or invalid.
-func (f *fileHistogram) decode(location string, errs *decodeErrors) *Histogram {
+func (f *histogramJSON) decode(location string, errs *decodeErrors) *Histogram {
 	if f == nil {
 		return nil
 	}
-	h := &Histogram{Edges: f.Edges, Shares: f.Shares}
+	h := &Histogram{Edges: f.BinEdges, Shares: f.BinFractions}
 	isValid := len(h.Shares) > 0 && len(h.Edges) == len(h.Shares)+1
 	for i, edge := range h.Edges {
 		isValid = isValid && !math.IsNaN(edge) && (i == 0 || edge >= h.Edges[i-1])

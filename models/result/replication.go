@@ -1,6 +1,6 @@
-// Package result defines the result type that simulations and measurements of real Kafka share. A
-// result holds what was run, what each replication observed, and the statistics over all
-// replications.
+// Package result defines the result types that are shared by simulations and by measurements of
+// real Kafka. A result holds the scenario that was run, the observations of each run, and the
+// statistics over all runs.
 package result
 
 import (
@@ -18,28 +18,29 @@ type Replication struct {
 	Warnings     []string
 	Decisions    []Decision       // decisions of all autoscalers, in chronological order
 	Operator     []operator.Entry // log of the cluster's Kubernetes operator
-	Alerts       []Alert          // same form as Set.Alerts for a single run
+	Alerts       []Alert          // outcome of the alerting rules in this run
 }
 
-// An Observation is the value of one metric in one replication. The metric's kind in the catalogue
-// (scenarios.Metrics) determines which fields are used.
+// An Observation is the value of one metric in one run. The metric's kind in the catalogue
+// (scenario.Metrics) determines which fields are used.
 type Observation struct {
 	Name string // metric name with labels, such as lag.records{group=viewing-history}
-	// Observed is false if the replication had nothing to measure, for example because no failover
-	// happened. The sample is then null in JSON.
+	// Observed is false if the run had nothing to measure, for example because no failover
+	// happened. The value is then null in JSON.
 	Observed     bool
 	Value        float64       // value of a count or gauge, in base units (seconds, bytes, records)
 	Numerator    float64       // used for ratios only
 	Denominator  float64       // used for ratios only
 	Distribution *stats.Sketch // used for distributions only; durations are in ns, other values in whole units
-	// Unfinished is true if the activity that the metric times was still in progress when the run
-	// ended. Elapsed is how many seconds it had lasted by then.
+	// Unfinished is true if the metric is the duration of an activity, such as a reassignment, that
+	// was still in progress when the run ended. Elapsed is how many seconds the activity had lasted
+	// by then.
 	Unfinished bool
 	Elapsed    float64
 }
 
-// A Series is a time series of one replication, sampled on the Set's Grid.
+// A Series is a time series of one run, sampled at the evenly spaced times of Header.Grid.
 type Series struct {
 	Name   string    // series name with labels
-	Values []float64 // one value per grid point; NaN where there is no data
+	Values []float64 // one value per sample time; NaN where there is no data
 }

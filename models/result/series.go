@@ -5,18 +5,18 @@ import (
 	"slices"
 )
 
-// A seriesColumn aggregates one time series over replications, separately for each grid point.
-type seriesColumn struct {
+// A seriesAccumulator aggregates one time series over runs, separately for each sample time.
+type seriesAccumulator struct {
 	name                  string
 	sum, minimum, maximum []float64
-	counts                []float64 // number of replications with a value at each grid point
+	runCountByPoint       []float64 // number of runs that have a value at each sample time
 }
 
 // add adds one replication's values and skips NaN. Replications may differ in length, because a
 // series ends when its run does.
-func (c *seriesColumn) add(values []float64) {
-	if missing := len(values) - len(c.counts); missing > 0 {
-		for _, column := range []*[]float64{&c.sum, &c.minimum, &c.maximum, &c.counts} {
+func (c *seriesAccumulator) add(values []float64) {
+	if missing := len(values) - len(c.runCountByPoint); missing > 0 {
+		for _, column := range []*[]float64{&c.sum, &c.minimum, &c.maximum, &c.runCountByPoint} {
 			*column = append(*column, make([]float64, missing)...)
 		}
 	}
@@ -24,23 +24,23 @@ func (c *seriesColumn) add(values []float64) {
 		if math.IsNaN(v) {
 			continue
 		}
-		if c.counts[i] == 0 {
+		if c.runCountByPoint[i] == 0 {
 			c.minimum[i], c.maximum[i] = v, v
 		}
-		c.counts[i]++
+		c.runCountByPoint[i]++
 		c.sum[i] += v
 		c.minimum[i], c.maximum[i] = min(c.minimum[i], v), max(c.maximum[i], v)
 	}
 }
 
-func (c *seriesColumn) summary() SeriesSummary {
+func (c *seriesAccumulator) summary() SeriesSummary {
 	s := SeriesSummary{
 		Name: c.name,
 		Mean: slices.Clone(c.sum),
 		Min:  slices.Clone(c.minimum),
 		Max:  slices.Clone(c.maximum),
 	}
-	for i, n := range c.counts {
+	for i, n := range c.runCountByPoint {
 		if n == 0 {
 			s.Mean[i], s.Min[i], s.Max[i] = math.NaN(), math.NaN(), math.NaN()
 			continue

@@ -12,27 +12,28 @@ import (
 
 // A Set holds the aggregated results of all runs of one scenario, simulated or measured. Its JSON
 // form (see WriteJSON and Read) is a stable contract and contains everything that a report shows. A
-// Set that is read back is evaluated and printed like the original, except that distribution
-// quantiles which the file does not list can no longer be estimated.
+// Set that is read from JSON is evaluated and printed like the original, but for distribution
+// metrics it has only the quantiles listed in the file.
 type Set struct {
 	Header
 	Replications int               // number of replications in the Set
 	Partial      bool              // whether execution stopped before all requested replications finished
 	Metrics      []Metric          // sorted by name; names are unique
 	Objectives   []ObjectiveResult // in scenario order; empty until the objectives are evaluated
-	Ledger       []LedgerEntry
+	Ledger       []RecordCountSummary
 	Series       []SeriesSummary // sorted by name
-	Fingerprints []uint64        // one per replication; empty for measured results
+	Fingerprints []uint64        // hash of each run's simulated events; empty for measured results
 	Warnings     []string
 	Decisions    []Decision       // autoscaler decisions of the first replication, in chronological order
 	Operator     []operator.Entry // Kubernetes operator log of the first replication
 	Cause        *Cause           // root cause of the worst loss or stall; nil if there was none or it was not diagnosed
 	Years        *YearlyResult    // set only for results of the yearly model
 	Alerts       []Alert          // in rule order; empty if the scenario has no alerting rules
-	Incidents    []string         // flow model only: descriptions of the incidents that supplied its outage durations
+	Incidents    []string         // flow model only: describes the simulated faults from which it took its outage durations
 }
 
-// A Header describes what was run and how. All of it is known before the first replication starts.
+// A Header describes which scenario was run and how. All its fields are known before the first run
+// starts.
 type Header struct {
 	Version    string // kafkasim version
 	Origin     Origin
@@ -40,7 +41,7 @@ type Header struct {
 	Scenario   string
 	SpecSHA256 string
 	Seed       uint64
-	Grid       Grid // sample times of all series; before a run, the longest possible grid; zero if there are no series
+	Grid       Grid // sample times of all time series; Count is an upper limit until the runs are aggregated; zero without series
 	About      About
 	Guarantees []Guarantee // sorted by kind, weakest first within a kind; empty if not computed
 	// Approximations lists the metrics that the flow model is known to estimate only roughly in this scenario.
@@ -67,13 +68,15 @@ type Grid struct {
 // At returns the time of grid point i.
 func (g *Grid) At(i int) time.Duration { return g.Start + time.Duration(i)*g.Step }
 
-// maxGridPoints caps the length of a time series, at 80 times the duration of the load.
-const maxGridPoints = 10_000
+// maxSeriesPoints caps the number of points in a time series. This covers 80 times the period in
+// which producers generate records.
+const maxSeriesPoints = 10_000
 
-// MaxGridCount returns the maximum number of points in a scenario's time series, which is reached
-// if the drain phase does not end early.
-func MaxGridCount(spec *scenario.Spec, step time.Duration) int {
-	return min(int((spec.Duration+spec.Drain)/step)+1, maxGridPoints)
+// MaxSeriesLength returns the maximum number of points in a scenario's time series. A run reaches
+// it by using the whole drain period, the time allowed for pending records after the producers
+// stop.
+func MaxSeriesLength(spec *scenario.Spec, step time.Duration) int {
+	return min(int((spec.Duration+spec.Drain)/step)+1, maxSeriesPoints)
 }
 
 // A Metric holds the statistics of one metric over all replications. Values are in base units:
@@ -87,38 +90,39 @@ type Metric struct {
 	// mean of all observations for a distribution.
 	Mean float64
 	CI95 Interval // 95 % confidence interval of Mean
-	// Bound is true for a nines metric of which only a lower bound is known, because no replication
-	// lost a record. Mean and CI95.Low both hold that bound.
+	// Bound is true if the metric gives durability in nines and only a lower bound is known,
+	// because no run lost a record. Mean and CI95.Low both hold that bound.
 	Bound      bool
 	Quantiles  []Quantile     // ascending; over all observations for a distribution, otherwise over replications
-	Samples    []SampleColumn // per-replication values: "value", or "p50", "p99", "max" and "mean" for a distribution
+	Samples    []PerRunValues // per-replication values: "value", or "p50", "p99", "max" and "mean" for a distribution
 	Histogram  *Histogram     // all observations of a distribution; nil if there are none
-	Unfinished Unfinished     // runs that the statistics omit, or include only as a lower bound
+	Unfinished UnfinishedRuns // runs that ended before the timed activity did; their values are missing or lower bounds
 
 	distribution *distributionStats // data for a distribution's confidence intervals; nil after Read
 }
 
-// Unfinished counts the runs that ended while the activity that a metric times, such as a
-// reassignment, was still in progress.
-type Unfinished struct {
+// UnfinishedRuns counts the runs in which a duration metric could not be measured fully, because
+// the activity, such as a reassignment, was still in progress at the end.
+type UnfinishedRuns struct {
 	Runs              int     `json:"runs"`
 	MinElapsedSeconds float64 `json:"at_least"` // shortest time that the activity had lasted in any of these runs
 }
 
-func (u *Unfinished) add(elapsed float64) {
+func (u *UnfinishedRuns) add(elapsed float64) {
 	if u.Runs++; u.Runs == 1 || elapsed < u.MinElapsedSeconds {
 		u.MinElapsedSeconds = elapsed
 	}
 }
 
-// A Quantile is the value that a share P (from 0 to 1) of the observations does not exceed.
+// A Quantile is the value that a fraction P (from 0 to 1) of the observations do not exceed.
 type Quantile struct {
 	P     float64
 	Value float64
 }
 
-// A SampleColumn holds one value per replication, in replication order.
-type SampleColumn struct {
+// PerRunValues holds one named statistic of a metric, such as "p99", with one value per run in run
+// order.
+type PerRunValues struct {
 	Name   string
 	Values []float64
 }
@@ -146,26 +150,26 @@ func (i Interval) clamp(limit float64) Interval {
 	return i
 }
 
-// A LedgerEntry aggregates one record count, such as records.delivered, over all replications.
-type LedgerEntry struct {
+// A RecordCountSummary aggregates one record count, such as records.delivered, over all replications.
+type RecordCountSummary struct {
 	Name  string
 	Mean  float64 // mean per replication
 	Total float64
 }
 
-// A SeriesSummary aggregates one time series over replications. It holds the mean, minimum and
-// maximum at each point of the Set's grid, or NaN where no replication had a value.
+// A SeriesSummary aggregates one time series over runs. It holds the mean, minimum and maximum at
+// each sample time, or NaN where no run had a value.
 type SeriesSummary struct {
 	Name           string
 	Mean, Min, Max []float64
 }
 
-// PeakIndex returns the grid index at which the series had its highest value in any replication, or
-// -1 if it has no values.
-func (l *SeriesSummary) PeakIndex() int {
+// PeakIndex returns the index of the sample at which the series had its highest value in any run,
+// or -1 if it has no values.
+func (s *SeriesSummary) PeakIndex() int {
 	peak := -1
-	for i, v := range l.Max {
-		if v == v && (peak < 0 || v > l.Max[peak]) {
+	for i, v := range s.Max {
+		if v == v && (peak < 0 || v > s.Max[peak]) {
 			peak = i
 		}
 	}
@@ -181,8 +185,8 @@ type ObjectiveResult struct {
 	Observed   float64 // the evaluated value, in base units; NaN if there is none
 	CI95       Interval
 	Unit       string // unit of Observed
-	Words      string // reason for the verdict and, if it is inconclusive, what would decide it
-	Needs      int    // total runs needed to decide an inconclusive objective; 0 if no number is sure to
+	Words      string // reason for the verdict; if it is inconclusive, also how to get a definite one
+	Needs      int    // total runs needed to decide an inconclusive objective; 0 if no number of runs is sure to be enough
 }
 
 // Verdict is the outcome of an objective at 95 % confidence.
@@ -250,9 +254,9 @@ func (s *Set) LabelledMetrics(name string) []Metric {
 	return s.Metrics[from:to:to]
 }
 
-// Column returns the per-replication values with the given name: "value", or "p50", "p99", "max" or
-// "mean" for a distribution. It returns nil if there is no such column.
-func (m *Metric) Column(name string) []float64 {
+// PerRunValues returns one statistic of the metric for each run. name is "value", or "p50", "p99",
+// "max" or "mean" for a distribution. It returns nil if the metric has no such statistic.
+func (m *Metric) PerRunValues(name string) []float64 {
 	for _, c := range m.Samples {
 		if c.Name == name {
 			return c.Values

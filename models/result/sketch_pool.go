@@ -6,76 +6,77 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// maxSketchGroups bounds the memory of a sketchPool. Once that many replications have been added,
-// more than half of the groups are always in use, which is enough for a bootstrap to resample.
-const maxSketchGroups = 512
+// maxSketchesPerMetric bounds the memory that a distribution metric needs. Reaching the limit
+// halves the number of sketches, which still leaves enough for a bootstrap to resample.
+const maxSketchesPerMetric = 512
 
-// A sketchPool stores the observations of one distribution as one sketch per group of consecutive
-// replications. Replications are independent, so the groups are too, and confidence intervals can
-// be computed by resampling groups. Each group is a single replication until there are more than
-// maxSketchGroups; then adjacent groups are merged and the group size doubles.
-type sketchPool struct {
-	groupSize     int // replications per full group
-	lastGroupSize int // replications in the last group so far
-	groups        []*stats.Sketch
+// groupedSketches stores the observations of a distribution metric as one quantile sketch per group
+// of consecutive runs. Runs are independent, so confidence intervals can be computed by resampling
+// the sketches. At first each sketch covers one run. Whenever their number would exceed
+// maxSketchesPerMetric, adjacent sketches are merged in pairs.
+type groupedSketches struct {
+	runsPerSketch    int // number of runs that a full sketch covers
+	runsInLastSketch int // number of runs in the last sketch so far
+	sketches         []*stats.Sketch
 }
 
 // add adds a copy of one replication's sketch. It ignores a nil or empty sketch.
-func (p *sketchPool) add(s *stats.Sketch) {
+func (gs *groupedSketches) add(s *stats.Sketch) {
 	if s.Count() == 0 {
 		return
 	}
-	if p.groupSize == 0 {
-		p.groupSize, p.lastGroupSize = 1, 1
+	if gs.runsPerSketch == 0 {
+		gs.runsPerSketch, gs.runsInLastSketch = 1, 1
 	}
-	if p.lastGroupSize < p.groupSize && len(p.groups) > 0 {
-		last := p.groups[len(p.groups)-1]
+	if gs.runsInLastSketch < gs.runsPerSketch && len(gs.sketches) > 0 {
+		last := gs.sketches[len(gs.sketches)-1]
 		last.Merge(s)
-		if p.lastGroupSize++; p.lastGroupSize == p.groupSize {
-			p.groups[len(p.groups)-1] = last.Compact()
+		if gs.runsInLastSketch++; gs.runsInLastSketch == gs.runsPerSketch {
+			gs.sketches[len(gs.sketches)-1] = last.CompactCopy()
 		}
 		return
 	}
-	if len(p.groups) == maxSketchGroups {
-		p.mergePairs()
+	if len(gs.sketches) == maxSketchesPerMetric {
+		gs.mergeAdjacentSketches()
 	}
-	p.groups = append(p.groups, s.Compact())
-	p.lastGroupSize = 1
+	gs.sketches = append(gs.sketches, s.CompactCopy())
+	gs.runsInLastSketch = 1
 }
 
-// mergePairs merges adjacent groups, which halves their number. All groups must be full.
-func (p *sketchPool) mergePairs() {
-	half := len(p.groups) / 2
+// mergeAdjacentSketches merges the sketches in pairs, which halves their number. Every sketch must
+// already cover runsPerSketch runs.
+func (gs *groupedSketches) mergeAdjacentSketches() {
+	half := len(gs.sketches) / 2
 	for i := range half {
-		merged := p.groups[2*i].Compact()
-		merged.Merge(p.groups[2*i+1])
-		p.groups[i] = merged.Compact()
+		merged := gs.sketches[2*i].CompactCopy()
+		merged.Merge(gs.sketches[2*i+1])
+		gs.sketches[i] = merged.CompactCopy()
 	}
-	clear(p.groups[half:])
-	p.groups = p.groups[:half]
-	p.groupSize *= 2
+	clear(gs.sketches[half:])
+	gs.sketches = gs.sketches[:half]
+	gs.runsPerSketch *= 2
 }
 
-// clone returns a copy that is unaffected by later additions. Full groups are shared, because they
-// never change.
-func (p *sketchPool) clone() sketchPool {
-	c := *p
-	if c.groups = slices.Clone(p.groups); p.lastGroupSize < p.groupSize {
-		c.groups[len(c.groups)-1] = c.groups[len(c.groups)-1].Compact()
+// clone returns a copy that is unaffected by later additions. Only the last sketch can still
+// change, so the copy shares all other sketches.
+func (gs *groupedSketches) clone() groupedSketches {
+	c := *gs
+	if c.sketches = slices.Clone(gs.sketches); gs.runsInLastSketch < gs.runsPerSketch {
+		c.sketches[len(c.sketches)-1] = c.sketches[len(c.sketches)-1].CompactCopy()
 	}
 	return c
 }
 
-// merged returns a new sketch with all observations in the pool.
-func (p *sketchPool) merged() *stats.Sketch {
+// mergedSketch returns a new sketch with the observations of all runs.
+func (gs *groupedSketches) mergedSketch() *stats.Sketch {
 	t := new(stats.Sketch)
-	p.mergeInto(t)
+	gs.mergeInto(t)
 	return t
 }
 
-// mergeInto merges all observations in the pool into t.
-func (p *sketchPool) mergeInto(t *stats.Sketch) {
-	for _, g := range p.groups {
+// mergeInto merges the observations of all runs into t.
+func (gs *groupedSketches) mergeInto(t *stats.Sketch) {
+	for _, g := range gs.sketches {
 		t.Merge(g)
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 // LabelValue returns the value of a label in a metric's name, and whether the name has that label.
 func LabelValue(name, key string) (string, bool) {
-	_, labels := SplitName(name)
+	_, labels := SplitMetricName(name)
 	for pair := range strings.SplitSeq(strings.Trim(labels, "{}"), ",") {
 		if value, found := strings.CutPrefix(pair, key+"="); found {
 			return value, true
@@ -18,9 +18,9 @@ func LabelValue(name, key string) (string, bool) {
 	return "", false
 }
 
-// TopicsWithNonzero returns the topics for which a count metric was above zero in any of the sets.
-// They are sorted by the sum of the metric's means, the largest first.
-func TopicsWithNonzero(metric string, sets ...*Set) []string {
+// TopicsWithNonzeroMetric returns the topics for which a count metric is above zero in any of the
+// given results. The topic with the largest mean, summed over the results, comes first.
+func TopicsWithNonzeroMetric(metric string, sets ...*Set) []string {
 	var topics []string
 	sums := map[string]float64{}
 	for _, set := range sets {

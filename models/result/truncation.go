@@ -1,9 +1,9 @@
 package result
 
-// TruncationClause returns a clause to append to a sentence about lost records. It mentions the
+// DescribeTruncatedRecords returns a clause to append to a sentence about lost records. It mentions the
 // records that were truncated from the log but do not count as lost, because every group had
 // already read them. It returns "" if there are none.
-func (s *Set) TruncationClause() string {
+func (s *Set) DescribeTruncatedRecords() string {
 	truncated, found := s.Metric("records.truncated")
 	if !found {
 		return ""

@@ -6,26 +6,26 @@ import (
 	"strings"
 )
 
-// These fragments identify a warning that brokers are overloaded and that the simulated times
-// ignore the effects of the overload.
+// These text fragments identify the warning about overloaded brokers. With that warning, the
+// simulated latencies ignore the effects of the overload.
 const overloadPluralText, overloadSingularText = " get more than their ", "1 broker gets more than its "
 
-// OverloadWarning returns the beginning of a warning that the load on some brokers exceeds the
+// OverloadWarningPrefix returns the beginning of a warning that the load on some brokers exceeds the
 // capacity of a resource. The flow model does not simulate the effects of such an overload.
-func OverloadWarning(brokers int, resource string) string {
+func OverloadWarningPrefix(brokers int, resource string) string {
 	if brokers == 1 {
 		return overloadSingularText + resource + " can do"
 	}
 	return fmt.Sprintf("%d brokers%s%s can do", brokers, overloadPluralText, resource)
 }
 
-// IsOverloadWarning reports whether a warning was built with OverloadWarning.
+// IsOverloadWarning reports whether a warning was built with OverloadWarningPrefix.
 func IsOverloadWarning(warning string) bool {
 	return strings.Contains(warning, overloadPluralText) || strings.Contains(warning, overloadSingularText)
 }
 
-// Overloaded reports whether the Set has a warning about overloaded brokers.
-func (s *Set) Overloaded() bool { return slices.ContainsFunc(s.Warnings, IsOverloadWarning) }
+// HasOverloadedBrokers reports whether the Set has a warning about overloaded brokers.
+func (s *Set) HasOverloadedBrokers() bool { return slices.ContainsFunc(s.Warnings, IsOverloadWarning) }
 
 // maxWarnings limits the number of distinct warnings in a Set. Warnings that mention a time differ
 // in every replication.
@@ -34,7 +34,7 @@ const maxWarnings = 50
 // warningCollector collects the distinct warnings of all replications.
 type warningCollector struct {
 	texts         []string
-	counts        []int // counts[i] is the number of replications that reported texts[i]
+	runCounts     []int // counts[i] is the number of replications that reported texts[i]
 	overflowCount int   // number of warnings dropped because maxWarnings was reached
 }
 
@@ -46,23 +46,23 @@ func (w *warningCollector) add(texts []string) {
 		}
 		switch at := slices.Index(w.texts, text); {
 		case at >= 0:
-			w.counts[at]++
+			w.runCounts[at]++
 		case len(w.texts) < maxWarnings:
 			w.texts = append(w.texts, text)
-			w.counts = append(w.counts, 1)
+			w.runCounts = append(w.runCounts, 1)
 		default:
 			w.overflowCount++
 		}
 	}
 }
 
-// list returns the warnings in order of first appearance. If there is more than one replication (n
+// formattedWarnings returns the warnings in order of first appearance. If there is more than one replication (n
 // > 1), each warning ends with the number of replications that reported it.
-func (w *warningCollector) list(n int) []string {
+func (w *warningCollector) formattedWarnings(n int) []string {
 	var out []string
 	for i, text := range w.texts {
 		if n > 1 {
-			text = fmt.Sprintf("%s (in %d of %d runs)", text, w.counts[i], n)
+			text = fmt.Sprintf("%s (in %d of %d runs)", text, w.runCounts[i], n)
 		}
 		out = append(out, text)
 	}

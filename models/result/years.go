@@ -1,15 +1,15 @@
 package result
 
-// YearlyResult holds the results of the yearly model that are not metrics.
+// YearlyResult holds the additional results of the yearly model, which estimates durability from
+// how often incidents occur. Its ordinary metrics are in Set.Metrics.
 type YearlyResult struct {
 	Span  float64           // length of one run, in years
 	Sets  int               // number of distinct replica sets; partitions with the same replica set are lost together
 	Parts []LossByCause     // losses by cause, the largest first
 	Cases []SensitivityCase // durability under alternative assumptions
-	// Effective is the effective sample size behind the estimate of lost acknowledged records: the
-	// number of equally weighted incidents that would be as informative as the simulated ones.
-	// Largest is the share of the loss that comes from the costliest incident. Both are 0 if
-	// nothing is lost.
+	// Effective is the effective sample size: the number of equally weighted incidents that would
+	// estimate the loss of acknowledged records as precisely as the simulated incidents do. Largest
+	// is the fraction of that loss which the worst incident causes. Both are 0 if nothing is lost.
 	Effective, Largest float64
 	Latency            BaselineLatency
 }
@@ -43,76 +43,76 @@ type NinesEstimate struct {
 }
 
 type (
-	fileEstimate struct {
+	estimateJSON struct {
 		Mean Figure  `json:"mean"`
 		CI95 numbers `json:"ci95"`
 	}
-	fileYears struct {
-		SpanYears            Figure          `json:"span"`
-		ReplicaSets          int             `json:"replica_sets"`
-		EffectiveIncidents   Figure          `json:"effective_incidents"`
-		LargestIncidentShare Figure          `json:"largest_incident"`
-		Latency              fileYearLatency `json:"quiet_produce_latency"`
-		Parts                []fileYearPart  `json:"parts"`
-		Cases                []fileYearCase  `json:"cases"`
+	yearlyResultJSON struct {
+		SpanYears                   Figure                `json:"span"`
+		ReplicaSetCount             int                   `json:"replica_sets"`
+		EffectiveSampleSize         Figure                `json:"effective_incidents"`
+		LargestIncidentLossFraction Figure                `json:"largest_incident"`
+		Latency                     baselineLatencyJSON   `json:"quiet_produce_latency"`
+		LossesByCause               []lossByCauseJSON     `json:"parts"`
+		SensitivityCases            []sensitivityCaseJSON `json:"cases"`
 	}
-	fileYearLatency struct {
+	baselineLatencyJSON struct {
 		Median Figure `json:"p50"`
 		P99    Figure `json:"p99"`
 	}
-	fileYearPart struct {
-		Cause      string  `json:"cause"`
-		Incidents  Figure  `json:"incidents"`
-		LossMetric string  `json:"lost"`
-		Records    Figure  `json:"records"`
-		CI95       numbers `json:"ci95"`
+	lossByCauseJSON struct {
+		Cause             string  `json:"cause"`
+		IncidentsPerRun   Figure  `json:"incidents"`
+		LossMetric        string  `json:"lost"`
+		LostRecordsPerRun Figure  `json:"records"`
+		CI95              numbers `json:"ci95"`
 	}
-	fileYearCase struct {
-		Name     string       `json:"case"`
-		Acked    fileEstimate `json:"acked_nines"`
-		EndToEnd fileEstimate `json:"end_to_end_nines"`
-		AnyLoss  fileEstimate `json:"any_loss"`
+	sensitivityCaseJSON struct {
+		Name            string       `json:"case"`
+		AckedNines      estimateJSON `json:"acked_nines"`
+		EndToEndNines   estimateJSON `json:"end_to_end_nines"`
+		LossProbability estimateJSON `json:"any_loss"`
 	}
 )
 
-func (y *YearlyResult) toFile() *fileYears {
+func (y *YearlyResult) toJSON() *yearlyResultJSON {
 	if y == nil {
 		return nil
 	}
-	f := &fileYears{
-		SpanYears: Figure(y.Span), ReplicaSets: y.Sets, EffectiveIncidents: Figure(y.Effective), LargestIncidentShare: Figure(y.Largest),
-		Latency: fileYearLatency{Figure(y.Latency.Median), Figure(y.Latency.P99)}, Parts: []fileYearPart{}, Cases: []fileYearCase{},
+	f := &yearlyResultJSON{
+		SpanYears: Figure(y.Span), ReplicaSetCount: y.Sets, EffectiveSampleSize: Figure(y.Effective), LargestIncidentLossFraction: Figure(y.Largest),
+		Latency: baselineLatencyJSON{Figure(y.Latency.Median), Figure(y.Latency.P99)}, LossesByCause: []lossByCauseJSON{}, SensitivityCases: []sensitivityCaseJSON{},
 	}
 	for _, x := range y.Parts {
-		f.Parts = append(f.Parts, fileYearPart{x.Cause, Figure(x.Often), x.Lost, Figure(x.Records), x.CI95.toFile()})
+		f.LossesByCause = append(f.LossesByCause, lossByCauseJSON{x.Cause, Figure(x.Often), x.Lost, Figure(x.Records), x.CI95.toJSON()})
 	}
 	for _, x := range y.Cases {
-		estimate := func(mean float64, ci Interval) fileEstimate { return fileEstimate{Figure(mean), ci.toFile()} }
-		f.Cases = append(f.Cases, fileYearCase{
+		estimate := func(mean float64, ci Interval) estimateJSON { return estimateJSON{Figure(mean), ci.toJSON()} }
+		f.SensitivityCases = append(f.SensitivityCases, sensitivityCaseJSON{
 			x.Name, estimate(x.Acked.Mean, x.Acked.CI95), estimate(x.EndToEnd.Mean, x.EndToEnd.CI95), estimate(x.AnyLoss, x.AnyLossCI95),
 		})
 	}
 	return f
 }
 
-func (f *fileSet) decodeYears(errs *decodeErrors) *YearlyResult {
-	if f.Years == nil {
+func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
+	if f.YearlyResult == nil {
 		return nil
 	}
 	y := &YearlyResult{
-		Span: float64(f.Years.SpanYears), Sets: f.Years.ReplicaSets, Effective: float64(f.Years.EffectiveIncidents), Largest: float64(f.Years.LargestIncidentShare),
-		Latency: BaselineLatency{float64(f.Years.Latency.Median), float64(f.Years.Latency.P99)},
+		Span: float64(f.YearlyResult.SpanYears), Sets: f.YearlyResult.ReplicaSetCount, Effective: float64(f.YearlyResult.EffectiveSampleSize), Largest: float64(f.YearlyResult.LargestIncidentLossFraction),
+		Latency: BaselineLatency{float64(f.YearlyResult.Latency.Median), float64(f.YearlyResult.Latency.P99)},
 	}
-	for i := range f.Years.Parts {
-		in := &f.Years.Parts[i]
-		y.Parts = append(y.Parts, LossByCause{in.Cause, float64(in.Incidents), in.LossMetric, float64(in.Records), decodeInterval(in.CI95, "years: "+in.Cause, errs)})
+	for i := range f.YearlyResult.LossesByCause {
+		in := &f.YearlyResult.LossesByCause[i]
+		y.Parts = append(y.Parts, LossByCause{in.Cause, float64(in.IncidentsPerRun), in.LossMetric, float64(in.LostRecordsPerRun), decodeInterval(in.CI95, "years: "+in.Cause, errs)})
 	}
-	for i := range f.Years.Cases {
-		in := &f.Years.Cases[i]
-		nines := func(e *fileEstimate) NinesEstimate {
+	for i := range f.YearlyResult.SensitivityCases {
+		in := &f.YearlyResult.SensitivityCases[i]
+		nines := func(e *estimateJSON) NinesEstimate {
 			return NinesEstimate{float64(e.Mean), decodeInterval(e.CI95, "years: "+in.Name, errs)}
 		}
-		y.Cases = append(y.Cases, SensitivityCase{in.Name, nines(&in.Acked), nines(&in.EndToEnd), float64(in.AnyLoss.Mean), decodeInterval(in.AnyLoss.CI95, "years: "+in.Name, errs)})
+		y.Cases = append(y.Cases, SensitivityCase{in.Name, nines(&in.AckedNines), nines(&in.EndToEndNines), float64(in.LossProbability.Mean), decodeInterval(in.LossProbability.CI95, "years: "+in.Name, errs)})
 	}
 	return y
 }

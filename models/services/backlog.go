@@ -7,66 +7,70 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A service's queue has no limit, so an overloaded service collects millions of calls. To keep the
-// memory bounded, similar waiting calls are merged into one call with a weight. They are split
-// again, one at a time, as threads become free. No request is lost or rejected by this, and the
-// times of merged calls differ by about a thousandth of their wait.
+// A service's queue has no limit, so an overloaded service collects millions of calls. To keep
+// memory bounded, similar waiting calls are merged into one entry with a count. They are split off
+// again, one at a time, as threads become free. Merging loses and rejects no request, and the times
+// of merged calls differ by about a thousandth of their wait.
 const (
-	defaultMergeThreshold = 1 << 18 // calls in memory (about 23 MB) before merging starts
-	// mergePrecisionBits is the time precision of merged calls: a queue's wait is divided into up
-	// to 2^mergePrecisionBits slots.
-	mergePrecisionBits = 11
-	// deadlineCheckInterval is the longest time for which a split call leaves an event in the
-	// engine.
+	defaultCallMergeThreshold = 1 << 18 // calls in memory (about 23 MB) before merging starts
+	// mergeTimePrecisionBits determines how close in time calls must be to be merged. A queue's
+	// waiting time is divided into up to 2^mergeTimePrecisionBits time buckets.
+	mergeTimePrecisionBits = 11
+	// deadlineCheckInterval is the longest time between timeout checks for a call that was split
+	// from a merged call. It limits how long a finished call leaves a stale event in the event
+	// queue.
 	deadlineCheckInterval = time.Second
 )
 
-// A mergeKey is equal for calls that can be merged.
-type mergeKey struct {
-	caller               int32
+// A callMergeKey is equal for waiting calls that are similar enough to be stored as one entry.
+type callMergeKey struct {
+	requestSourceIndex   int32
 	failedAttempts       int32 // -1 if the caller has abandoned the call
 	sentAt, requestStart sim.Time
 }
 
-// roundToSlot rounds a time down to a slot whose width is 2^-precision to 2^(1-precision) times
-// scale.
-func roundToSlot(at sim.Time, scale time.Duration, precision int) sim.Time {
+// roundDownToTimeBucket rounds a time down to the start of its bucket. The bucket width is the
+// power of two between scale/2^precision and twice that.
+func roundDownToTimeBucket(at sim.Time, scale time.Duration, precision int) sim.Time {
 	shift := max(0, bits.Len64(uint64(scale))-precision)
 	return at >> shift << shift
 }
 
-// mergeQueues merges the calls in all queues. It lowers the precision for the rest of the run if
-// there are so many instances and callers that too many calls remain.
-func (r *Run) mergeQueues(now sim.Time) {
-	r.hasMerged = true
+// mergeQueuedCalls merges similar waiting calls in the queues of all instances, to save memory. If
+// too many calls remain, because there are many instances and request sources, it lowers the time
+// precision for the rest of the run.
+func (r *Run) mergeQueuedCalls(now sim.Time) {
+	r.hasMergedCalls = true
 	for {
 		left := 0
 		for i := range r.instances {
-			left += r.mergeQueue(now, &r.instances[i])
+			left += r.mergeQueuedCallsOfInstance(now, &r.instances[i])
 		}
-		if left <= r.mergeThreshold/4 || r.mergePrecision == 1 {
+		if left <= r.callMergeThreshold/4 || r.mergePrecisionInBits == 1 {
 			break
 		}
-		r.mergePrecision--
+		r.mergePrecisionInBits--
 	}
-	// Merging early from now on keeps the calls in the CPU cache.
-	r.nextMergeAt = max(r.mergeThreshold/16, 2*r.liveCalls)
+	// After the first merge, merge at a lower call count, so that the stored calls fit in the CPU
+	// cache.
+	r.callCountForNextMerge = max(r.callMergeThreshold/16, 2*r.liveCallCount)
 }
 
-// mergeQueue merges the calls in one queue, and returns how many mergeable calls remain. Calls from
-// services and consumers stay separate while they are awaited, as threads limit their number.
-func (r *Run) mergeQueue(now sim.Time, inst *instance) int {
+// mergeQueuedCallsOfInstance merges similar calls in one instance's queue, and returns how many
+// mergeable entries remain. A call that a service or consumer still waits for is not merged,
+// because the callers' thread counts already limit such calls.
+func (r *Run) mergeQueuedCallsOfInstance(now sim.Time, inst *instance) int {
 	if inst.queueHead == noCall {
 		return 0
 	}
-	wait, kept := now.Sub(r.calls[inst.queueHead].sentAt), make(map[mergeKey]callID)
+	wait, kept := now.Sub(r.calls[inst.queueHead].sentAt), make(map[callMergeKey]callID)
 	link := &inst.queueHead
 	for id := *link; id != noCall; id = *link {
 		c := &r.calls[id]
-		if key, ok := r.queueKey(now, c, wait); ok {
+		if key, ok := r.mergeKeyOfQueuedCall(now, c, wait); ok {
 			if into, found := kept[key]; found {
 				*link = c.next
-				r.setWeight(into, r.calls[into].weight+c.weight)
+				r.setMergedCount(into, r.calls[into].mergedCount+c.mergedCount)
 				r.freeWithParent(id)
 				continue
 			}
@@ -77,39 +81,42 @@ func (r *Run) mergeQueue(now sim.Time, inst *instance) int {
 	return len(kept)
 }
 
-// mergeIntoLast merges a call that arrives at a long queue into the last one there, and reports
-// whether it did. This is a shortcut that saves most of the work of mergeQueues.
-func (r *Run) mergeIntoLast(now sim.Time, inst *instance, id callID) bool {
+// mergeIntoQueueTail merges a newly arrived call into the last call of the instance's queue if they
+// are similar, and reports whether it did. This shortcut saves most of the work of
+// mergeQueuedCalls.
+func (r *Run) mergeIntoQueueTail(now sim.Time, inst *instance, id callID) bool {
 	wait := now.Sub(r.calls[inst.queueHead].sentAt)
-	key, mergeable := r.queueKey(now, &r.calls[id], wait)
-	if last, ok := r.queueKey(now, &r.calls[inst.queueTail], wait); !mergeable || !ok || key != last {
+	key, mergeable := r.mergeKeyOfQueuedCall(now, &r.calls[id], wait)
+	if last, ok := r.mergeKeyOfQueuedCall(now, &r.calls[inst.queueTail], wait); !mergeable || !ok || key != last {
 		return false
 	}
-	r.setWeight(inst.queueTail, r.calls[inst.queueTail].weight+r.calls[id].weight)
+	r.setMergedCount(inst.queueTail, r.calls[inst.queueTail].mergedCount+r.calls[id].mergedCount)
 	r.freeWithParent(id)
 	return true
 }
 
-// queueKey returns the key of a call in a queue whose oldest call has waited for wait.
-func (r *Run) queueKey(now sim.Time, c *call, wait time.Duration) (key mergeKey, mergeable bool) {
-	key = mergeKey{caller: c.caller, failedAttempts: -1}
+// mergeKeyOfQueuedCall returns the merge key of a queued call and whether the call may be merged at
+// all. wait is how long the oldest call in the queue has waited.
+func (r *Run) mergeKeyOfQueuedCall(now sim.Time, c *call, wait time.Duration) (key callMergeKey, mergeable bool) {
+	key = callMergeKey{requestSourceIndex: c.requestSourceIndex, failedAttempts: -1}
 	if c.parent != noCall {
 		parent := &r.calls[c.parent]
-		if !parent.isRequest() {
+		if !parent.isExternalRequest() {
 			return key, false
 		}
-		key.failedAttempts, wait = parent.failedAttempts, min(wait, r.participants[parent.participant].timeout)
+		key.failedAttempts, wait = parent.failedAttempts, min(wait, r.participants[parent.executor].timeout)
 	}
-	key.sentAt, key.requestStart = roundToSlot(c.sentAt, wait, r.mergePrecision), roundToSlot(c.requestStart, max(wait, now.Sub(c.requestStart)), r.mergePrecision)
+	key.sentAt, key.requestStart = roundDownToTimeBucket(c.sentAt, wait, r.mergePrecisionInBits), roundDownToTimeBucket(c.requestStart, max(wait, now.Sub(c.requestStart)), r.mergePrecisionInBits)
 	return key, true
 }
 
-// setWeight sets the weight of a call and of the request that waits for it, if any.
-func (r *Run) setWeight(id callID, weight int64) {
+// setMergedCount sets how many merged calls an entry stands for. It sets the same count on the
+// request that waits for the call, if any.
+func (r *Run) setMergedCount(id callID, weight int64) {
 	c := &r.calls[id]
-	c.weight = weight
+	c.mergedCount = weight
 	if c.parent != noCall {
-		r.calls[c.parent].weight = weight
+		r.calls[c.parent].mergedCount = weight
 	}
 }
 
@@ -122,33 +129,35 @@ func (r *Run) freeWithParent(id callID) {
 	}
 }
 
-// split moves part of a call's weight to a new copy of the call, which it returns.
-func (r *Run) split(id callID, weight int64) callID {
+// splitMergedCall moves weight of the calls that a merged entry stands for to a new entry, and
+// returns the new entry.
+func (r *Run) splitMergedCall(id callID, weight int64) callID {
 	part := r.newCall()
 	c, p := &r.calls[id], &r.calls[part]
-	life, listed := p.generation, p.inWorkingList
+	generation, listed := p.generation, p.isInThreadHolderList
 	*p = *c
-	p.generation, p.inWorkingList, p.next, p.weight = life, listed, noCall, weight
-	c.weight -= weight
+	p.generation, p.isInThreadHolderList, p.next, p.mergedCount = generation, listed, noCall, weight
+	c.mergedCount -= weight
 	return part
 }
 
-// splitOne separates one call, with its request, from a merged call at an instance.
-func (r *Run) splitOne(now sim.Time, id callID) callID {
-	one := r.split(id, 1)
+// splitOffSingleCall separates one call from a merged entry at an instance and returns it. The
+// request that waits for the call is split off too.
+func (r *Run) splitOffSingleCall(now sim.Time, id callID) callID {
+	one := r.splitMergedCall(id, 1)
 	if parent := r.calls[id].parent; parent != noCall {
-		request := r.split(parent, 1)
+		request := r.splitMergedCall(parent, 1)
 		r.calls[one].parent, r.calls[request].child = request, one
 		r.scheduleDeadline(now, one)
 	}
 	return one
 }
 
-// scheduleDeadline schedules the timeout of a call that was split off. Such a call cannot join its
-// participant's timeoutQueue, which is ordered by deadline.
+// scheduleDeadline schedules the timeout of a call that was split from a merged call. Such a call
+// cannot be appended to its caller's timeoutQueue, which must stay ordered by deadline.
 func (r *Run) scheduleDeadline(now sim.Time, id callID) {
 	if deadline := r.deadline(id); deadline != sim.Never {
-		r.schedule(max(now, min(deadline, now.Add(deadlineCheckInterval))), evDeadline, id)
+		r.schedule(max(now, min(deadline, now.Add(deadlineCheckInterval))), evSplitCallDeadline, id)
 	}
 }
 
@@ -156,10 +165,10 @@ func (r *Run) scheduleDeadline(now sim.Time, id callID) {
 // or has already been abandoned.
 func (r *Run) deadline(id callID) sim.Time {
 	c := &r.calls[id]
-	if c.parent == noCall || r.participants[r.calls[c.parent].participant].timeout == forever {
+	if c.parent == noCall || r.participants[r.calls[c.parent].executor].timeout == forever {
 		return sim.Never
 	}
-	return c.sentAt.Add(r.participants[r.calls[c.parent].participant].timeout)
+	return c.sentAt.Add(r.participants[r.calls[c.parent].executor].timeout)
 }
 
 func (r *Run) onDeadline(now sim.Time, id callID) {
@@ -170,34 +179,36 @@ func (r *Run) onDeadline(now sim.Time, id callID) {
 	r.abandonCall(now, id)
 }
 
-// spreadRetry divides the retry of a merged request evenly over the instances of the service. The
-// last share stays with the request.
-func (r *Run) spreadRetry(now sim.Time, id callID) {
-	to := r.participants[r.calls[id].participant].downstream[0]
-	for left := int64(r.participants[to].instanceCount); left > 1 && r.calls[id].weight > 1; left-- {
-		r.sendCall(now, r.split(id, (r.calls[id].weight+left-1)/left))
+// spreadMergedRetryOverInstances divides the retries of merged requests evenly over the instances
+// of the called service. It sends all portions but the last, which stays in entry id for the caller
+// to send.
+func (r *Run) spreadMergedRetryOverInstances(now sim.Time, id callID) {
+	to := r.participants[r.calls[id].executor].downstreamServiceIndices[0]
+	for left := int64(r.participants[to].instanceCount); left > 1 && r.calls[id].mergedCount > 1; left-- {
+		r.sendCall(now, r.splitMergedCall(id, (r.calls[id].mergedCount+left-1)/left))
 	}
 }
 
-// mergeBackoff merges a request that begins its backoff into a similar one that has just begun its
-// own, and reports whether it did.
-func (r *Run) mergeBackoff(now sim.Time, id callID) bool {
+// mergeBackingOffRequest merges a request that starts its retry backoff into a similar request
+// whose backoff started at nearly the same time. It reports whether the request was merged.
+func (r *Run) mergeBackingOffRequest(now sim.Time, id callID) bool {
 	c := &r.calls[id]
-	l, backoff := &r.sources[c.caller], r.participants[c.participant].backoff
-	if l.awaitingRetry <= int64(r.mergeThreshold/4) {
+	src, backoff := &r.requestSources[c.requestSourceIndex], r.participants[c.executor].backoff
+	if src.requestsAwaitingRetry <= int64(r.callMergeThreshold/4) {
 		return false
 	}
-	// A slot is shorter than the backoff, so the requests of the current slot are all still waiting.
-	if current := roundToSlot(now, backoff, mergePrecisionBits); l.backingOff == nil || current != l.backoffSlot {
-		l.backingOff, l.backoffSlot = make(map[mergeKey]callID), current
+	// A time bucket is shorter than the backoff, so all requests that began backing off in the
+	// current bucket are still waiting.
+	if current := roundDownToTimeBucket(now, backoff, mergeTimePrecisionBits); src.backingOffRequestsByKey == nil || current != src.backoffBucketStart {
+		src.backingOffRequestsByKey, src.backoffBucketStart = make(map[callMergeKey]callID), current
 	}
-	key := mergeKey{failedAttempts: c.failedAttempts, requestStart: roundToSlot(c.requestStart, max(backoff, now.Sub(c.requestStart)), mergePrecisionBits)}
-	into, found := l.backingOff[key]
+	key := callMergeKey{failedAttempts: c.failedAttempts, requestStart: roundDownToTimeBucket(c.requestStart, max(backoff, now.Sub(c.requestStart)), mergeTimePrecisionBits)}
+	into, found := src.backingOffRequestsByKey[key]
 	if !found {
-		l.backingOff[key] = id
+		src.backingOffRequestsByKey[key] = id
 		return false
 	}
-	r.calls[into].weight += c.weight
+	r.calls[into].mergedCount += c.mergedCount
 	r.freeCall(id)
 	return true
 }

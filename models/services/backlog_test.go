@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// TestMergingBacklogsPreservesResultsAndBoundsMemory runs each kind of backlog with and without
-// merging.
+// TestMergingBacklogsPreservesResultsAndBoundsMemory overloads a service in several ways. It runs
+// each overload with and without merging of queued calls, and compares the request outcomes.
 func TestMergingBacklogsPreservesResultsAndBoundsMemory(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -39,7 +39,7 @@ func TestMergingBacklogsPreservesResultsAndBoundsMemory(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			run := func(mergeAbove int) (during, after tally.RequestCounts, stored int) {
-				s := newFixture(10_000, duration, c.requests, c.services...)
+				s := newServiceFixture(10_000, duration, c.requests, c.services...)
 				s.run.SetMergeThreshold(mergeAbove)
 				if c.fault != nil {
 					s.runUntil(20 * time.Second)
@@ -47,7 +47,7 @@ func TestMergingBacklogsPreservesResultsAndBoundsMemory(t *testing.T) {
 					s.runUntil(35 * time.Second)
 					s.run.ClearFault(0, 0, *c.fault)
 				}
-				during, stored = s.runUntil(duration), s.run.StoredEntries()
+				during, stored = s.runUntil(duration), s.run.StoredCallAndAttemptCount()
 				if after = s.runUntil(time.Hour); !s.run.IsIdle() {
 					t.Error("calls remain after the backlog has drained")
 				}
@@ -55,8 +55,8 @@ func TestMergingBacklogsPreservesResultsAndBoundsMemory(t *testing.T) {
 			}
 			wantDuring, wantAfter, _ := run(math.MaxInt / 2)
 			during, after, stored := run(40_000)
-			compareRequests(t, &during, &wantDuring)
-			compareRequests(t, &after, &wantAfter)
+			compareRequestCounts(t, &during, &wantDuring)
+			compareRequestCounts(t, &after, &wantAfter)
 			if stored > 150_000 { // 40,000 calls, plus a timeout queue that is pruned at 65,536
 				t.Errorf("%d calls and tries are in memory for %d requests", stored, during.Total)
 			}
@@ -64,7 +64,7 @@ func TestMergingBacklogsPreservesResultsAndBoundsMemory(t *testing.T) {
 	}
 }
 
-func compareRequests(t *testing.T, got, want *tally.RequestCounts) {
+func compareRequestCounts(t *testing.T, got, want *tally.RequestCounts) {
 	t.Helper()
 	if got.Total != got.Answered+got.Failed+got.Dropped+got.InFlight {
 		t.Errorf("%d requests do not add up: %d answered, %d failed, %d dropped, %d in flight", got.Total, got.Answered, got.Failed, got.Dropped, got.InFlight)
@@ -79,7 +79,7 @@ func compareRequests(t *testing.T, got, want *tally.RequestCounts) {
 			t.Errorf("%d of %d requests are %s, and %d without merging", n[0], want.Total, what, n[1])
 		}
 	}
-	// The tolerance of 2 % is two buckets of the latency sketch.
+	// The tolerance of 2 % equals two buckets of the latency histogram.
 	if a, b := float64(got.Latency.Quantile(0.99)), float64(want.Latency.Quantile(0.99)); math.Abs(a-b) > 0.02*b {
 		t.Errorf("the p99 latency is %v, and %v without merging", time.Duration(a), time.Duration(b))
 	}

@@ -11,30 +11,30 @@ import (
 
 // newFourServiceFixture returns a fixture in which each request passes through four services, with
 // timeouts.
-func newFourServiceFixture(duration time.Duration) *fixture {
-	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
-	return newFixture(10000, duration, scenario.RequestSource{Timeout: 5 * time.Second, Retries: 3, Backoff: time.Second},
+func newFourServiceFixture(duration time.Duration) *serviceFixture {
+	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
+	return newServiceFixture(10000, duration, scenario.RequestSource{Timeout: 5 * time.Second, Retries: 3, Backoff: time.Second},
 		scenario.Service{Instances: 20, Threads: 200, Time: fixedTime(500 * time.Microsecond), Calls: []int{1}, Timeout: 2 * time.Second},
 		scenario.Service{Instances: 20, Threads: 64, Time: fixedTime(time.Millisecond), Calls: []int{2, 3}, Timeout: time.Second, Retries: 2},
 		scenario.Service{Instances: 12, Threads: 128, Time: lognormal, Timeout: noTimeout},
 		scenario.Service{Instances: 6, Threads: 256, Time: fixedTime(300 * time.Microsecond), Timeout: noTimeout})
 }
 
-func (s *fixture) handleNextEvent() {
-	e, _ := s.engine.Next()
-	s.run.HandleEvent(e.At, e.Entity, e.Arg)
+func (f *serviceFixture) handleNextEvent() {
+	e, _ := f.engine.Next()
+	f.run.HandleEvent(e.At, e.Entity, e.Arg)
 }
 
-// BenchmarkCalls measures the cost of one service event, and reports it as a multiple of the cost
-// of an event in a bare engine with as many pending events. The two are timed alternately. A call
-// and a request each take one event.
-func BenchmarkCalls(b *testing.B) {
+// BenchmarkServiceCallEvent measures the time to handle one service event. It also reports that
+// time as a multiple of the time for an empty event in an engine with equally many pending events.
+// The two are timed alternately. Each call and each request takes one event.
+func BenchmarkServiceCallEvent(b *testing.B) {
 	const chunk = 10_000
-	s := newFourServiceFixture(1000 * time.Hour)
-	s.runUntil(10 * time.Second)
+	f := newFourServiceFixture(1000 * time.Hour)
+	f.runUntil(10 * time.Second)
 	var bare sim.Engine
 	gaps := rng.New(1, "bench", "gaps")
-	for range s.engine.Len() {
+	for range f.engine.Len() {
 		bare.Schedule(bare.Now().Add(gaps.ExpDuration(time.Millisecond)), 1, 0, 0)
 	}
 	var calls, alone time.Duration
@@ -44,7 +44,7 @@ func BenchmarkCalls(b *testing.B) {
 		n := min(chunk, b.N-done)
 		begin := time.Now()
 		for range n {
-			s.handleNextEvent()
+			f.handleNextEvent()
 		}
 		middle := time.Now()
 		for range n {
@@ -58,13 +58,13 @@ func BenchmarkCalls(b *testing.B) {
 }
 
 func TestNoAllocationInSteadyState(t *testing.T) {
-	s := newFourServiceFixture(time.Hour)
-	s.runUntil(10 * time.Second)
+	f := newFourServiceFixture(time.Hour)
+	f.runUntil(10 * time.Second)
 	const events = 200_000
-	// The few remaining allocations are rows of the latency sketch.
+	// Up to ten allocations are allowed, because the latency histogram grows as it sees new values.
 	if n := testing.AllocsPerRun(1, func() {
 		for range events {
-			s.handleNextEvent()
+			f.handleNextEvent()
 		}
 	}); n > 10 {
 		t.Errorf("%g allocations in %d events", n, events)

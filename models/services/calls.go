@@ -4,58 +4,58 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A call is either a call that a service instance handles, or an external request with all of its
-// attempts.
+// A call is one entry in Run.calls. It is either a call that a service instance handles, or an
+// external request together with all of its retries.
 type call struct {
-	requestStart   sim.Time      // when the originating request was first made
-	sentAt         sim.Time      // when the call was sent to its instance
-	weight         int64         // number of merged calls that this one represents; 1 once it has a thread
-	tag            int64         // the tag passed to Run.CallFromConsumer
-	startedAt      sim.Time      // when the call got a thread; sim.Never if it has none
-	inWorkingList  bool          // this slot is listed in Run.working
-	parent         callID        // the call that waits for this one, or noCall
-	child          callID        // the call that this one waits for, or noCall
-	next           callID        // next call in the instance's queue, or in the free list
-	participant    participantID // the service or external caller that executes this call
-	caller         int32         // index of the originating request source; -1 if there is none
-	consumerID     int32
-	instance       int32  // index into Run.instances; -1 for an external request
-	generation     uint32 // incremented each time the slot is reused
-	failedAttempts int32  // failed attempts of the current step
-	step           int32  // index into the participant's downstream services
-	inUse          bool
-	atInstance     bool // the call is queued or running at its instance
-	awaitsPublish  bool // the call is waiting for its published record to be acknowledged
-	succeeded      bool // outcome of the call while its response is in transit
+	requestStart         sim.Time      // when the originating request was first made
+	sentAt               sim.Time      // when the call was sent to its instance
+	mergedCount          int64         // number of merged calls that this entry stands for; 1 once it has a thread
+	consumerCallTag      int64         // the tag passed to Run.CallFromConsumer
+	threadAcquiredAt     sim.Time      // when the call got a thread; sim.Never if it has none
+	isInThreadHolderList bool          // this entry is listed in Run.callsHoldingThreads
+	parent               callID        // the call that waits for this one, or noCall
+	child                callID        // the call that this one waits for, or noCall
+	next                 callID        // next call in the instance's queue, or in the free list
+	executor             participantID // the service or external caller that executes this call
+	requestSourceIndex   int32         // index of the originating request source; -1 if there is none
+	consumerID           int32
+	instanceIndex        int32  // index into Run.instances; -1 for an external request
+	generation           uint32 // incremented each time this entry is freed, to detect stale events
+	failedAttempts       int32  // failed attempts of the current downstream call
+	downstreamCallIndex  int32  // index of the current downstream call among the executor's downstream services
+	inUse                bool
+	isQueuedOrRunning    bool // the call is queued or running at its instance
+	awaitsPublish        bool // the call is waiting for its published record to be acknowledged
+	succeeded            bool // outcome of the call while its response is in transit
 }
 
-// isRequest reports whether the call is an external request, rather than a call from a service or a
+// isExternalRequest reports whether the call is an external request, rather than a call from a service or a
 // consumer.
-func (c *call) isRequest() bool { return c.instance < 0 && c.caller >= 0 }
+func (c *call) isExternalRequest() bool { return c.instanceIndex < 0 && c.requestSourceIndex >= 0 }
 
-// newCall allocates a call. A reused slot is reset, except for its generation and its entry in
-// Run.working.
+// newCall allocates an entry in Run.calls and returns its ID. A reused entry is reset, except for
+// its generation counter and its membership in Run.callsHoldingThreads.
 func (r *Run) newCall() callID {
-	id := r.freeList
+	id := r.freeListHead
 	if id == noCall {
 		r.calls = append(r.calls, call{generation: 1})
 		id = callID(len(r.calls) - 1)
 	} else {
-		r.freeList = r.calls[id].next
+		r.freeListHead = r.calls[id].next
 	}
 	c := &r.calls[id]
-	r.liveCalls++
-	*c = call{generation: c.generation, inWorkingList: c.inWorkingList, weight: 1, startedAt: sim.Never, parent: noCall, child: noCall, next: noCall, instance: -1, inUse: true}
+	r.liveCallCount++
+	*c = call{generation: c.generation, isInThreadHolderList: c.isInThreadHolderList, mergedCount: 1, threadAcquiredAt: sim.Never, parent: noCall, child: noCall, next: noCall, instanceIndex: -1, inUse: true}
 	return id
 }
 
-// freeCall returns a call's slot to the free list and invalidates its pending events.
+// freeCall returns a call's entry to the free list and invalidates its pending events.
 func (r *Run) freeCall(id callID) {
 	c := &r.calls[id]
-	r.liveCalls--
+	r.liveCallCount--
 	c.generation++
-	c.inUse, c.atInstance, c.next = false, false, r.freeList
-	r.freeList = id
+	c.inUse, c.isQueuedOrRunning, c.next = false, false, r.freeListHead
+	r.freeListHead = id
 }
 
 // runNextStep continues a call after its previous step: it makes the next downstream call,
@@ -63,23 +63,23 @@ func (r *Run) freeCall(id callID) {
 func (r *Run) runNextStep(now sim.Time, id callID) {
 	c := &r.calls[id]
 	switch {
-	case int(c.step) < len(r.participants[c.participant].downstream):
+	case int(c.downstreamCallIndex) < len(r.participants[c.executor].downstreamServiceIndices):
 		r.callDownstream(now, id)
-	case c.instance < 0:
+	case c.instanceIndex < 0:
 		r.completeRequest(now, id, true)
-	case r.participants[c.participant].publishes:
+	case r.participants[c.executor].publishesToKafka:
 		c.awaitsPublish = true
-		at := int(c.instance - r.participants[c.participant].firstInstance)
-		r.opts.Environment.Publish(now, Publication{int(c.participant), at, int(c.caller), c.requestStart, int64(id)<<generationBits | int64(c.generation)})
+		at := int(c.instanceIndex - r.participants[c.executor].firstInstance)
+		r.opts.Environment.Publish(now, PublishedRecord{int(c.executor), at, int(c.requestSourceIndex), c.requestStart, int64(id)<<callGenerationBits | int64(c.generation)})
 	default:
 		r.finishCall(now, id, true)
 	}
 }
 
-// CompletePublish reports the outcome of a Publication. The waiting call resumes after the events
-// that are already scheduled for now.
+// CompletePublish reports whether Kafka acknowledged the record that a service published. The call
+// that waits for the record resumes after the events that are already scheduled for now.
 func (r *Run) CompletePublish(now sim.Time, ticket int64, succeeded bool) {
-	id, event := callID(ticket>>generationBits), evPublishAcked
+	id, event := callID(ticket>>callGenerationBits), evPublishAcked
 	if !succeeded {
 		event = evPublishFailed
 	}
@@ -90,11 +90,11 @@ func (r *Run) CompletePublish(now sim.Time, ticket int64, succeeded bool) {
 
 // callDownstream makes the next downstream call on behalf of parent.
 func (r *Run) callDownstream(now sim.Time, parent callID) {
-	if r.liveCalls >= r.nextMergeAt {
-		r.mergeQueues(now)
+	if r.liveCallCount >= r.callCountForNextMerge {
+		r.mergeQueuedCalls(now)
 	}
-	if r.calls[parent].weight > 1 {
-		r.spreadRetry(now, parent)
+	if r.calls[parent].mergedCount > 1 {
+		r.spreadMergedRetryOverInstances(now, parent)
 	}
 	r.sendCall(now, parent)
 }
@@ -103,17 +103,17 @@ func (r *Run) callDownstream(now sim.Time, parent callID) {
 func (r *Run) sendCall(now sim.Time, parent callID) {
 	id := r.newCall()
 	parentCall, c := &r.calls[parent], &r.calls[id]
-	p := &r.participants[parentCall.participant]
-	to := participantID(p.downstream[parentCall.step])
+	p := &r.participants[parentCall.executor]
+	to := participantID(p.downstreamServiceIndices[parentCall.downstreamCallIndex])
 	s := &r.participants[to]
-	parentCall.child, c.parent, c.participant, c.instance = id, parent, to, s.firstInstance+s.nextInstance
-	c.requestStart, c.caller, c.sentAt, c.weight = parentCall.requestStart, parentCall.caller, now, parentCall.weight
+	parentCall.child, c.parent, c.executor, c.instanceIndex = id, parent, to, s.firstInstance+s.nextInstance
+	c.requestStart, c.requestSourceIndex, c.sentAt, c.mergedCount = parentCall.requestStart, parentCall.requestSourceIndex, now, parentCall.mergedCount
 	if s.nextInstance++; s.nextInstance == s.instanceCount {
 		s.nextInstance = 0
 	}
 	if p.timeout < forever {
-		if p.timeouts.add(attempt{now.Add(p.timeout), id, c.generation}, r.calls) {
-			r.opts.Engine.Schedule(now.Add(p.timeout), r.opts.EventKind, parentCall.participant, evTimeoutCheck<<generationBits)
+		if p.pendingTimeouts.add(pendingAttempt{now.Add(p.timeout), id, c.generation}, r.calls) {
+			r.opts.Engine.Schedule(now.Add(p.timeout), r.opts.EventKind, parentCall.executor, evTimeoutCheck<<callGenerationBits)
 		}
 	}
 	if s.networkDelay > 0 {
@@ -127,22 +127,22 @@ func (r *Run) sendCall(now sim.Time, parent callID) {
 // the queue.
 func (r *Run) onCallArrival(now sim.Time, id callID) {
 	c := &r.calls[id]
-	inst := &r.instances[c.instance]
-	c.atInstance = inst.activeCrashes == 0
-	for c.weight > 1 && c.atInstance && inst.freeThreads > 0 {
+	inst := &r.instances[c.instanceIndex]
+	c.isQueuedOrRunning = inst.activeCrashFaultCount == 0
+	for c.mergedCount > 1 && c.isQueuedOrRunning && inst.freeThreads > 0 {
 		inst.freeThreads--
-		r.startWork(now, r.splitOne(now, id))
+		r.startWork(now, r.splitOffSingleCall(now, id))
 		c = &r.calls[id]
 	}
 	switch {
-	case !c.atInstance: // the instance is down
+	case !c.isQueuedOrRunning: // the instance is down
 		r.sendResponse(now, id, false)
 	case inst.freeThreads > 0:
 		inst.freeThreads--
 		r.startWork(now, id)
 	case inst.queueHead == noCall:
 		inst.queueHead, inst.queueTail = id, id
-	case r.hasMerged && r.mergeIntoLast(now, inst, id):
+	case r.hasMergedCalls && r.mergeIntoQueueTail(now, inst, id):
 	default:
 		r.calls[inst.queueTail].next, inst.queueTail = id, id
 	}
@@ -151,17 +151,17 @@ func (r *Run) onCallArrival(now sim.Time, id callID) {
 // startWork starts a call's own work on a thread.
 func (r *Run) startWork(now sim.Time, id callID) {
 	c := &r.calls[id]
-	if c.startedAt = now; !c.inWorkingList {
-		c.inWorkingList, r.working = true, append(r.working, id)
+	if c.threadAcquiredAt = now; !c.isInThreadHolderList {
+		c.isInThreadHolderList, r.callsHoldingThreads = true, append(r.callsHoldingThreads, id)
 	}
-	s := &r.participants[c.participant]
-	r.schedule(now.Add(r.instances[c.instance].scaledWorkTime(s.serviceTime.sample(&s.random))), evWorkDone, id)
+	s := &r.participants[c.executor]
+	r.schedule(now.Add(r.instances[c.instanceIndex].scaledWorkTime(s.serviceTime.draw(&s.random))), evWorkDone, id)
 }
 
 // onWorkDone handles the end of a call's own work, which may fail at the instance's error rate.
 func (r *Run) onWorkDone(now sim.Time, id callID) {
 	c := &r.calls[id]
-	if successRate := r.instances[c.instance].successRate; successRate < 1 && !r.participants[c.participant].random.Bernoulli(successRate) {
+	if successRate := r.instances[c.instanceIndex].successRate; successRate < 1 && !r.participants[c.executor].random.Bernoulli(successRate) {
 		r.finishCall(now, id, false)
 		return
 	}
@@ -172,13 +172,13 @@ func (r *Run) onWorkDone(now sim.Time, id callID) {
 func (r *Run) finishCall(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
 	r.recordThreadTime(now, c)
-	c.startedAt, c.atInstance = sim.Never, false
-	inst := &r.instances[c.instance]
+	c.threadAcquiredAt, c.isQueuedOrRunning = sim.Never, false
+	inst := &r.instances[c.instanceIndex]
 	switch next := inst.queueHead; {
 	case next == noCall:
 		inst.freeThreads++
-	case r.calls[next].weight > 1:
-		r.startWork(now, r.splitOne(now, next))
+	case r.calls[next].mergedCount > 1:
+		r.startWork(now, r.splitOffSingleCall(now, next))
 	default:
 		inst.queueHead = r.calls[next].next
 		r.startWork(now, next)
@@ -190,7 +190,7 @@ func (r *Run) finishCall(now sim.Time, id callID, succeeded bool) {
 func (r *Run) sendResponse(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
 	c.succeeded = succeeded
-	if network := r.participants[c.participant].networkDelay; network > 0 {
+	if network := r.participants[c.executor].networkDelay; network > 0 {
 		r.schedule(now.Add(network), evResponseArrival, id)
 		return
 	}
@@ -199,8 +199,8 @@ func (r *Run) sendResponse(now sim.Time, id callID, succeeded bool) {
 
 // recordThreadTime adds the time for which a call has held its thread to the service's busy time.
 func (r *Run) recordThreadTime(now sim.Time, c *call) {
-	if from, until := max(c.startedAt, r.opts.Start), min(now, r.opts.End); until > from {
-		r.participants[c.participant].busyTime += until.Sub(from)
+	if from, until := max(c.threadAcquiredAt, r.opts.Start), min(now, r.opts.End); until > from {
+		r.participants[c.executor].busyTime += until.Sub(from)
 	}
 }
 
@@ -217,7 +217,7 @@ func (r *Run) deliverResponse(now sim.Time, id callID) {
 		r.onAttemptFailed(now, parent)
 		return
 	}
-	c.step++
+	c.downstreamCallIndex++
 	c.failedAttempts = 0
 	r.runNextStep(now, parent)
 }
@@ -226,27 +226,27 @@ func (r *Run) deliverResponse(now sim.Time, id callID) {
 // the call.
 func (r *Run) onAttemptFailed(now sim.Time, id callID) {
 	c := &r.calls[id]
-	p := &r.participants[c.participant]
+	p := &r.participants[c.executor]
 	c.failedAttempts++
 	switch {
-	case int(c.failedAttempts) <= p.retries && p.backoff == 0:
+	case int(c.failedAttempts) <= p.maxRetries && p.backoff == 0:
 		r.callDownstream(now, id)
-	case int(c.failedAttempts) <= p.retries:
-		if c.isRequest() && (!r.admitToRetryBuffer(now, id) || r.mergeBackoff(now, id)) {
+	case int(c.failedAttempts) <= p.maxRetries:
+		if c.isExternalRequest() && (!r.admitToRetryBuffer(now, id) || r.mergeBackingOffRequest(now, id)) {
 			return
 		}
 		r.schedule(now.Add(p.backoff), evRetry, id)
-	case c.instance < 0:
+	case c.instanceIndex < 0:
 		r.completeRequest(now, id, false)
 	default:
 		r.finishCall(now, id, false)
 	}
 }
 
-// retry makes the next attempt of a call after its backoff.
-func (r *Run) retry(now sim.Time, id callID) {
-	if c := &r.calls[id]; c.isRequest() {
-		r.sources[c.caller].awaitingRetry -= c.weight
+// retryCall makes the next attempt of a call after its backoff.
+func (r *Run) retryCall(now sim.Time, id callID) {
+	if c := &r.calls[id]; c.isExternalRequest() {
+		r.requestSources[c.requestSourceIndex].requestsAwaitingRetry -= c.mergedCount
 	}
 	r.callDownstream(now, id)
 }

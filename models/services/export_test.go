@@ -1,14 +1,16 @@
 package services
 
 // SetMergeThreshold sets the number of calls in memory above which waiting calls are merged.
-func (r *Run) SetMergeThreshold(calls int) { r.mergeThreshold, r.nextMergeAt = calls, calls }
+func (r *Run) SetMergeThreshold(calls int) {
+	r.callMergeThreshold, r.callCountForNextMerge = calls, calls
+}
 
-// StoredEntries returns the largest number of calls that were in memory at once, plus the attempts
+// StoredCallAndAttemptCount returns the largest number of calls that were in memory at once, plus the attempts
 // that are now in timeout queues.
-func (r *Run) StoredEntries() int {
+func (r *Run) StoredCallAndAttemptCount() int {
 	n := len(r.calls)
 	for i := range r.participants {
-		n += len(r.participants[i].timeouts.attempts)
+		n += len(r.participants[i].pendingTimeouts.attempts)
 	}
 	return n
 }

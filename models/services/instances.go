@@ -12,22 +12,22 @@ import (
 
 // An instance is one process of a service.
 type instance struct {
-	service              int32
-	freeThreads          int32  // number of idle threads
-	queueHead, queueTail callID // FIFO queue of calls that wait for a thread
-	activeCrashes        int32  // number of active faults that keep the instance down
-	slowdown             float64
-	successRate          float64 // fraction of responses that are not errors
-	faults               []InstanceFault
+	serviceIndex          int32
+	freeThreads           int32  // number of idle threads
+	queueHead, queueTail  callID // FIFO queue of calls that wait for a thread
+	activeCrashFaultCount int32  // number of active faults that keep the instance down
+	slowdownFactor        float64
+	successRate           float64 // fraction of responses that are not errors
+	faults                []InstanceFault
 }
 
 // scaledWorkTime returns how long work that starts now takes on the instance, given its current
 // slowdown.
 func (i *instance) scaledWorkTime(work time.Duration) time.Duration {
-	if i.slowdown == 1 {
+	if i.slowdownFactor == 1 {
 		return work
 	}
-	return time.Duration(min(float64(work)*i.slowdown, math.MaxInt64/2))
+	return time.Duration(min(float64(work)*i.slowdownFactor, math.MaxInt64/2))
 }
 
 // An InstanceFault describes how a fault degrades a service instance.
@@ -43,34 +43,34 @@ func InstanceFaultOf(f *scenario.Fault) InstanceFault {
 }
 
 // InjectFault starts a fault on one instance of a service. Instances are numbered from 0.
-func (r *Run) InjectFault(now sim.Time, service, number int, t InstanceFault) {
+func (r *Run) InjectFault(now sim.Time, service, number int, fault InstanceFault) {
 	i := r.participants[service].firstInstance + int32(number)
 	inst := &r.instances[i]
-	inst.faults = append(inst.faults, t)
-	inst.applyFaults()
-	if t.Down {
-		if inst.activeCrashes++; inst.activeCrashes == 1 {
+	inst.faults = append(inst.faults, fault)
+	inst.recomputeFaultEffects()
+	if fault.Down {
+		if inst.activeCrashFaultCount++; inst.activeCrashFaultCount == 1 {
 			r.crashInstance(now, i)
 		}
 	}
 }
 
 // ClearFault ends a fault that InjectFault started.
-func (r *Run) ClearFault(service, number int, t InstanceFault) {
+func (r *Run) ClearFault(service, number int, fault InstanceFault) {
 	inst := &r.instances[r.participants[service].firstInstance+int32(number)]
-	if i := slices.Index(inst.faults, t); i >= 0 {
+	if i := slices.Index(inst.faults, fault); i >= 0 {
 		inst.faults = slices.Delete(inst.faults, i, i+1)
-		inst.applyFaults()
-		if t.Down {
-			inst.activeCrashes--
+		inst.recomputeFaultEffects()
+		if fault.Down {
+			inst.activeCrashFaultCount--
 		}
 	}
 }
 
-func (i *instance) applyFaults() {
-	i.slowdown, i.successRate = 1, 1
+func (i *instance) recomputeFaultEffects() {
+	i.slowdownFactor, i.successRate = 1, 1
 	for _, t := range i.faults {
-		i.slowdown *= t.Slowdown
+		i.slowdownFactor *= t.Slowdown
 		i.successRate *= 1 - t.ErrorRate
 	}
 }
@@ -79,14 +79,14 @@ func (i *instance) applyFaults() {
 // connections are closed.
 func (r *Run) crashInstance(now sim.Time, i int32) {
 	inst := &r.instances[i]
-	inst.freeThreads, inst.queueHead, inst.queueTail = int32(r.opts.Services[inst.service].Threads), noCall, noCall
-	r.scratch = r.scratch[:0]
+	inst.freeThreads, inst.queueHead, inst.queueTail = int32(r.opts.Services[inst.serviceIndex].Threads), noCall, noCall
+	r.scratchCallIDs = r.scratchCallIDs[:0]
 	for id := range r.calls {
 		c := &r.calls[id]
-		if !c.atInstance || c.instance != i {
+		if !c.isQueuedOrRunning || c.instanceIndex != i {
 			continue
 		}
-		if c.startedAt != sim.Never {
+		if c.threadAcquiredAt != sim.Never {
 			r.recordThreadTime(now, c)
 		}
 		if c.child != noCall {
@@ -94,37 +94,37 @@ func (r *Run) crashInstance(now sim.Time, i int32) {
 		}
 		if c.parent != noCall {
 			r.calls[c.parent].child = noCall
-			r.scratch = append(r.scratch, c.parent)
+			r.scratchCallIDs = append(r.scratchCallIDs, c.parent)
 		}
 		r.freeCall(callID(id))
 	}
-	for _, parent := range r.scratch {
+	for _, parent := range r.scratchCallIDs {
 		r.onAttemptFailed(now, parent)
 	}
 }
 
-// A timeDistribution is the distribution of a service time, with its parameters precomputed.
-type timeDistribution struct {
-	kind  scenario.Distribution
-	time  time.Duration
-	sigma float64
+// A serviceTimeDistribution is the distribution of a service time, with its parameters precomputed.
+type serviceTimeDistribution struct {
+	kind           scenario.Distribution
+	nominalTime    time.Duration
+	lognormalSigma float64
 }
 
-func newTimeDistribution(t *scenario.ServiceTime) timeDistribution {
-	l := timeDistribution{kind: t.Distribution, time: t.Time}
-	if l.kind == scenario.LognormalTime {
-		l.sigma = math.Log(float64(t.P99)/float64(t.Time)) / rng.Z99
+func newServiceTimeDistribution(t *scenario.ServiceTime) serviceTimeDistribution {
+	d := serviceTimeDistribution{kind: t.Distribution, nominalTime: t.Time}
+	if d.kind == scenario.LognormalDistribution {
+		d.lognormalSigma = math.Log(float64(t.P99)/float64(t.Time)) / rng.StdNormalP99
 	}
-	return l
+	return d
 }
 
-func (l *timeDistribution) sample(s *rng.Stream) time.Duration {
-	switch l.kind {
-	case scenario.ExponentialTime:
-		return s.ExpDuration(l.time)
-	case scenario.LognormalTime:
-		return time.Duration(math.Round(float64(l.time) * math.Exp(l.sigma*s.Norm())))
-	case scenario.FixedTime:
+func (d *serviceTimeDistribution) draw(s *rng.Stream) time.Duration {
+	switch d.kind {
+	case scenario.ExponentialDistribution:
+		return s.ExpDuration(d.nominalTime)
+	case scenario.LognormalDistribution:
+		return time.Duration(math.Round(float64(d.nominalTime) * math.Exp(d.lognormalSigma*s.Norm())))
+	case scenario.FixedDistribution:
 	}
-	return l.time
+	return d.nominalTime
 }

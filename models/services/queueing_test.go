@@ -15,46 +15,47 @@ import (
 
 const noTimeout = scenario.Forever
 
-// A fixture holds services and their request source, with an engine to run them.
-type fixture struct {
+// A serviceFixture holds services and their request source, with an engine to run them.
+type serviceFixture struct {
 	engine sim.Engine
 	run    *services.Run
 }
 
-// newFixture returns a fixture in which requests arrive at the first service at the given rate.
-func newFixture(rate float64, duration time.Duration, requests scenario.RequestSource, all ...scenario.Service) *fixture {
-	s := &fixture{}
-	requests.Arrivals, requests.Buffer = scenario.Poisson, max(requests.Buffer, 1)
+// newServiceFixture returns a fixture in which requests arrive at the first service at the given rate.
+func newServiceFixture(rate float64, duration time.Duration, requests scenario.RequestSource, all ...scenario.Service) *serviceFixture {
+	f := &serviceFixture{}
+	requests.Arrivals, requests.Buffer = scenario.PoissonArrivals, max(requests.Buffer, 1)
 	requests.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(rate), Weekend: 1}
-	s.run = services.New(services.Options{
-		Services: all, Requests: []scenario.RequestSource{requests}, Curves: []*workload.Curve{workload.NewCurve(requests.Rate, duration)},
-		Seed: 1, Engine: &s.engine, EventKind: 1, End: sim.Time(duration),
+	f.run = services.New(services.Options{
+		Services: all, Requests: []scenario.RequestSource{requests}, RequestRateCurves: []*workload.Curve{workload.NewCurve(requests.Rate, duration)},
+		Seed: 1, Engine: &f.engine, EventKind: 1, End: sim.Time(duration),
 	})
-	return s
+	return f
 }
 
 // runUntil processes all events up to the given time and returns the request counts.
-func (s *fixture) runUntil(at time.Duration) tally.RequestCounts {
+func (f *serviceFixture) runUntil(at time.Duration) tally.RequestCounts {
 	for {
-		if next, ok := s.engine.PeekTime(); !ok || next > sim.Time(at) {
-			return s.run.RequestCounts()[0]
+		if next, ok := f.engine.NextEventTime(); !ok || next > sim.Time(at) {
+			return f.run.RequestCounts()[0]
 		}
-		e, _ := s.engine.Next()
-		s.run.HandleEvent(e.At, e.Entity, e.Arg)
+		e, _ := f.engine.Next()
+		f.run.HandleEvent(e.At, e.Entity, e.Arg)
 	}
 }
 
-// countsBetween returns how many requests arrived and were answered between two samples.
-func countsBetween(before, now tally.RequestCounts) (total, answered int64) {
+// requestCountsBetween returns how many requests arrived and were answered between two snapshots of
+// the counters.
+func requestCountsBetween(before, now tally.RequestCounts) (total, answered int64) {
 	return now.Total - before.Total, now.Answered - before.Answered
 }
 
 func fixedTime(d time.Duration) scenario.ServiceTime {
-	return scenario.ServiceTime{Distribution: scenario.FixedTime, Time: d}
+	return scenario.ServiceTime{Distribution: scenario.FixedDistribution, Time: d}
 }
 
 func exponentialTime(d time.Duration) scenario.ServiceTime {
-	return scenario.ServiceTime{Distribution: scenario.ExponentialTime, Time: d}
+	return scenario.ServiceTime{Distribution: scenario.ExponentialDistribution, Time: d}
 }
 
 func checkNear(t *testing.T, what string, got, want, tolerance float64) {
@@ -70,7 +71,7 @@ func checkNear(t *testing.T, what string, got, want, tolerance float64) {
 // formula.
 func TestLatencyMatchesQueueingTheory(t *testing.T) {
 	t.Parallel()
-	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: time.Millisecond, P99: 4 * time.Millisecond}
+	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: time.Millisecond, P99: 4 * time.Millisecond}
 	v := math.Pow(math.Log(4)/2.3263479, 2) // variance of the logarithm of the service time
 	mean, square := math.Exp(v/2)/1000, math.Exp(2*v)/1e6
 	for _, c := range []struct {
@@ -91,27 +92,28 @@ func TestLatencyMatchesQueueingTheory(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			duration := time.Duration(1e6 / c.rate * float64(time.Second))
-			s := newFixture(c.rate, duration, scenario.RequestSource{Timeout: noTimeout}, scenario.Service{Instances: 1, Threads: c.threads, Time: c.time, Timeout: noTimeout})
-			counts := s.runUntil(2 * duration)
+			f := newServiceFixture(c.rate, duration, scenario.RequestSource{Timeout: noTimeout}, scenario.Service{Instances: 1, Threads: c.threads, Time: c.time, Timeout: noTimeout})
+			counts := f.runUntil(2 * duration)
 			checkNear(t, "the mean latency", counts.Latency.Mean()/1e9, c.want, c.tolerance)
 		})
 	}
 }
 
 // TestTimeoutsAndRetriesMatchRenewalTheory uses threads that are always busy and abandon their
-// downstream calls after a timeout τ. By renewal theory, a round of up to n attempts takes
-// (1−qⁿ)/(1−q) × (1−q)/µ, where each attempt fails with probability q = exp(−µτ).
+// downstream calls after a timeout τ. With service rate µ, each attempt fails with probability q =
+// exp(−µτ). By renewal theory, a request with up to n attempts takes (1−qⁿ)/(1−q) × (1−q)/µ on
+// average.
 func TestTimeoutsAndRetriesMatchRenewalTheory(t *testing.T) {
 	t.Parallel()
 	const threads, retries, duration = 8, 2, 30 * time.Second
-	s := newFixture(10000, duration, scenario.RequestSource{Timeout: noTimeout},
+	f := newServiceFixture(10000, duration, scenario.RequestSource{Timeout: noTimeout},
 		scenario.Service{Instances: 1, Threads: threads, Calls: []int{1}, Timeout: time.Millisecond, Retries: retries, Time: fixedTime(0)},
 		scenario.Service{Instances: 1, Threads: 1_000_000, Time: exponentialTime(time.Millisecond), Timeout: noTimeout})
-	counts := s.runUntil(duration)
+	counts := f.runUntil(duration)
 	q := math.Exp(-1)
 	fails := math.Pow(q, retries+1)
 	rounds := float64(counts.Answered + counts.Failed)
-	// There are about 250,000 rounds, of which 5 % fail. Four standard errors are 3.5 % for the
+	// About 250,000 requests finish, of which 5 % fail. Four standard errors are 3.5 % for the
 	// failure fraction and less for the rate.
 	checkNear(t, "the rate", rounds/duration.Seconds(), threads/(1e-3*(1-fails)), 0.01)
 	checkNear(t, "the share that fails", float64(counts.Failed)/rounds, fails, 0.035)
@@ -129,18 +131,18 @@ func TestRetriesCauseMetastableFailure(t *testing.T) {
 		staysDown bool // the service must not recover
 	}{{280, 1, true}, {280, 0, false}, {140, 1, false}} {
 		const faultStart, faultEnd, later, end = 60 * time.Second, 70 * time.Second, 10 * time.Minute, 12 * time.Minute
-		s := newFixture(c.rate, end, scenario.RequestSource{Timeout: time.Second, Retries: c.retries}, scenario.Service{
+		f := newServiceFixture(c.rate, end, scenario.RequestSource{Timeout: time.Second, Retries: c.retries}, scenario.Service{
 			Instances: 1, Threads: 30, Time: exponentialTime(100 * time.Millisecond), Timeout: noTimeout,
 		})
-		before := s.runUntil(faultStart)
+		before := f.runUntil(faultStart)
 		if before.Answered < before.Total*99/100 {
 			t.Fatalf("%v/s: %d of %d requests are answered before anything breaks", c.rate, before.Answered, before.Total)
 		}
 		slow := services.InstanceFault{Slowdown: 100}
-		s.run.InjectFault(sim.Time(faultStart), 0, 0, slow)
-		s.runUntil(faultEnd)
-		s.run.ClearFault(0, 0, slow)
-		total, answered := countsBetween(s.runUntil(later), s.runUntil(end))
+		f.run.InjectFault(sim.Time(faultStart), 0, 0, slow)
+		f.runUntil(faultEnd)
+		f.run.ClearFault(0, 0, slow)
+		total, answered := requestCountsBetween(f.runUntil(later), f.runUntil(end))
 		if staysDown := answered < total/10; staysDown != c.staysDown || !staysDown && answered < total*99/100 {
 			t.Errorf("%v/s with %d retries: minutes later %d of %d requests are answered", c.rate, c.retries, answered, total)
 		}

@@ -8,20 +8,20 @@ import (
 
 // A requestSource generates external requests and counts their outcomes.
 type requestSource struct {
-	arrivals        workload.Arrivals
-	awaitingRetry   int64 // number of requests that are backing off before a retry
-	retryBufferSize int64
-	counts          tally.RequestCounts
+	arrivals              workload.Arrivals
+	requestsAwaitingRetry int64 // number of requests that are backing off before a retry
+	retryBufferSize       int64
+	counts                tally.RequestCounts
 
-	backingOff  map[mergeKey]callID // requests whose backoff began in backoffSlot; used only under overload
-	backoffSlot sim.Time
+	backingOffRequestsByKey map[callMergeKey]callID // requests whose backoff began in the current time bucket; used only under overload
+	backoffBucketStart      sim.Time
 }
 
 // scheduleNextRequest schedules the next request of source i, unless it would arrive after
 // Options.End.
 func (r *Run) scheduleNextRequest(i int) {
-	if at := r.sources[i].arrivals.Next(); at < r.opts.End-r.opts.Start {
-		r.opts.Engine.Schedule(r.opts.Start+at, r.opts.EventKind, sim.Entity(i), evRequestArrival<<generationBits)
+	if at := r.requestSources[i].arrivals.Next(); at < r.opts.End-r.opts.Start {
+		r.opts.Engine.Schedule(r.opts.Start+at, r.opts.EventKind, sim.Entity(i), evRequestArrival<<callGenerationBits)
 	}
 }
 
@@ -36,20 +36,20 @@ func (r *Run) onRequest(now sim.Time, i int) {
 func (r *Run) CallFromConsumer(at sim.Time, group int, consumerID int32, tag int64) {
 	id := r.newCall()
 	c := &r.calls[id]
-	c.participant, c.caller, c.consumerID, c.tag = participantID(len(r.opts.Services)+len(r.sources)+group), -1, consumerID, tag
+	c.executor, c.requestSourceIndex, c.consumerID, c.consumerCallTag = participantID(len(r.opts.Services)+len(r.requestSources)+group), -1, consumerID, tag
 	r.schedule(at, evRetry, id)
 }
 
 // completeRequest records the final outcome of an external request or of a consumer's call.
 func (r *Run) completeRequest(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
-	caller, since, consumerID, tag, weight := c.caller, c.requestStart, c.consumerID, c.tag, c.weight
+	caller, since, consumerID, tag, weight := c.requestSourceIndex, c.requestStart, c.consumerID, c.consumerCallTag, c.mergedCount
 	r.freeCall(id)
 	if caller < 0 {
 		r.opts.Environment.OnResponse(now, consumerID, tag, succeeded)
 		return
 	}
-	counts := &r.sources[caller].counts
+	counts := &r.requestSources[caller].counts
 	if !succeeded {
 		counts.Failed += weight
 		r.reportOutcome(now, since, caller, Failed, weight)
@@ -72,32 +72,32 @@ func (r *Run) reportOutcome(now, since sim.Time, caller int32, outcome RequestOu
 }
 
 // admitToRetryBuffer reserves room for a request that must wait for a retry, and reports whether it
-// was admitted. A request that does not fit is dropped. A merged request is admitted up to the room
-// that is left.
+// was admitted. A request that does not fit is dropped. If the entry stands for several merged
+// requests, as many are admitted as fit.
 func (r *Run) admitToRetryBuffer(now sim.Time, id callID) bool {
 	c := &r.calls[id]
-	l := &r.sources[c.caller]
-	if excess := c.weight - (l.retryBufferSize - l.awaitingRetry); excess > 0 {
-		l.counts.Dropped += excess
-		r.reportOutcome(now, c.requestStart, c.caller, Dropped, excess)
-		if c.weight -= excess; c.weight == 0 {
+	src := &r.requestSources[c.requestSourceIndex]
+	if excess := c.mergedCount - (src.retryBufferSize - src.requestsAwaitingRetry); excess > 0 {
+		src.counts.Dropped += excess
+		r.reportOutcome(now, c.requestStart, c.requestSourceIndex, Dropped, excess)
+		if c.mergedCount -= excess; c.mergedCount == 0 {
 			r.freeCall(id)
 			return false
 		}
 	}
-	l.awaitingRetry += c.weight
+	src.requestsAwaitingRetry += c.mergedCount
 	return true
 }
 
 // RequestCounts returns the outcomes so far for each element of Options.Requests.
 func (r *Run) RequestCounts() []tally.RequestCounts {
-	all := make([]tally.RequestCounts, len(r.sources))
-	for i := range r.sources {
-		all[i] = r.sources[i].counts
+	all := make([]tally.RequestCounts, len(r.requestSources))
+	for i := range r.requestSources {
+		all[i] = r.requestSources[i].counts
 	}
 	for i := range r.calls {
-		if c := &r.calls[i]; c.inUse && c.isRequest() {
-			all[c.caller].InFlight += c.weight
+		if c := &r.calls[i]; c.inUse && c.isExternalRequest() {
+			all[c.requestSourceIndex].InFlight += c.mergedCount
 		}
 	}
 	return all
@@ -105,8 +105,8 @@ func (r *Run) RequestCounts() []tally.RequestCounts {
 
 // RequestTotals returns how many requests have arrived and how many have been answered so far.
 func (r *Run) RequestTotals() (total, answered int64) {
-	for i := range r.sources {
-		total, answered = total+r.sources[i].counts.Total, answered+r.sources[i].counts.Answered
+	for i := range r.requestSources {
+		total, answered = total+r.requestSources[i].counts.Total, answered+r.requestSources[i].counts.Answered
 	}
 	return total, answered
 }

@@ -26,14 +26,14 @@ import (
 
 // Options configures the services to simulate and the event engine that runs them.
 type Options struct {
-	Services        []scenario.Service
-	Requests        []scenario.RequestSource
-	Curves          []*workload.Curve // rate of each of Requests; if nil, use Run.StartRequest
-	ConsumerCalls   [][]int           // the services that each consumer group calls
-	ConsumerGivesUp []bool            // per group, whether a failed call is final; if false or nil, it is retried
-	Seed            uint64
-	Environment     Environment                                                   // may be nil if nothing publishes and ConsumerCalls is empty
-	OnRequestEnd    func(now, since sim.Time, caller int, outcome RequestOutcome) // called with each request's outcome; may be nil
+	Services              []scenario.Service
+	Requests              []scenario.RequestSource
+	RequestRateCurves     []*workload.Curve // rate of each request source; if nil, start requests with Run.StartRequest
+	ServicesCalledByGroup [][]int           // the services that each consumer group calls
+	SkipsRetriesByGroup   []bool            // per consumer group, whether a failed call is final; if false or nil, it is retried
+	Seed                  uint64
+	Environment           Environment                                                   // may be nil if no service publishes and no consumer calls a service
+	OnRequestEnd          func(now, since sim.Time, caller int, outcome RequestOutcome) // called with each request's outcome; may be nil
 
 	Engine    *sim.Engine
 	EventKind sim.Kind // kind of all scheduled events; pass them to Run.HandleEvent
@@ -47,35 +47,35 @@ type Options struct {
 type Environment interface {
 	// Publish accepts a record from a call. The implementation must report the outcome with
 	// Run.CompletePublish.
-	Publish(now sim.Time, p Publication)
+	Publish(now sim.Time, p PublishedRecord)
 	// OnResponse reports the outcome of a call that was started with Run.CallFromConsumer.
 	OnResponse(now sim.Time, consumerID int32, tag int64, succeeded bool)
 }
 
-// A Publication is a record that a service publishes while handling a call.
-type Publication struct {
-	Service, Instance int
-	Caller            int      // index into Options.Requests of the originating request; -1 if none
-	RequestStart      sim.Time // when the originating request was first made
-	Ticket            int64    // identifies the publication to Run.CompletePublish
+// A PublishedRecord is a Kafka record that a service publishes while handling a call.
+type PublishedRecord struct {
+	Service, Instance  int
+	RequestSourceIndex int      // index into Options.Requests of the originating request; -1 if none
+	RequestStart       sim.Time // when the originating request was first made
+	CompletionTicket   int64    // pass this to Run.CompletePublish to report the outcome
 }
 
-// A Run holds the state of all services during one replication.
+// A Run holds the state of all services during one simulation run.
 type Run struct {
-	opts         Options
-	participants []participant // services, then request sources, then consumer groups
-	instances    []instance
-	calls        []call
-	freeList     callID   // first call slot that is free for reuse
-	working      []callID // calls that have held a thread since the last ThreadUsage call
-	scratch      []callID
-	sources      []requestSource
+	opts                Options
+	participants        []callParticipant // services, then request sources, then consumer groups
+	instances           []instance
+	calls               []call
+	freeListHead        callID   // first entry of calls that is free for reuse
+	callsHoldingThreads []callID // calls that have held a thread since the last ThreadUsage call
+	scratchCallIDs      []callID
+	requestSources      []requestSource
 
-	liveCalls      int  // number of call slots in use
-	mergeThreshold int  // defaultMergeThreshold, except in tests
-	nextMergeAt    int  // value of liveCalls at which queues are next merged
-	hasMerged      bool // queues have been merged at least once in this run
-	mergePrecision int  // time precision of merged calls, in bits
+	liveCallCount         int  // number of entries of calls that are in use
+	callMergeThreshold    int  // call count above which waiting calls are merged; only tests change it
+	callCountForNextMerge int  // value of liveCallCount at which waiting calls are next merged
+	hasMergedCalls        bool // queues have been merged at least once in this run
+	mergePrecisionInBits  int  // time precision of merged calls, in bits
 }
 
 // The entities that events refer to: indices into Run.calls and Run.participants.
@@ -86,50 +86,50 @@ type (
 
 const noCall callID = -1
 
-// A participant is anything that makes calls: a service, a request source or a consumer group.
-type participant struct {
-	downstream []int
-	timeout    time.Duration
-	retries    int
-	backoff    time.Duration
-	timeouts   timeoutQueue
+// A callParticipant is anything that makes calls: a service, a request source or a consumer group.
+type callParticipant struct {
+	downstreamServiceIndices []int
+	timeout                  time.Duration
+	maxRetries               int
+	backoff                  time.Duration
+	pendingTimeouts          timeoutQueue
 
-	// The remaining fields apply only to services.
-	publishes                    bool
+	// The remaining fields are set only for services, not for request sources or consumer groups.
+	publishesToKafka             bool
 	firstInstance, instanceCount int32 // the service's range in Run.instances
 	nextInstance                 int32 // round-robin position within the service's instances
 	networkDelay                 time.Duration
-	serviceTime                  timeDistribution
+	serviceTime                  serviceTimeDistribution
 	random                       rng.Stream
 	busyTime                     time.Duration // thread time used between Options.Start and Options.End
 }
 
 // New returns a Run with idle services and schedules the first requests.
 func New(o Options) *Run {
-	r := &Run{opts: o, freeList: noCall, mergeThreshold: defaultMergeThreshold, nextMergeAt: defaultMergeThreshold, mergePrecision: mergePrecisionBits}
+	r := &Run{opts: o, freeListHead: noCall, callMergeThreshold: defaultCallMergeThreshold, callCountForNextMerge: defaultCallMergeThreshold, mergePrecisionInBits: mergeTimePrecisionBits}
 	for i := range o.Services {
 		s := &o.Services[i]
-		r.participants = append(r.participants, participant{
-			downstream: s.Calls, timeout: s.Timeout, retries: s.Retries, backoff: s.Backoff, firstInstance: int32(len(r.instances)), instanceCount: int32(s.Instances),
-			networkDelay: s.Network, publishes: s.Publishes != nil, serviceTime: newTimeDistribution(&s.Time), random: rng.New(o.Seed, "service/"+s.Name, "times"),
+		r.participants = append(r.participants, callParticipant{
+			downstreamServiceIndices: s.Calls, timeout: s.Timeout, maxRetries: s.Retries, backoff: s.Backoff, firstInstance: int32(len(r.instances)), instanceCount: int32(s.Instances),
+			networkDelay: s.Network, publishesToKafka: s.Publishes != nil, serviceTime: newServiceTimeDistribution(&s.Time), random: rng.New(o.Seed, "service/"+s.Name, "times"),
 		})
 		for range s.Instances {
-			r.instances = append(r.instances, instance{service: int32(i), freeThreads: int32(s.Threads), queueHead: noCall, queueTail: noCall, slowdown: 1, successRate: 1})
+			r.instances = append(r.instances, instance{serviceIndex: int32(i), freeThreads: int32(s.Threads), queueHead: noCall, queueTail: noCall, slowdownFactor: 1, successRate: 1})
 		}
 	}
 	for i := range o.Requests {
 		q := &o.Requests[i]
-		r.participants = append(r.participants, participant{downstream: []int{q.To}, timeout: q.Timeout, retries: q.Retries, backoff: q.Backoff})
-		r.sources = append(r.sources, requestSource{retryBufferSize: int64(q.Buffer)})
-		if o.Curves != nil {
-			r.sources[i].arrivals = workload.NewArrivals(o.Curves[i], q.Arrivals, 0, 1, rng.New(o.Seed, "requests/"+q.Name, "arrivals"))
+		r.participants = append(r.participants, callParticipant{downstreamServiceIndices: []int{q.To}, timeout: q.Timeout, maxRetries: q.Retries, backoff: q.Backoff})
+		r.requestSources = append(r.requestSources, requestSource{retryBufferSize: int64(q.Buffer)})
+		if o.RequestRateCurves != nil {
+			r.requestSources[i].arrivals = workload.NewArrivals(o.RequestRateCurves[i], q.Arrivals, 0, 1, rng.New(o.Seed, "requests/"+q.Name, "arrivals"))
 			r.scheduleNextRequest(i)
 		}
 	}
-	for i, calls := range o.ConsumerCalls {
-		p := participant{downstream: calls, timeout: forever, retries: math.MaxInt32, backoff: scenario.DefaultCallBackoff}
-		if o.ConsumerGivesUp != nil && o.ConsumerGivesUp[i] {
-			p.retries = 0
+	for i, calls := range o.ServicesCalledByGroup {
+		p := callParticipant{downstreamServiceIndices: calls, timeout: forever, maxRetries: math.MaxInt32, backoff: scenario.DefaultServiceCallBackoff}
+		if o.SkipsRetriesByGroup != nil && o.SkipsRetriesByGroup[i] {
+			p.maxRetries = 0
 		}
 		r.participants = append(r.participants, p)
 	}
@@ -138,27 +138,27 @@ func New(o Options) *Run {
 
 // The event types. An event's entity is a call unless noted otherwise.
 const (
-	evRequestArrival  int64 = iota // a request arrives; the entity is its source
-	evTimeoutCheck                 // the oldest attempt may have expired; the entity is a participant
-	evCallArrival                  // a call reaches its instance over the network
-	evWorkDone                     // a call's own work is finished
-	evResponseArrival              // a call's response reaches its parent over the network
-	evRetry                        // a call makes its next or first attempt
-	evPublishAcked                 // a call's published record was acknowledged
-	evPublishFailed                // a call's published record was rejected
-	evDeadline                     // a call that was split from a merged call may have expired
+	evRequestArrival    int64 = iota // a request arrives; the entity is its source
+	evTimeoutCheck                   // a caller's oldest outstanding call may have timed out; the entity is a participantID
+	evCallArrival                    // a call reaches its instance over the network
+	evWorkDone                       // a call's own work is finished
+	evResponseArrival                // a call's response reaches its parent over the network
+	evRetry                          // a call makes its next or first attempt
+	evPublishAcked                   // a call's published record was acknowledged
+	evPublishFailed                  // a call's published record was rejected
+	evSplitCallDeadline              // a call that was split from a merged call may have expired
 )
 
-const generationBits = 32
+const callGenerationBits = 32
 
 // schedule schedules an event for a call. The event is ignored if the call has ended by then.
 func (r *Run) schedule(at sim.Time, event int64, id callID) {
-	r.opts.Engine.Schedule(at, r.opts.EventKind, id, event<<generationBits|int64(r.calls[id].generation))
+	r.opts.Engine.Schedule(at, r.opts.EventKind, id, event<<callGenerationBits|int64(r.calls[id].generation))
 }
 
 // HandleEvent processes an event of kind Options.EventKind, given its entity and argument.
 func (r *Run) HandleEvent(now sim.Time, id sim.Entity, arg int64) {
-	event := arg >> generationBits
+	event := arg >> callGenerationBits
 	switch event {
 	case evRequestArrival:
 		r.onRequest(now, int(id))
@@ -178,10 +178,10 @@ func (r *Run) HandleEvent(now sim.Time, id sim.Entity, arg int64) {
 	case evResponseArrival:
 		r.deliverResponse(now, id)
 	case evRetry:
-		r.retry(now, id)
+		r.retryCall(now, id)
 	case evPublishAcked, evPublishFailed:
 		r.finishCall(now, id, event == evPublishAcked)
-	case evDeadline:
+	case evSplitCallDeadline:
 		r.onDeadline(now, id)
 	}
 }
@@ -189,13 +189,13 @@ func (r *Run) HandleEvent(now sim.Time, id sim.Entity, arg int64) {
 // ThreadUsage returns the available and the busy thread time of each service up to now.
 func (r *Run) ThreadUsage(now sim.Time) []tally.Service {
 	all := make([]tally.Service, len(r.opts.Services))
-	r.working = slices.DeleteFunc(r.working, func(id callID) bool {
+	r.callsHoldingThreads = slices.DeleteFunc(r.callsHoldingThreads, func(id callID) bool {
 		c := &r.calls[id]
-		if c.inWorkingList = c.atInstance && c.startedAt != sim.Never; c.inWorkingList {
+		if c.isInThreadHolderList = c.isQueuedOrRunning && c.threadAcquiredAt != sim.Never; c.isInThreadHolderList {
 			r.recordThreadTime(now, c)
-			c.startedAt = max(c.startedAt, now)
+			c.threadAcquiredAt = max(c.threadAcquiredAt, now)
 		}
-		return !c.inWorkingList
+		return !c.isInThreadHolderList
 	})
 	for i := range all {
 		s := &r.opts.Services[i]
@@ -214,4 +214,4 @@ func (r *Run) BusyFraction(service int) float64 {
 }
 
 // IsIdle reports whether no call or request is in progress.
-func (r *Run) IsIdle() bool { return r.liveCalls == 0 }
+func (r *Run) IsIdle() bool { return r.liveCallCount == 0 }

@@ -40,7 +40,7 @@ func TestEachRequestHasExactlyOneOutcome(t *testing.T) {
 			all = append(all, v)
 		}
 		const duration = 10 * time.Second
-		s := newFixture(float64(50+pick(500)), duration, scenario.RequestSource{Timeout: time.Duration(1+pick(200)) * time.Millisecond, Retries: pick(4), Backoff: 50 * time.Millisecond, Buffer: pick(20)}, all...)
+		s := newServiceFixture(float64(50+pick(500)), duration, scenario.RequestSource{Timeout: time.Duration(1+pick(200)) * time.Millisecond, Retries: pick(4), Backoff: 50 * time.Millisecond, Buffer: pick(20)}, all...)
 		checkTotals := func() {
 			if e := s.run.RequestCounts()[0]; e.Total != e.Answered+e.Failed+e.Dropped+e.InFlight {
 				t.Fatalf("seed %d: %d requests, of which %d are answered, %d failed, %d dropped and %d under way", seed, e.Total, e.Answered, e.Failed, e.Dropped, e.InFlight)
@@ -67,7 +67,7 @@ func TestEachRequestHasExactlyOneOutcome(t *testing.T) {
 // are retried as fit in the buffer.
 func TestFullRetryBufferDropsRequests(t *testing.T) {
 	t.Parallel()
-	s := newFixture(100, time.Second, scenario.RequestSource{Timeout: noTimeout, Retries: 1, Backoff: time.Minute, Buffer: 30}, scenario.Service{Instances: 1, Threads: 1, Time: fixedTime(0)})
+	s := newServiceFixture(100, time.Second, scenario.RequestSource{Timeout: noTimeout, Retries: 1, Backoff: time.Minute, Buffer: 30}, scenario.Service{Instances: 1, Threads: 1, Time: fixedTime(0)})
 	s.run.InjectFault(0, 0, 0, services.InstanceFault{Slowdown: 1, Down: true})
 	if e := s.runUntil(time.Hour); e.Failed != 30 || e.Dropped != e.Total-30 {
 		t.Errorf("of %d requests %d failed and %d are dropped; want 30, and all others", e.Total, e.Failed, e.Dropped)
@@ -78,7 +78,7 @@ func TestFullRetryBufferDropsRequests(t *testing.T) {
 // its direct and indirect callers.
 func TestSlowInstanceSaturatesUpstreamServices(t *testing.T) {
 	t.Parallel()
-	s := newFixture(1000, 20*time.Second, scenario.RequestSource{Timeout: noTimeout},
+	s := newServiceFixture(1000, 20*time.Second, scenario.RequestSource{Timeout: noTimeout},
 		scenario.Service{Instances: 2, Threads: 20, Time: fixedTime(0), Calls: []int{1}, Timeout: noTimeout},
 		scenario.Service{Instances: 3, Threads: 7, Time: fixedTime(0), Calls: []int{2}, Timeout: noTimeout},
 		scenario.Service{Instances: 4, Threads: 8, Time: fixedTime(5 * time.Millisecond), Timeout: noTimeout})
@@ -88,7 +88,7 @@ func TestSlowInstanceSaturatesUpstreamServices(t *testing.T) {
 	}
 	s.run.InjectFault(sim.Time(10*time.Second), 2, 1, services.InstanceFault{Slowdown: 1000})
 	s.runUntil(14 * time.Second)
-	if got, want := s.run.SaturatedServices(), []services.Saturation{{Service: 0, BlockedOn: 1, BlockedOnInstance: -1}, {Service: 1, BlockedOn: 2, BlockedOnInstance: 1}}; !slices.Equal(got, want) {
+	if got, want := s.run.SaturatedServices(), []services.Saturation{{ServiceIndex: 0, BlockedOnService: 1, BlockedOnInstance: -1}, {ServiceIndex: 1, BlockedOnService: 2, BlockedOnInstance: 1}}; !slices.Equal(got, want) {
 		t.Errorf("%v; want %v", got, want)
 	}
 }
@@ -96,14 +96,14 @@ func TestSlowInstanceSaturatesUpstreamServices(t *testing.T) {
 // A fakeEnvironment records publications and consumer responses. It alternately acknowledges and
 // rejects publications.
 type fakeEnvironment struct {
-	*fixture
-	published []services.Publication
+	*serviceFixture
+	published []services.PublishedRecord
 	responses []int64
 }
 
-func (p *fakeEnvironment) Publish(now sim.Time, x services.Publication) {
+func (p *fakeEnvironment) Publish(now sim.Time, x services.PublishedRecord) {
 	p.published = append(p.published, x)
-	p.run.CompletePublish(now, x.Ticket, len(p.published)%2 == 1)
+	p.run.CompletePublish(now, x.CompletionTicket, len(p.published)%2 == 1)
 }
 
 func (p *fakeEnvironment) OnResponse(now sim.Time, consumerID int32, tag int64, _ bool) {
@@ -115,7 +115,7 @@ func (p *fakeEnvironment) OnResponse(now sim.Time, consumerID int32, tag int64, 
 // been answered.
 func TestPublishAndConsumerCallsUseEnvironment(t *testing.T) {
 	t.Parallel()
-	p := &fakeEnvironment{fixture: &fixture{}}
+	p := &fakeEnvironment{serviceFixture: &serviceFixture{}}
 	curve := scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(10), Weekend: 1}
 	publishes := 0
 	p.run = services.New(services.Options{
@@ -123,8 +123,8 @@ func TestPublishAndConsumerCallsUseEnvironment(t *testing.T) {
 			{Instances: 1, Threads: 1, Time: fixedTime(time.Millisecond), Publishes: &publishes, Timeout: noTimeout},
 			{Instances: 1, Threads: 1, Time: fixedTime(2 * time.Millisecond), Timeout: noTimeout},
 		},
-		Requests: []scenario.RequestSource{{Rate: curve, Arrivals: scenario.EvenlySpaced, Timeout: noTimeout}}, Curves: []*workload.Curve{workload.NewCurve(curve, time.Second)},
-		ConsumerCalls: [][]int{{1, 1}}, Engine: &p.engine, EventKind: 1, End: sim.Time(time.Second), Environment: p,
+		Requests: []scenario.RequestSource{{Rate: curve, Arrivals: scenario.EvenlySpacedArrivals, Timeout: noTimeout}}, RequestRateCurves: []*workload.Curve{workload.NewCurve(curve, time.Second)},
+		ServicesCalledByGroup: [][]int{{1, 1}}, Engine: &p.engine, EventKind: 1, End: sim.Time(time.Second), Environment: p,
 	})
 	p.run.CallFromConsumer(sim.Time(2*time.Second), 0, 7, 8)
 	if e := p.runUntil(time.Minute); e.Answered != 5 || e.Failed != 5 || len(p.published) != 10 {

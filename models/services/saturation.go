@@ -5,9 +5,9 @@ import "github.com/kafkasim/kafkasim/sim"
 // A Saturation describes a service that has no free thread, and what most of its threads are
 // waiting for.
 type Saturation struct {
-	Service           int
-	BlockedOn         int  // the downstream service that the threads wait for; -1 if none
-	BlockedOnInstance int  // instance of BlockedOn that holds over half of those calls; -1 if none
+	ServiceIndex      int
+	BlockedOnService  int  // the downstream service that the threads wait for; -1 if none
+	BlockedOnInstance int  // instance of BlockedOnService with over half of the awaited calls; -1 if none
 	BlockedOnPublish  bool // the threads wait for their published records to be acknowledged
 }
 
@@ -27,7 +27,7 @@ func (r *Run) isSaturated(service int) bool {
 	hasQueue := false
 	for k := range r.participants[service].instanceCount {
 		inst := &r.instances[r.participants[service].firstInstance+k]
-		if inst.freeThreads > 0 && inst.activeCrashes == 0 {
+		if inst.freeThreads > 0 && inst.activeCrashFaultCount == 0 {
 			return false
 		}
 		hasQueue = hasQueue || inst.queueHead != noCall
@@ -41,34 +41,34 @@ func (r *Run) diagnoseSaturation(service int) Saturation {
 	for i := range r.calls {
 		c := &r.calls[i]
 		switch {
-		case !c.atInstance || int(c.participant) != service || c.startedAt == sim.Never:
+		case !c.isQueuedOrRunning || int(c.executor) != service || c.threadAcquiredAt == sim.Never:
 		case c.awaitsPublish:
 			publishing++
-		case c.child == noCall && c.failedAttempts > 0: // backing off before a retry
-			waiting[r.participants[service].downstream[c.step]]++
+		case c.child == noCall && c.failedAttempts > 0: // the call is backing off before a retry
+			waiting[r.participants[service].downstreamServiceIndices[c.downstreamCallIndex]]++
 		case c.child == noCall:
 			working++
 		default:
-			at := r.calls[c.child].instance
+			at := r.calls[c.child].instanceIndex
 			calls[at]++
-			waiting[r.instances[at].service]++
+			waiting[r.instances[at].serviceIndex]++
 		}
 	}
-	out := Saturation{Service: service, BlockedOn: -1, BlockedOnInstance: -1}
+	out := Saturation{ServiceIndex: service, BlockedOnService: -1, BlockedOnInstance: -1}
 	for to, n := range waiting {
 		if n > working {
-			working, out.BlockedOn = n, to
+			working, out.BlockedOnService = n, to
 		}
 	}
 	if publishing > working {
-		out.BlockedOn, out.BlockedOnPublish = -1, true
+		out.BlockedOnService, out.BlockedOnPublish = -1, true
 	}
-	if out.BlockedOn < 0 {
+	if out.BlockedOnService < 0 {
 		return out
 	}
-	blocker := &r.participants[out.BlockedOn]
+	blocker := &r.participants[out.BlockedOnService]
 	for k := range blocker.instanceCount {
-		if blocker.instanceCount > 1 && 2*calls[blocker.firstInstance+k] > waiting[out.BlockedOn] {
+		if blocker.instanceCount > 1 && 2*calls[blocker.firstInstance+k] > waiting[out.BlockedOnService] {
 			out.BlockedOnInstance = int(k)
 		}
 	}

@@ -9,28 +9,29 @@ import (
 
 const forever = scenario.Forever
 
-// An attempt is a call whose caller waits for it until a deadline.
-type attempt struct {
+// An pendingAttempt is a call whose caller waits for it until a deadline.
+type pendingAttempt struct {
 	deadline   sim.Time
 	call       callID
 	generation uint32
 }
 
-// A timeoutQueue holds the outstanding attempts of one participant. They all have the same timeout,
-// so the oldest expires first and one event suffices for the whole queue.
+// A timeoutQueue holds the outstanding call attempts of one service or request source. They all
+// have the same timeout, so the oldest expires first and one timer event suffices for the whole
+// queue.
 type timeoutQueue struct {
-	attempts      []attempt
+	attempts      []pendingAttempt
 	head          int // index of the oldest entry in attempts
 	lenAfterPrune int // number of attempts left after finished ones were last pruned
 }
 
 // add appends an attempt and reports whether the caller must schedule a timeout event for it.
-func (p *timeoutQueue) add(t attempt, calls []call) bool {
+func (p *timeoutQueue) add(t pendingAttempt, calls []call) bool {
 	const pruneAbove = 1 << 16
 	if len(p.attempts)-p.head > max(pruneAbove, 2*p.lenAfterPrune) {
-		// With a long timeout, most attempts finish long before they expire. Keep the first one,
-		// because the pending event belongs to it.
-		open := slices.DeleteFunc(p.attempts[p.head+1:], func(t attempt) bool { return calls[t.call].generation != t.generation })
+		// With a long timeout, most attempts finish long before they expire, so remove the finished
+		// ones. Keep the oldest attempt, because the scheduled timeout event belongs to it.
+		open := slices.DeleteFunc(p.attempts[p.head+1:], func(t pendingAttempt) bool { return calls[t.call].generation != t.generation })
 		p.attempts, p.lenAfterPrune = p.attempts[:p.head+1+len(open)], len(open)
 	}
 	if p.head > len(p.attempts)/2 {
@@ -42,19 +43,19 @@ func (p *timeoutQueue) add(t attempt, calls []call) bool {
 
 // onTimeoutCheck abandons a participant's expired attempts and schedules a check for the next
 // deadline.
-func (r *Run) onTimeoutCheck(now sim.Time, party participantID) {
-	p := &r.participants[party].timeouts
+func (r *Run) onTimeoutCheck(now sim.Time, caller participantID) {
+	p := &r.participants[caller].pendingTimeouts
 	for p.head < len(p.attempts) {
 		t := p.attempts[p.head]
 		c := &r.calls[t.call]
 		isAwaited := c.generation == t.generation && c.parent != noCall
 		if isAwaited && t.deadline > now {
-			r.opts.Engine.Schedule(t.deadline, r.opts.EventKind, party, evTimeoutCheck<<generationBits)
+			r.opts.Engine.Schedule(t.deadline, r.opts.EventKind, caller, evTimeoutCheck<<callGenerationBits)
 			return
 		}
-		if isAwaited { // advance head afterwards, so that the retry schedules no second event
+		if isAwaited { // advance head only after abandonCall, so that a retry does not schedule a second timeout event
 			r.abandonCall(now, t.call)
-			p = &r.participants[party].timeouts
+			p = &r.participants[caller].pendingTimeouts
 		}
 		p.head++
 	}

@@ -22,7 +22,7 @@ type standardFault struct {
 type faultBuilder struct {
 	spec        *scenario.Spec
 	cluster     *scenario.Cluster
-	topic       *scenario.Topic // the topic whose first partition is targeted
+	targetTopic *scenario.Topic // the topic whose first partition is targeted
 	downtime    time.Duration   // outage length; long enough for new leaders to be elected
 	startupTime time.Duration   // time until a restarted broker serves requests
 }
@@ -32,182 +32,182 @@ type faultBuilder struct {
 // (kafka.md J.5, J.6), and an idle client refreshes its leaders every 5 s.
 const recoveryTime = 30 * time.Second
 
-// newFaultBuilder targets the cluster of the first producer, and in it the written topic with the
-// highest replication factor.
+// newFaultBuilder returns a builder whose faults target the cluster of the first producer. Among
+// that cluster's topics that have a producer, it picks the one with the highest replication factor.
 func newFaultBuilder(spec *scenario.Spec) faultBuilder {
-	s := faultBuilder{spec: spec}
+	fb := faultBuilder{spec: spec}
 	for i := range spec.Producers {
 		for _, t := range spec.Producers[i].TopicIndexes() {
 			topic := &spec.Topics[t]
-			if s.topic == nil || topic.Cluster == s.topic.Cluster && topic.ReplicationFactor > s.topic.ReplicationFactor {
-				s.topic = topic
+			if fb.targetTopic == nil || topic.Cluster == fb.targetTopic.Cluster && topic.ReplicationFactor > fb.targetTopic.ReplicationFactor {
+				fb.targetTopic = topic
 			}
 		}
 	}
-	if s.topic == nil {
-		return s
+	if fb.targetTopic == nil {
+		return fb
 	}
-	s.cluster = &spec.Clusters[s.topic.Cluster]
-	s.downtime = s.cluster.Config.SessionTimeout + 6*time.Second // allows for the stale broker check and a metadata refresh
-	for i := range s.cluster.Brokers {
-		s.startupTime = max(s.startupTime, s.cluster.Brokers[i].Hardware.CleanLoad.P99)
+	fb.cluster = &spec.Clusters[fb.targetTopic.Cluster]
+	fb.downtime = fb.cluster.Config.SessionTimeout + 6*time.Second // 6 s for the controller to fence the broker and for clients to refresh metadata
+	for i := range fb.cluster.Brokers {
+		fb.startupTime = max(fb.startupTime, fb.cluster.Brokers[i].Hardware.CleanLoad.P99)
 	}
-	return s
+	return fb
 }
 
 // standardFaults returns the standard faults for a scenario.
 func standardFaults(spec *scenario.Spec) []standardFault {
-	s := newFaultBuilder(spec)
-	if s.topic == nil {
+	fb := newFaultBuilder(spec)
+	if fb.targetTopic == nil {
 		return []standardFault{{description: "all standard faults", skipReason: "no producer writes anything"}}
 	}
-	leader := "leader of " + s.topic.Name + "-0"
-	duration := s.downtime + s.startupTime + recoveryTime + s.catchUpTime(s.downtime)
+	leader := "leader of " + fb.targetTopic.Name + "-0"
+	duration := fb.downtime + fb.startupTime + recoveryTime + fb.catchUpTime(fb.downtime)
 	return []standardFault{
-		{name: "broker-crash", description: "one broker crashes", duration: duration, yamlEntries: []string{s.faultYAML("broker_crash", leader, s.downtime)}},
-		s.twoCrashes(leader, duration),
-		s.rackLoss(duration),
-		{name: "frozen-leader", description: "a leader pauses", duration: duration, yamlEntries: []string{s.faultYAML("broker_pause", leader, s.downtime)}},
-		s.isolatedLeader(leader, duration),
-		s.rollingRestart(),
-		s.consumerCrash(),
+		{name: "broker-crash", description: "one broker crashes", duration: duration, yamlEntries: []string{fb.faultYAML("broker_crash", leader, fb.downtime)}},
+		fb.twoBrokerCrashFault(leader, duration),
+		fb.rackLossFault(duration),
+		{name: "frozen-leader", description: "a leader pauses", duration: duration, yamlEntries: []string{fb.faultYAML("broker_pause", leader, fb.downtime)}},
+		fb.isolatedLeaderFault(leader, duration),
+		fb.rollingRestartFault(),
+		fb.consumerCrashFault(),
 	}
 }
 
 // faultYAML formats a fault as an entry of a scenario's faults list, with the cluster's name if it
 // has one.
-func (s *faultBuilder) faultYAML(kind, target string, downtime time.Duration) string {
-	return fmt.Sprintf("{at: %s, kind: %s, target: %s, duration: %s%s}", formatSeconds(faultStart), kind, target, formatSeconds(downtime), s.clusterField())
+func (fb *faultBuilder) faultYAML(kind, target string, downtime time.Duration) string {
+	return fmt.Sprintf("{at: %s, kind: %s, target: %s, duration: %s%s}", formatSeconds(faultStart), kind, target, formatSeconds(downtime), fb.clusterYAMLField())
 }
 
-func (s *faultBuilder) clusterField() string {
-	if s.cluster.Name == "" {
+func (fb *faultBuilder) clusterYAMLField() string {
+	if fb.cluster.Name == "" {
 		return ""
 	}
-	return ", cluster: " + s.cluster.Name
+	return ", cluster: " + fb.cluster.Name
 }
 
-// twoCrashes returns a fault that crashes two brokers, which hold replicas of the same partition if
-// it has two.
-func (s *faultBuilder) twoCrashes(leader string, duration time.Duration) standardFault {
+// twoBrokerCrashFault returns a fault that crashes two brokers at once. If the topic has at least
+// two replicas, both brokers hold a replica of the same partition.
+func (fb *faultBuilder) twoBrokerCrashFault(leader string, duration time.Duration) standardFault {
 	f := standardFault{name: "two-brokers-crash", description: "two brokers crash at once", duration: duration}
-	if n := len(s.cluster.Brokers); n < 3 {
-		f.skipReason = fmt.Sprintf("the cluster has %s, and nothing would be left of it", result.Plural(n, "broker"))
+	if n := len(fb.cluster.Brokers); n < 3 {
+		f.skipReason = fmt.Sprintf("the cluster has %s, and nothing would be left of it", result.FormatCount(n, "broker"))
 		return f
 	}
-	// The flow model elects a new leader immediately, and that broker is then no longer a follower.
-	// The follower therefore crashes first.
-	first, second := "follower of "+s.topic.Name+"-0", leader
-	if s.topic.ReplicationFactor == 1 {
+	// Crash the follower first. If the leader crashed first, the flow model would immediately
+	// promote the follower, and the target "follower of" would no longer match it.
+	first, second := "follower of "+fb.targetTopic.Name+"-0", leader
+	if fb.targetTopic.ReplicationFactor == 1 {
 		first, second = leader, "random"
 	}
-	f.yamlEntries = []string{s.faultYAML("broker_crash", first, s.downtime), s.faultYAML("broker_crash", second, s.downtime)}
+	f.yamlEntries = []string{fb.faultYAML("broker_crash", first, fb.downtime), fb.faultYAML("broker_crash", second, fb.downtime)}
 	return f
 }
 
-// rackLoss returns a fault that takes down the rack with the most controllers. Ties go to the rack
+// rackLossFault returns a fault that takes down the rack with the most controllers. Ties go to the rack
 // with the most brokers.
-func (s *faultBuilder) rackLoss(duration time.Duration) standardFault {
+func (fb *faultBuilder) rackLossFault(duration time.Duration) standardFault {
 	f := standardFault{name: "rack-loss", description: "a rack is lost", duration: duration}
-	racks := slices.DeleteFunc(s.cluster.Racks(), func(rack string) bool { return rack == "" })
+	racks := slices.DeleteFunc(fb.cluster.Racks(), func(rack string) bool { return rack == "" })
 	if len(racks) < 2 {
 		f.skipReason = "the brokers stand in no racks, or all in one; cluster.racks says in which"
 		return f
 	}
 	brokers := func(rack string) (n int) {
-		for i := range s.cluster.Brokers {
-			if s.cluster.Brokers[i].Rack == rack {
+		for i := range fb.cluster.Brokers {
+			if fb.cluster.Brokers[i].Rack == rack {
 				n++
 			}
 		}
 		return n
 	}
 	worst := slices.MaxFunc(racks, func(a, b string) int {
-		if d := s.cluster.VoterCountInRack(a) - s.cluster.VoterCountInRack(b); d != 0 {
+		if d := fb.cluster.VoterCountInRack(a) - fb.cluster.VoterCountInRack(b); d != 0 {
 			return d
 		}
 		return brokers(a) - brokers(b)
 	})
-	f.yamlEntries = []string{s.faultYAML("rack_loss", "rack "+worst, s.downtime)}
+	f.yamlEntries = []string{fb.faultYAML("rack_loss", "rack "+worst, fb.downtime)}
 	return f
 }
 
-// isolatedLeader returns a network partition that separates a leader from all other servers, but
+// isolatedLeaderFault returns a network partition that separates a leader from all other servers, but
 // not from its clients.
-func (s *faultBuilder) isolatedLeader(leader string, duration time.Duration) standardFault {
+func (fb *faultBuilder) isolatedLeaderFault(leader string, duration time.Duration) standardFault {
 	f := standardFault{name: "leader-cut-off", description: "a leader is cut off from the other servers, and not from its clients", duration: duration}
-	if len(s.cluster.Brokers) < 2 {
+	if len(fb.cluster.Brokers) < 2 {
 		f.skipReason = "the cluster has 1 broker"
 		return f
 	}
 	var others []string // may include the leader, which is never partitioned from itself
-	for _, rack := range s.cluster.AllRacks() {
+	for _, rack := range fb.cluster.AllRacks() {
 		others = append(others, "rack "+rack)
 	}
-	for i := range s.cluster.Brokers {
-		if s.cluster.Brokers[i].Rack == "" {
+	for i := range fb.cluster.Brokers {
+		if fb.cluster.Brokers[i].Rack == "" {
 			others = append(others, fmt.Sprintf("broker %d", i+1))
 		}
 	}
-	for i := range s.cluster.Controllers {
-		if len(s.cluster.ControllerRacks) == 0 || s.cluster.ControllerRacks[i] == "" {
+	for i := range fb.cluster.Controllers {
+		if len(fb.cluster.ControllerRacks) == 0 || fb.cluster.ControllerRacks[i] == "" {
 			others = append(others, fmt.Sprintf("controller %d", 101+i))
 		}
 	}
-	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: partition, between: [[%s], %s], duration: %s%s}", formatSeconds(faultStart), leader, yamlList(others), formatSeconds(s.downtime), s.clusterField())}
+	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: partition, between: [[%s], %s], duration: %s%s}", formatSeconds(faultStart), leader, yamlList(others), formatSeconds(fb.downtime), fb.clusterYAMLField())}
 	return f
 }
 
-// rollingRestart returns a fault that restarts all brokers, or those of one rack if restarting all
+// rollingRestartFault returns a fault that restarts all brokers, or those of one rack if restarting all
 // would take too long. Each broker stops within a few seconds, and its registration is rejected
 // until the session of its old process expires (kafka.md A.10). As an operator would, the next
 // restart waits until the broker is likely to be in sync.
-func (s *faultBuilder) rollingRestart() standardFault {
+func (fb *faultBuilder) rollingRestartFault() standardFault {
 	const stop, pause = 3 * time.Second, 15 * time.Second
-	perBroker := stop + max(s.cluster.Config.SessionTimeout, s.startupTime) + pause
-	available := maxCaseDuration - faultStart - recoveryTime
+	perBroker := stop + max(fb.cluster.Config.SessionTimeout, fb.startupTime) + pause
+	available := maxFaultCaseDuration - faultStart - recoveryTime
 	f := standardFault{name: "rolling-restart", description: "all brokers restart, one after the other"}
-	brokers, target := len(s.cluster.Brokers), "each"
+	brokers, target := len(fb.cluster.Brokers), "each"
 	if time.Duration(brokers)*perBroker > available {
-		if racks := s.cluster.Racks(); len(racks) > 1 && racks[0] != "" {
+		if racks := fb.cluster.Racks(); len(racks) > 1 && racks[0] != "" {
 			f.description, target = "the brokers of a rack restart, one after the other", "rack "+racks[0]
-			brokers = len(slices.DeleteFunc(slices.Clone(s.cluster.Brokers), func(b scenario.Broker) bool { return b.Rack != racks[0] }))
+			brokers = len(slices.DeleteFunc(slices.Clone(fb.cluster.Brokers), func(b scenario.Broker) bool { return b.Rack != racks[0] }))
 		}
 	}
 	f.duration = time.Duration(brokers)*perBroker + recoveryTime
-	if f.duration > maxCaseDuration-faultStart {
+	if f.duration > maxFaultCaseDuration-faultStart {
 		f.skipReason = fmt.Sprintf("%d brokers take about %s, and a case lasts %s at most",
-			brokers, result.FormatQuantity(f.duration.Seconds(), "s"), result.FormatQuantity(maxCaseDuration.Seconds(), "s"))
+			brokers, result.FormatQuantity(f.duration.Seconds(), "s"), result.FormatQuantity(maxFaultCaseDuration.Seconds(), "s"))
 		return f
 	}
-	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: rolling_restart, target: %s, pause: %s%s}", formatSeconds(faultStart), target, formatSeconds(pause), s.clusterField())}
+	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: rolling_restart, target: %s, pause: %s%s}", formatSeconds(faultStart), target, formatSeconds(pause), fb.clusterYAMLField())}
 	return f
 }
 
-// consumerCrash returns a fault that kills a consumer and restarts it after a while. The group
+// consumerCrashFault returns a fault that kills a consumer and restarts it after a while. The group
 // detects the crash when the consumer's session times out.
-func (s *faultBuilder) consumerCrash() standardFault {
+func (fb *faultBuilder) consumerCrashFault() standardFault {
 	f := standardFault{name: "consumer-crash", description: "a consumer crashes"}
-	at := slices.IndexFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Members > 0 })
+	at := slices.IndexFunc(fb.spec.Groups, func(g scenario.Group) bool { return g.Members > 0 })
 	if at < 0 {
 		f.skipReason = "there is no consumer group, or none that begins with a member"
 		return f
 	}
-	g := &s.spec.Groups[at]
-	f.duration = g.Config.SessionTimeout + recoveryTime + s.catchUpTime(g.Config.SessionTimeout)
+	g := &fb.spec.Groups[at]
+	f.duration = g.Config.SessionTimeout + recoveryTime + fb.catchUpTime(g.Config.SessionTimeout)
 	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: consumer_crash, target: member 1 of %s, duration: %s}", formatSeconds(faultStart), g.Name, formatSeconds(recoveryTime))}
 	return f
 }
 
 // catchUpTime returns how long the slowest group needs to catch up after an outage. At utilization
 // ρ, the backlog of an outage t takes t·ρ/(1−ρ) to clear while new records keep arriving.
-func (s *faultBuilder) catchUpTime(outage time.Duration) time.Duration {
+func (fb *faultBuilder) catchUpTime(outage time.Duration) time.Duration {
 	slowest := time.Duration(0)
-	for i := range s.spec.Groups {
-		g := &s.spec.Groups[i]
-		load := s.peakRecordRate(g) * g.Processing.TotalTime().Seconds() / float64(max(1, g.Members)*g.Processing.Threads)
-		if load >= 0.9 { // catching up takes longer than a case lasts, or never ends
-			return maxCaseDuration
+	for i := range fb.spec.Groups {
+		g := &fb.spec.Groups[i]
+		load := fb.peakRecordRate(g) * g.Processing.TotalTime().Seconds() / float64(max(1, g.Members)*g.Processing.Threads)
+		if load >= 0.9 { // at 90 % utilization or more, catching up outlasts the scenario or never ends
+			return maxFaultCaseDuration
 		}
 		slowest = max(slowest, time.Duration(float64(outage)*load/(1-load)))
 	}
@@ -215,10 +215,10 @@ func (s *faultBuilder) catchUpTime(outage time.Duration) time.Duration {
 }
 
 // peakRecordRate returns the records per second that a group receives at the peak.
-func (s *faultBuilder) peakRecordRate(g *scenario.Group) float64 {
+func (fb *faultBuilder) peakRecordRate(g *scenario.Group) float64 {
 	rate := 0.0
-	for i := range s.spec.Producers {
-		p := &s.spec.Producers[i]
+	for i := range fb.spec.Producers {
+		p := &fb.spec.Producers[i]
 		for _, t := range p.TopicIndexes() {
 			if slices.Contains(g.Topics, t) {
 				rate += peakRate(&p.Rate) / float64(len(p.TopicIndexes()))

@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// GuaranteeViolation returns a message if the results show lost acknowledged records although the
+// DescribeGuaranteeViolation returns a message if the results show lost acknowledged records although the
 // settings guarantee no loss under the scenario's faults. Otherwise it returns "".
-func GuaranteeViolation(spec *scenario.Spec, set *result.Set) string {
+func DescribeGuaranteeViolation(spec *scenario.Spec, set *result.Set) string {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		lost, found := set.Metric("records.lost.acked{producer=" + p.Name + "}")

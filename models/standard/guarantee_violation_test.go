@@ -33,7 +33,7 @@ func TestLossIsViolationOnlyIfGuaranteed(t *testing.T) {
 			spec.Faults = append(spec.Faults, scenario.Fault{Kind: scenario.BrokerCrash, At: time.Second, Duration: time.Minute})
 		}
 		set := &result.Set{Metrics: []result.Metric{{Name: "records.lost.acked{producer=p}", Mean: c.lost}}}
-		if got := GuaranteeViolation(spec, set); (got != "") != c.want {
+		if got := DescribeGuaranteeViolation(spec, set); (got != "") != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}

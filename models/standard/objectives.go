@@ -15,9 +15,9 @@ func faultIndependentObjectives(spec *scenario.Spec) []string {
 	var kept []string
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]
-		name, _ := result.SplitName(o.Metric)
+		name, _ := result.SplitMetricName(o.Metric)
 		m, known := scenario.MetricByName(name)
-		if known && isRecordIntegrityMetric(name) && limitsWorseSide(o, m.Direction) {
+		if known && isRecordIntegrityMetric(name) && limitsHowBadMetricGets(o, m.Direction) {
 			kept = append(kept, strconv.Quote(o.Expression))
 		}
 	}
@@ -33,21 +33,21 @@ func isRecordIntegrityMetric(metric string) bool {
 	return false
 }
 
-// limitsWorseSide reports whether an objective limits how bad a metric may get.
-func limitsWorseSide(o *scenario.Objective, better scenario.Direction) bool {
+// limitsHowBadMetricGets reports whether an objective limits how bad a metric may get.
+func limitsHowBadMetricGets(o *scenario.Objective, better scenario.MetricDirection) bool {
 	if o.Aggregate != scenario.AggregateProbability {
-		return keepsOnBetterSide(o.Op, better)
+		return requiresBetterThanLimit(o.Op, better)
 	}
 	likely := scenario.LessIsBetter // assume that the objective gives the probability of a bad event
-	if keepsOnBetterSide(o.InnerOp, better) {
+	if requiresBetterThanLimit(o.InnerOp, better) {
 		likely = scenario.MoreIsBetter
 	}
-	return keepsOnBetterSide(o.Op, likely)
+	return requiresBetterThanLimit(o.Op, likely)
 }
 
-// keepsOnBetterSide reports whether a comparison requires a value to stay on the better side of its
-// limit.
-func keepsOnBetterSide(op scenario.Op, better scenario.Direction) bool {
+// requiresBetterThanLimit reports whether the comparison op requires a value to be at least as good
+// as its limit, such as "<" for a metric for which less is better.
+func requiresBetterThanLimit(op scenario.ComparisonOp, better scenario.MetricDirection) bool {
 	switch op {
 	case scenario.OpLess, scenario.OpLessEqual:
 		return better == scenario.LessIsBetter

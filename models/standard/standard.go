@@ -15,29 +15,30 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Case is a scenario with one standard fault.
-type Case struct {
+// A FaultCase is the user's scenario with its faults replaced by one standard fault, such as a
+// broker crash.
+type FaultCase struct {
 	Name        string // a stable identifier, such as "broker-crash"
 	Description string // what happens, such as "one broker crashes"
 	Spec        *scenario.Spec
-	// Overrides holds the --set values that derive this case from the user's scenario.
+	// Overrides holds the --set values that derive Spec from the user's scenario.
 	Overrides []scenario.Override
 }
 
-// The timing of a case.
+// The start time of a standard fault and the longest duration of its scenario.
 const (
-	faultStart      = 15 * time.Second // time under load before the fault, for clients and groups to settle
-	maxCaseDuration = 5 * time.Minute
+	faultStart           = 15 * time.Second // time under load before the fault, for clients and groups to settle
+	maxFaultCaseDuration = 5 * time.Minute
 )
 
-// CasesFor returns the standard cases of a scenario, and the reason for each fault that does not
-// apply to it. read reads the files that the scenario refers to, as in parse.Scenario, and may be
-// nil if there are none.
+// FaultCasesFor returns one variant of a scenario for each standard fault, and the reason for each
+// fault that does not apply. read reads the files that the scenario refers to, as in
+// parse.Scenario, and may be nil if there are none.
 //
-// Each case replaces the scenario's faults with one standard fault, and lasts until the system has
-// recovered. A varying load is held at its peak. Only the objectives on loss, duplicates and
+// Each variant replaces the scenario's faults with one standard fault, and lasts until the system
+// has recovered. A varying load is held at its peak. Only the objectives on loss, duplicates and
 // ordering are kept, because the others refer to the scenario's own faults.
-func CasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []Case, skipped []string) {
+func FaultCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCase, skipped []string) {
 	if _, err := models.ChooseModel(spec, "auto"); err != nil {
 		return nil, []string{"all standard faults: " + err.Error()}
 	}
@@ -47,9 +48,9 @@ func CasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []Case, skipped [
 			skipped = append(skipped, f.description+": "+f.skipReason)
 			continue
 		}
-		c := Case{Name: f.name, Description: f.description, Overrides: append(slices.Clip(common),
+		c := FaultCase{Name: f.name, Description: f.description, Overrides: append(slices.Clip(common),
 			scenario.Override{Path: "description", Value: f.description},
-			scenario.Override{Path: "duration", Value: formatSeconds(min(maxCaseDuration, faultStart+f.duration))},
+			scenario.Override{Path: "duration", Value: formatSeconds(min(maxFaultCaseDuration, faultStart+f.duration))},
 			scenario.Override{Path: "faults", Value: yamlList(f.yamlEntries)},
 		)}
 		var err error

@@ -54,13 +54,13 @@ objectives:
   - elections.unclean == 0
 `
 
-// TestEachCaseRunsAndRecovers checks that each standard case runs without warnings or data loss,
-// and recovers before the load ends.
-func TestEachCaseRunsAndRecovers(t *testing.T) {
+// TestClusterRecoversFromEachStandardFault checks that each standard fault runs without warnings or
+// data loss, and that the consumers have caught up before the load ends.
+func TestClusterRecoversFromEachStandardFault(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	spec := parseScenario(t, ordersScenario)
-	cases, skipped := CasesFor(spec, nil)
+	cases, skipped := FaultCasesFor(spec, nil)
 	var names []string
 	for _, c := range cases {
 		names = append(names, c.Name)
@@ -104,9 +104,9 @@ func TestEachCaseRunsAndRecovers(t *testing.T) {
 	}
 }
 
-func TestCasesKeepOnlyRecordIntegrityObjectives(t *testing.T) {
+func TestStandardFaultsKeepOnlyLossDuplicateAndOrderObjectives(t *testing.T) {
 	t.Parallel()
-	cases, _ := CasesFor(parseScenario(t, ordersScenario), nil)
+	cases, _ := FaultCasesFor(parseScenario(t, ordersScenario), nil)
 	var left []string
 	for _, o := range cases[0].Spec.Objectives {
 		left = append(left, o.Expression)
@@ -136,7 +136,7 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			_, skipped := CasesFor(parseScenario(t, c.source, c.set...), nil)
+			_, skipped := FaultCasesFor(parseScenario(t, c.source, c.set...), nil)
 			if len(skipped) != len(c.want) {
 				t.Fatalf("skipped %q, want %q", skipped, c.want)
 			}
@@ -149,9 +149,9 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 	}
 }
 
-// TestEveryShippedScenarioHasCases checks that the standard overrides are valid for every shipped
+// TestStandardFaultsApplyToEveryShippedScenario checks that the standard overrides are valid for every shipped
 // scenario, and that each skipped fault names what the setup lacks.
-func TestEveryShippedScenarioHasCases(t *testing.T) {
+func TestStandardFaultsApplyToEveryShippedScenario(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	reasons := []string{"stand in no racks", "there is no consumer group", "runs as a day", "a case lasts", "has 1 broker"}
@@ -163,10 +163,10 @@ func TestEveryShippedScenarioHasCases(t *testing.T) {
 		if len(spec.Producers) == 0 {
 			continue // the scenario has only services that write nothing to Kafka
 		}
-		cases, skipped := CasesFor(spec, nil)
+		cases, skipped := FaultCasesFor(spec, nil)
 		least := 5
 		if len(spec.Clusters[0].Brokers) == 1 {
-			least = 4 // two cases need a second broker, and one needs a second rack
+			least = 4 // two standard faults need a second broker, and one needs a second rack
 		}
 		if len(cases) < least || len(cases)+len(skipped) != 7 {
 			t.Errorf("%s has %d cases, and skips %q", e.Name, len(cases), skipped)

@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A week has daysPerWeek periods of the curve, of which the last two are the weekend.
+// A week consists of daysPerWeek periods of the daily rate curve. The last two are the weekend.
 const (
 	daysPerWeek     = 7
 	workdaysPerWeek = 5
@@ -29,140 +29,141 @@ const (
 type Curve struct {
 	spec         scenario.RateCurve
 	end          sim.Time
-	segments     []segment
+	segments     []curveSegment
 	totalRecords float64 // expected records from 0 to end
-	// Time is divided into equal buckets for fast lookup. segmentByBucket[i] is the segment at time
-	// i × bucketWidth, and its last entry is the last segment.
-	bucketWidth     sim.Time
-	segmentByBucket []int32
-	segmentPeaks    []float64 // the highest rate of each segment
-	// The diurnal rate per second is midRate − amplitude·cos(omega·(t − phase)).
-	midRate, amplitude, omega float64
+	// Time is divided into equal buckets so that segments can be found quickly.
+	// segmentIndexByBucket[i] is the segment at time i × lookupBucketWidth, and its last entry is
+	// the last segment.
+	lookupBucketWidth    sim.Time
+	segmentIndexByBucket []int32
+	peakRateBySegment    []float64 // the highest rate of each segment
+	// The diurnal rate per second is midRate − amplitude·cos(angularFrequency·(t − phase)).
+	midRate, amplitude, angularFrequency float64
 }
 
-// A segment is the part of a curve between two breakpoints. In its formulas, x is the time in
-// seconds since the start of the segment.
-type segment struct {
-	from           sim.Time
-	seconds        float64   // length of the segment
-	recordsBefore  float64   // expected records from time 0 to from
-	poly           []float64 // coefficients of x⁰, x¹, … of the product of factors
-	factors        []linearFactor
-	isDiurnal      bool    // the polynomial is multiplied by the diurnal cosine
-	hasMixedTrends bool    // more than one factor varies within the segment
-	startAngle     float64 // phase angle of the diurnal cosine at x = 0
+// A curveSegment is the part of a rate curve between two breakpoints. In its formulas, x is the
+// time in seconds since the start of the segment.
+type curveSegment struct {
+	from                     sim.Time
+	durationSeconds          float64   // length of the segment
+	recordsBefore            float64   // expected records from time 0 to from
+	polynomialCoefficients   []float64 // coefficients of x⁰, x¹, … in the product of rateFactors
+	rateFactors              []linearFactor
+	isDiurnal                bool    // the polynomial is multiplied by the diurnal cosine
+	hasSeveralVaryingFactors bool    // more than one factor varies within the segment
+	diurnalStartAngle        float64 // phase angle of the diurnal cosine at x = 0
 }
 
-// A linearFactor is one factor of a segment's rate, given by its value at x = 0 and its slope per
-// second.
+// A linearFactor is a multiplier of the rate, such as a burst, that changes linearly within a curve
+// segment. It holds its value at the start of the segment and its slope per second.
 type linearFactor struct{ start, slope float64 }
 
-// NewCurve returns the curve that c describes from 0 to end. A step curve has rate 0 before its
+// NewCurve returns the curve that spec describes from 0 to end. A step curve has rate 0 before its
 // first step. A trace keeps its first rate before its first point and its last rate after its last
 // point. NewCurve panics on input that a valid Spec cannot contain.
-func NewCurve(c scenario.RateCurve, end time.Duration) *Curve {
-	u := &Curve{spec: c, end: sim.Time(end)}
-	switch c.Shape {
+func NewCurve(spec scenario.RateCurve, end time.Duration) *Curve {
+	c := &Curve{spec: spec, end: sim.Time(end)}
+	switch spec.Shape {
 	case scenario.ConstantRate:
 	case scenario.DiurnalRate:
-		if c.Period <= 0 {
-			panic(fmt.Sprintf("workload: a day curve needs a period, got %v", c.Period))
+		if spec.Period <= 0 {
+			panic(fmt.Sprintf("workload: a day curve needs a period, got %v", spec.Period))
 		}
-		u.midRate = float64(c.Peak+c.Trough) / 2
-		u.amplitude = float64(c.Peak-c.Trough) / 2
-		u.omega = 2 * math.Pi / c.Period.Seconds()
+		c.midRate = float64(spec.Peak+spec.Trough) / 2
+		c.amplitude = float64(spec.Peak-spec.Trough) / 2
+		c.angularFrequency = 2 * math.Pi / spec.Period.Seconds()
 	case scenario.StepRate, scenario.TraceRate:
-		if len(c.Points) == 0 {
+		if len(spec.Points) == 0 {
 			panic("workload: a curve of points has none")
 		}
 	default:
-		panic(fmt.Sprintf("workload: unknown shape %d", c.Shape))
+		panic(fmt.Sprintf("workload: unknown shape %d", spec.Shape))
 	}
-	breaks := u.Breakpoints()
-	u.segments, u.segmentPeaks = make([]segment, 0, len(breaks)), make([]float64, 0, len(breaks))
+	breaks := c.Breakpoints()
+	c.segments, c.peakRateBySegment = make([]curveSegment, 0, len(breaks)), make([]float64, 0, len(breaks))
 	for i, from := range breaks {
-		to := u.end
+		to := c.end
 		if i+1 < len(breaks) {
 			to = breaks[i+1]
 		}
-		s := u.newSegment(from, to)
-		s.recordsBefore = u.totalRecords
-		u.segments = append(u.segments, s)
-		u.totalRecords += u.segmentIntegral(&s, s.seconds)
-		u.segmentPeaks = append(u.segmentPeaks, u.segmentMaxRate(&s, 0, s.seconds, 0))
+		s := c.newSegment(from, to)
+		s.recordsBefore = c.totalRecords
+		c.segments = append(c.segments, s)
+		c.totalRecords += c.segmentIntegral(&s, s.durationSeconds)
+		c.peakRateBySegment = append(c.peakRateBySegment, c.segmentMaxRate(&s, 0, s.durationSeconds, 0))
 	}
-	u.bucketWidth = u.end/sim.Time(len(u.segments)) + 1
-	for i, next := 0, 0; i <= len(u.segments); i++ {
-		for next+1 < len(u.segments) && u.segments[next+1].from <= sim.Time(i)*u.bucketWidth {
+	c.lookupBucketWidth = c.end/sim.Time(len(c.segments)) + 1
+	for i, next := 0, 0; i <= len(c.segments); i++ {
+		for next+1 < len(c.segments) && c.segments[next+1].from <= sim.Time(i)*c.lookupBucketWidth {
 			next++
 		}
-		u.segmentByBucket = append(u.segmentByBucket, int32(next))
+		c.segmentIndexByBucket = append(c.segmentIndexByBucket, int32(next))
 	}
-	return u
+	return c
 }
 
 // Breakpoints returns the sorted start times of the segments, beginning with 0 and all before the
 // end of the curve.
-func (u *Curve) Breakpoints() []sim.Time {
+func (c *Curve) Breakpoints() []sim.Time {
 	at := []sim.Time{0}
 	add := func(d time.Duration) {
-		if d > 0 && sim.Time(d) < u.end {
+		if d > 0 && sim.Time(d) < c.end {
 			at = append(at, sim.Time(d))
 		}
 	}
-	for _, p := range u.spec.Points {
+	for _, p := range c.spec.Points {
 		add(p.At)
 	}
-	for _, b := range u.spec.Bursts {
+	for _, b := range c.spec.Bursts {
 		add(b.At)
 		add(b.At + b.Rise)
 		add(b.At + b.Rise + b.Hold)
 		add(b.At + b.Rise + b.Hold + b.Decay)
 	}
-	if u.hasWeekend() {
-		for week := time.Duration(0); sim.Time(week) < u.end; week += daysPerWeek * u.spec.Period {
+	if c.hasWeekend() {
+		for week := time.Duration(0); sim.Time(week) < c.end; week += daysPerWeek * c.spec.Period {
 			add(week)
-			add(week + workdaysPerWeek*u.spec.Period)
+			add(week + workdaysPerWeek*c.spec.Period)
 		}
 	}
 	slices.Sort(at)
 	return slices.Compact(at)
 }
 
-func (u *Curve) hasWeekend() bool { return u.spec.Weekend != 1 && u.spec.Period > 0 }
+func (c *Curve) hasWeekend() bool { return c.spec.Weekend != 1 && c.spec.Period > 0 }
 
-func (u *Curve) newSegment(from, to sim.Time) segment {
-	s := segment{from: from, seconds: to.Sub(from).Seconds()}
-	middle := from + (to-from)/2 // an interior point avoids ambiguity at the boundaries
+func (c *Curve) newSegment(from, to sim.Time) curveSegment {
+	s := curveSegment{from: from, durationSeconds: to.Sub(from).Seconds()}
+	middle := from + (to-from)/2 // evaluate at the midpoint, because a boundary belongs to two segments
 	base := linearFactor{start: 1}
-	switch u.spec.Shape {
+	switch c.spec.Shape {
 	case scenario.ConstantRate:
-		base.start = float64(u.spec.Peak)
+		base.start = float64(c.spec.Peak)
 	case scenario.DiurnalRate:
 		s.isDiurnal = true
-		s.startAngle = u.omega * math.Mod((from-sim.Time(u.spec.Phase)).Seconds(), u.spec.Period.Seconds())
+		s.diurnalStartAngle = c.angularFrequency * math.Mod((from-sim.Time(c.spec.Phase)).Seconds(), c.spec.Period.Seconds())
 	case scenario.StepRate:
-		base.start = u.stepRateAt(middle)
+		base.start = c.stepRateAt(middle)
 	case scenario.TraceRate:
-		base = u.traceFactor(from, middle)
+		base = c.interpolateTraceRate(from, middle)
 	}
-	weekend := u.weekendFactor(middle)
+	weekend := c.weekendFactor(middle)
 	base = linearFactor{base.start * weekend, base.slope * weekend}
-	s.poly = base.coefficients()
+	s.polynomialCoefficients = base.coefficients()
 	varying := 0
-	for _, b := range u.spec.Bursts {
+	for _, b := range c.spec.Bursts {
 		factor := burstFactor(b, from, middle)
 		if factor == (linearFactor{start: 1}) {
 			continue
 		}
-		s.poly = multiplyPolynomials(s.poly, factor.coefficients())
-		s.factors = append(s.factors, factor)
+		s.polynomialCoefficients = multiplyPolynomials(s.polynomialCoefficients, factor.coefficients())
+		s.rateFactors = append(s.rateFactors, factor)
 		if factor.slope != 0 {
 			varying++
 		}
 	}
-	s.factors = append(s.factors, base)
-	s.hasMixedTrends = varying > 1 || varying == 1 && (s.isDiurnal || base.slope != 0)
+	s.rateFactors = append(s.rateFactors, base)
+	s.hasSeveralVaryingFactors = varying > 1 || varying == 1 && (s.isDiurnal || base.slope != 0)
 	return s
 }
 
@@ -175,31 +176,31 @@ func (l linearFactor) coefficients() []float64 {
 }
 
 // weekendFactor returns the weekend factor if t falls on a weekend, and 1 otherwise.
-func (u *Curve) weekendFactor(t sim.Time) float64 {
-	if u.hasWeekend() && int64(t)/int64(u.spec.Period)%daysPerWeek >= workdaysPerWeek {
-		return u.spec.Weekend
+func (c *Curve) weekendFactor(t sim.Time) float64 {
+	if c.hasWeekend() && int64(t)/int64(c.spec.Period)%daysPerWeek >= workdaysPerWeek {
+		return c.spec.Weekend
 	}
 	return 1
 }
 
 // countPointsUpTo returns how many points of the curve lie at or before t.
-func (u *Curve) countPointsUpTo(t sim.Time) int {
-	return sort.Search(len(u.spec.Points), func(i int) bool { return sim.Time(u.spec.Points[i].At) > t })
+func (c *Curve) countPointsUpTo(t sim.Time) int {
+	return sort.Search(len(c.spec.Points), func(i int) bool { return sim.Time(c.spec.Points[i].At) > t })
 }
 
 // stepRateAt returns the rate of the last step at or before t.
-func (u *Curve) stepRateAt(t sim.Time) float64 {
-	if i := u.countPointsUpTo(t); i > 0 {
-		return float64(u.spec.Points[i-1].Rate)
+func (c *Curve) stepRateAt(t sim.Time) float64 {
+	if i := c.countPointsUpTo(t); i > 0 {
+		return float64(c.spec.Points[i-1].Rate)
 	}
 	return 0
 }
 
-// traceFactor returns the linear interpolation of the trace over the segment that starts at from
-// and contains middle.
-func (u *Curve) traceFactor(from, middle sim.Time) linearFactor {
-	points := u.spec.Points
-	i := u.countPointsUpTo(middle)
+// interpolateTraceRate returns the linearly interpolated rate of a recorded rate trace, for the
+// curve segment that starts at from and contains the time middle.
+func (c *Curve) interpolateTraceRate(from, middle sim.Time) linearFactor {
+	points := c.spec.Points
+	i := c.countPointsUpTo(middle)
 	switch {
 	case i == 0:
 		return linearFactor{start: float64(points[0].Rate)}
@@ -211,7 +212,8 @@ func (u *Curve) traceFactor(from, middle sim.Time) linearFactor {
 	return linearFactor{float64(a.Rate) + slope*(from-sim.Time(a.At)).Seconds(), slope}
 }
 
-// burstFactor returns a burst's factor over the segment that starts at from and contains middle.
+// burstFactor returns the multiplier that a traffic burst applies to the rate, for the curve
+// segment that starts at from and contains the time middle.
 func burstFactor(b scenario.Burst, from, middle sim.Time) linearFactor {
 	rise := sim.Time(b.At)
 	hold := rise + sim.Time(b.Rise)
@@ -244,11 +246,11 @@ func multiplyPolynomials(a, b []float64) []float64 {
 }
 
 // segmentIndexAt returns the index of the segment that contains t, for 0 ≤ t < end.
-func (u *Curve) segmentIndexAt(t sim.Time) int {
-	part := t / u.bucketWidth
-	low, high := int(u.segmentByBucket[part]), int(u.segmentByBucket[part+1])
+func (c *Curve) segmentIndexAt(t sim.Time) int {
+	part := t / c.lookupBucketWidth
+	low, high := int(c.segmentIndexByBucket[part]), int(c.segmentIndexByBucket[part+1])
 	for low < high {
-		if middle := (low + high + 1) / 2; u.segments[middle].from <= t {
+		if middle := (low + high + 1) / 2; c.segments[middle].from <= t {
 			low = middle
 		} else {
 			high = middle - 1
@@ -258,19 +260,19 @@ func (u *Curve) segmentIndexAt(t sim.Time) int {
 }
 
 // Rate returns the rate per second at t, or 0 outside [0, end).
-func (u *Curve) Rate(t sim.Time) unit.Rate {
-	if t < 0 || t >= u.end {
+func (c *Curve) Rate(t sim.Time) unit.Rate {
+	if t < 0 || t >= c.end {
 		return 0
 	}
-	s := &u.segments[u.segmentIndexAt(t)]
-	return unit.Rate(u.segmentRate(s, t.Sub(s.from).Seconds()))
+	s := &c.segments[c.segmentIndexAt(t)]
+	return unit.Rate(c.segmentRate(s, t.Sub(s.from).Seconds()))
 }
 
 // segmentRate returns the rate x seconds into a segment.
-func (u *Curve) segmentRate(s *segment, x float64) float64 {
-	p := evalPolynomial(s.poly, x)
+func (c *Curve) segmentRate(s *curveSegment, x float64) float64 {
+	p := evalPolynomial(s.polynomialCoefficients, x)
 	if s.isDiurnal {
-		p *= u.midRate - float64(u.amplitude*math.Cos(s.startAngle+float64(u.omega*x)))
+		p *= c.midRate - float64(c.amplitude*math.Cos(s.diurnalStartAngle+float64(c.angularFrequency*x)))
 	}
 	return p
 }
@@ -284,19 +286,19 @@ func evalPolynomial(poly []float64, x float64) float64 {
 }
 
 // Integral returns the expected number of records from time 0 to t.
-func (u *Curve) Integral(t sim.Time) float64 {
+func (c *Curve) Integral(t sim.Time) float64 {
 	switch {
 	case t <= 0:
 		return 0
-	case t >= u.end:
-		return u.totalRecords
+	case t >= c.end:
+		return c.totalRecords
 	}
-	s := &u.segments[u.segmentIndexAt(t)]
-	return s.recordsBefore + u.segmentIntegral(s, t.Sub(s.from).Seconds())
+	s := &c.segments[c.segmentIndexAt(t)]
+	return s.recordsBefore + c.segmentIntegral(s, t.Sub(s.from).Seconds())
 }
 
 // End returns the time at which the curve ends.
-func (u *Curve) End() sim.Time { return u.end }
+func (c *Curve) End() sim.Time { return c.end }
 
 // segmentIntegral returns the integral of the rate over the first x seconds of a segment:
 //
@@ -304,33 +306,33 @@ func (u *Curve) End() sim.Time { return u.end }
 //	∫P·(m − a·cos(ωx+φ)) = m∫P − a [Σⱼ P⁽ʲ⁾(x)/ωʲ⁺¹ · sin(ωx + φ + jπ/2)] from 0 to x
 //
 // The second formula follows from repeated integration by parts.
-func (u *Curve) segmentIntegral(s *segment, x float64) float64 {
+func (c *Curve) segmentIntegral(s *curveSegment, x float64) float64 {
 	plain := 0.0
-	for i, coefficient := range slices.Backward(s.poly) {
+	for i, coefficient := range slices.Backward(s.polynomialCoefficients) {
 		plain = float64(plain*x) + coefficient/float64(i+1)
 	}
 	plain *= x
 	if !s.isDiurnal {
 		return plain
 	}
-	if len(s.poly) == 1 {
+	if len(s.polynomialCoefficients) == 1 {
 		// The identity sin b − sin a = 2 cos((a+b)/2) sin((b−a)/2) avoids cancellation for small x.
-		half := u.omega * x / 2
-		return float64(u.midRate*plain) - s.poly[0]*u.amplitude*2*math.Cos(s.startAngle+half)*math.Sin(half)/u.omega
+		half := c.angularFrequency * x / 2
+		return float64(c.midRate*plain) - s.polynomialCoefficients[0]*c.amplitude*2*math.Cos(s.diurnalStartAngle+half)*math.Sin(half)/c.angularFrequency
 	}
-	return float64(u.midRate*plain) - u.amplitude*(u.integrateByParts(s, x)-u.integrateByParts(s, 0))
+	return float64(c.midRate*plain) - c.amplitude*(c.integrateByParts(s, x)-c.integrateByParts(s, 0))
 }
 
-func (u *Curve) integrateByParts(s *segment, x float64) float64 {
-	sin, cos := math.Sincos(s.startAngle + float64(u.omega*x))
-	sum, scale := 0.0, 1/u.omega
-	for j := range s.poly {
+func (c *Curve) integrateByParts(s *curveSegment, x float64) float64 {
+	sin, cos := math.Sincos(s.diurnalStartAngle + float64(c.angularFrequency*x))
+	sum, scale := 0.0, 1/c.angularFrequency
+	for j := range s.polynomialCoefficients {
 		derivative := 0.0 // the j-th derivative of the polynomial at x
-		for i := len(s.poly) - 1; i >= j; i-- {
-			derivative = float64(derivative*x) + s.poly[i]*fallingFactorial(i, j)
+		for i := len(s.polynomialCoefficients) - 1; i >= j; i-- {
+			derivative = float64(derivative*x) + s.polynomialCoefficients[i]*fallingFactorial(i, j)
 		}
 		sum += float64(derivative * scale * [4]float64{sin, cos, -sin, -cos}[j%4])
-		scale /= u.omega
+		scale /= c.angularFrequency
 	}
 	return sum
 }
@@ -346,55 +348,55 @@ func fallingFactorial(i, j int) float64 {
 
 // MaxRate returns the highest rate between from and to. The result is an upper bound that is at
 // most one millionth too high.
-func (u *Curve) MaxRate(from, to sim.Time) unit.Rate {
-	from, to = max(from, 0), min(to, u.end)
+func (c *Curve) MaxRate(from, to sim.Time) unit.Rate {
+	from, to = max(from, 0), min(to, c.end)
 	if from >= to {
 		return 0
 	}
-	first, last := u.segmentIndexAt(from), u.segmentIndexAt(to-1)
-	s, end := &u.segments[first], &u.segments[last]
+	first, last := c.segmentIndexAt(from), c.segmentIndexAt(to-1)
+	s, end := &c.segments[first], &c.segments[last]
 	a, b := from.Sub(s.from).Seconds(), to.Sub(end.from).Seconds()
 	if first == last {
-		return unit.Rate(u.segmentMaxRate(s, a, b, 0))
+		return unit.Rate(c.segmentMaxRate(s, a, b, 0))
 	}
-	most := max(u.segmentMaxRate(s, a, s.seconds, 0), u.segmentMaxRate(end, 0, b, 0))
+	most := max(c.segmentMaxRate(s, a, s.durationSeconds, 0), c.segmentMaxRate(end, 0, b, 0))
 	if first+1 < last {
-		most = max(most, slices.Max(u.segmentPeaks[first+1:last]))
+		most = max(most, slices.Max(c.peakRateBySegment[first+1:last]))
 	}
 	return unit.Rate(most)
 }
 
 // segmentMaxRate returns the highest rate between a and b seconds into a segment, overestimated by
-// at most one millionth. If factors vary in opposite directions, it bisects the interval until the
-// upper bound is that close to an actual rate in the interval, or to seen, the highest rate found
-// elsewhere.
-func (u *Curve) segmentMaxRate(s *segment, a, b, seen float64) float64 {
+// at most one millionth. If several rate multipliers vary, the maximum may lie inside the interval.
+// The function then bisects the interval until its upper bound is within that tolerance of an
+// actual rate. seen is the highest actual rate found so far.
+func (c *Curve) segmentMaxRate(s *curveSegment, a, b, seen float64) float64 {
 	const near = 1 + 1e-6
-	most := u.rateUpperBound(s, a, b)
-	if !s.hasMixedTrends {
+	most := c.rateUpperBound(s, a, b)
+	if !s.hasSeveralVaryingFactors {
 		return most
 	}
-	seen = max(seen, u.segmentRate(s, a), u.segmentRate(s, b))
+	seen = max(seen, c.segmentRate(s, a), c.segmentRate(s, b))
 	middle := a + (b-a)/2
 	if most <= seen*near || middle == a || middle == b {
 		return most
 	}
-	left := u.segmentMaxRate(s, a, middle, seen)
-	return max(left, u.segmentMaxRate(s, middle, b, max(seen, left/near)))
+	left := c.segmentMaxRate(s, a, middle, seen)
+	return max(left, c.segmentMaxRate(s, middle, b, max(seen, left/near)))
 }
 
 // rateUpperBound returns an upper bound on the rate between a and b seconds into a segment: the
 // product of each factor's maximum.
-func (u *Curve) rateUpperBound(s *segment, a, b float64) float64 {
+func (c *Curve) rateUpperBound(s *curveSegment, a, b float64) float64 {
 	most := 1.0
 	if s.isDiurnal {
-		first, last := s.startAngle+float64(u.omega*a), s.startAngle+float64(u.omega*b)
-		most = u.midRate - float64(u.amplitude*min(math.Cos(first), math.Cos(last)))
+		first, last := s.diurnalStartAngle+float64(c.angularFrequency*a), s.diurnalStartAngle+float64(c.angularFrequency*b)
+		most = c.midRate - float64(c.amplitude*min(math.Cos(first), math.Cos(last)))
 		if peak := math.Pi + float64(2*math.Pi*math.Ceil((first-math.Pi)/(2*math.Pi))); peak <= last {
-			most = u.midRate + u.amplitude
+			most = c.midRate + c.amplitude
 		}
 	}
-	for _, l := range s.factors {
+	for _, l := range s.rateFactors {
 		most *= max(l.start+float64(l.slope*a), l.start+float64(l.slope*b))
 	}
 	return most

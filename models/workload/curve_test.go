@@ -81,9 +81,9 @@ func TestRatesAndIntegralsOfStepsTracesAndBursts(t *testing.T) {
 
 // While a burst decays, the base rate that it multiplies may still rise, so the maximum lies inside
 // the segment.
-func TestMaxRateIsTightWhenFactorsOppose(t *testing.T) {
+func TestMaxRateIsAccurateWhenBurstDecaysAsBaseRateRises(t *testing.T) {
 	t.Parallel()
-	// (100 + 10x)(3 − x/10) is 300 at x = 0 and 20, and 400 at 10.
+	// The rate (100 + 10x)(3 − x/10) is 300 at x = 0 s and x = 20 s, and peaks at 400 at x = 10 s.
 	rising := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 100}, {At: 20 * time.Second, Rate: 300}}}
 	rising.Bursts = []scenario.Burst{{Factor: 3, Decay: 20 * time.Second}}
 	u := NewCurve(rising, time.Minute)
@@ -131,7 +131,7 @@ func randomCurve(s *rng.Stream) scenario.RateCurve {
 }
 
 // TestRandomCurvesMatchNumericalIntegration compares the closed-form integral with Simpson's rule,
-// Inverse with Integral, and MaxRate with Rate.
+// InverseIntegral with Integral, and MaxRate with Rate.
 func TestRandomCurvesMatchNumericalIntegration(t *testing.T) {
 	t.Parallel()
 	s := rng.New(1, "workload", "curves")
@@ -147,12 +147,13 @@ func TestRandomCurvesMatchNumericalIntegration(t *testing.T) {
 				if k == 0 || k == n {
 					weight = 1
 				}
-				sum += weight * u.segmentRate(g, g.seconds*float64(k)/n)
+				sum += weight * u.segmentRate(g, g.durationSeconds*float64(k)/n)
 			}
-			// The error of Simpson's rule is (h⁴/180)·length·f⁗, with ωh ≤ 2π·3000/60/64 at worst.
-			// Segments that span many periods are covered only by the checks below.
-			if u.omega*g.seconds/n < 0.1 {
-				checkNear(t, fmt.Sprintf("curve %d segment %d", i, j), u.segmentIntegral(g, g.seconds), sum*g.seconds/n/3, 1e-6)
+			// The error of Simpson's rule grows with the fourth power of the step h:
+			// (h⁴/180)·length·f⁗. Here ωh can reach 2π·3000/60/64, so skip segments that span many
+			// periods of the daily curve. Only the later checks cover them.
+			if u.angularFrequency*g.durationSeconds/n < 0.1 {
+				checkNear(t, fmt.Sprintf("curve %d segment %d", i, j), u.segmentIntegral(g, g.durationSeconds), sum*g.durationSeconds/n/3, 1e-6)
 			}
 		}
 		for range 50 {
@@ -167,9 +168,9 @@ func TestRandomCurvesMatchNumericalIntegration(t *testing.T) {
 			n := u.Integral(x)
 			// The tolerance is one nanosecond at the highest rate, plus the integral's rounding
 			// error.
-			checkNear(t, fmt.Sprintf("curve %d: integral of the inverse", i), u.Integral(u.Inverse(n)), n, 1e-9+float64(u.MaxRate(0, u.End()))*1e-9)
+			checkNear(t, fmt.Sprintf("curve %d: integral of the inverse", i), u.Integral(u.InverseIntegral(n)), n, 1e-9+float64(u.MaxRate(0, u.End()))*1e-9)
 		}
-		if u.Inverse(u.Integral(u.End())+1) != sim.Never {
+		if u.InverseIntegral(u.Integral(u.End())+1) != sim.Never {
 			t.Errorf("curve %d has an instant for more records than it has", i)
 		}
 	}
@@ -183,7 +184,7 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 	c.Bursts = []scenario.Burst{{At: 3 * time.Hour, Factor: 3, Rise: time.Minute, Hold: 10 * time.Minute, Decay: 5 * time.Minute}}
 	u := NewCurve(c, 7*day)
 	const instances = 3
-	for _, kind := range []scenario.Arrivals{scenario.Poisson, scenario.EvenlySpaced} {
+	for _, kind := range []scenario.ArrivalProcess{scenario.PoissonArrivals, scenario.EvenlySpacedArrivals} {
 		buckets := make([]float64, 7*24)
 		total := 0.0
 		for i := range instances {
@@ -199,8 +200,8 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 			}
 		}
 		want := u.Integral(u.End())
-		if kind == scenario.EvenlySpaced {
-			checkNear(t, "even arrivals", total, want, 1/want) // allow one record for the truncated phases
+		if kind == scenario.EvenlySpacedArrivals {
+			checkNear(t, "even arrivals", total, want, 1/want) // allow for one record more or less, because the count is an integer
 			for h, n := range buckets {
 				hour := u.Integral(simTime(time.Duration(h+1)*time.Hour)) - u.Integral(simTime(time.Duration(h)*time.Hour))
 				if math.Abs(n-hour) > 2 {
@@ -228,8 +229,8 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 func TestEvenArrivalsOfInstancesInterleave(t *testing.T) {
 	t.Parallel()
 	u := NewCurve(constantCurve(1000), time.Second)
-	a := NewArrivals(u, scenario.EvenlySpaced, 0, 2, rng.Stream{})
-	b := NewArrivals(u, scenario.EvenlySpaced, 1, 2, rng.Stream{})
+	a := NewArrivals(u, scenario.EvenlySpacedArrivals, 0, 2, rng.Stream{})
+	b := NewArrivals(u, scenario.EvenlySpacedArrivals, 1, 2, rng.Stream{})
 	for i := range 4 {
 		want := time.Duration(500+1000*i) * time.Microsecond
 		next := &a
@@ -245,7 +246,7 @@ func TestEvenArrivalsOfInstancesInterleave(t *testing.T) {
 func TestNoArrivalsAtRateZero(t *testing.T) {
 	t.Parallel()
 	for _, c := range []scenario.RateCurve{constantCurve(0), {Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 0}}}} {
-		a := NewArrivals(NewCurve(c, time.Hour), scenario.Poisson, 0, 1, rng.New(1, "a", "b"))
+		a := NewArrivals(NewCurve(c, time.Hour), scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
 		if got := a.Next(); got != sim.Never {
 			t.Errorf("a record comes at %v of a curve without any", got)
 		}
@@ -255,7 +256,7 @@ func TestNoArrivalsAtRateZero(t *testing.T) {
 func TestGeneratingRecordsDoesNotAllocate(t *testing.T) {
 	c := diurnalCurve(1000, 200)
 	u := NewCurve(c, day)
-	a := NewArrivals(u, scenario.Poisson, 0, 1, rng.New(1, "a", "b"))
+	a := NewArrivals(u, scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
 	keys := NewKeySampler(scenario.KeyDistribution{Count: 1000, Skew: 0.9})
 	sizes := NewSizeSampler(scenario.RecordSize{Mean: 1000, P99: 4000})
 	s := rng.New(1, "k", "k")
@@ -275,7 +276,7 @@ func BenchmarkArrivalsNext(b *testing.B) {
 	}{{"constant", constantCurve(1000)}, {"diurnal", diurnalCurve(1000, 200)}} {
 		b.Run(c.name, func(b *testing.B) {
 			u := NewCurve(c.curve, 365*day)
-			a := NewArrivals(u, scenario.Poisson, 0, 1, rng.New(1, "a", "b"))
+			a := NewArrivals(u, scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
 			b.ReportAllocs()
 			for b.Loop() {
 				a.Next()

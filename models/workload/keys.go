@@ -14,25 +14,25 @@ import (
 // 1/(k+1)^skew (Zipf). It is read-only after construction, so all producer instances can share one.
 type KeySampler struct {
 	// Exactly one of the following fields is set.
-	uniformCount int // number of keys, if there are few and all are equally likely
-	table        *aliasTable
-	rejection    *zipfSampler
+	uniformKeyCount  int // number of keys, if there are few and all are equally likely
+	table            *aliasTable
+	rejectionSampler *zipfSampler
 }
 
-// maxTableKeys is the most keys whose weights are tabulated individually. A table of that size
+// maxAliasTableKeys is the most keys whose weights are tabulated individually. A table of that size
 // takes 12 MiB and about 50 ms to build.
-const maxTableKeys = 1 << 20
+const maxAliasTableKeys = 1 << 20
 
 // NewKeySampler returns a sampler for the key distribution k. It panics if k has no keys.
 func NewKeySampler(k scenario.KeyDistribution) *KeySampler {
 	if k.Count < 1 || k.Count > math.MaxInt32 || k.Skew < 0 {
 		panic(fmt.Sprintf("workload: %d keys of skew %g", k.Count, k.Skew))
 	}
-	if k.Count > maxTableKeys {
-		return &KeySampler{rejection: newZipfSampler(k)}
+	if k.Count > maxAliasTableKeys {
+		return &KeySampler{rejectionSampler: newZipfSampler(k)}
 	}
 	if k.Skew == 0 {
-		return &KeySampler{uniformCount: k.Count}
+		return &KeySampler{uniformKeyCount: k.Count}
 	}
 	return &KeySampler{table: newAliasTable(keyWeights(k))}
 }
@@ -40,18 +40,18 @@ func NewKeySampler(k scenario.KeyDistribution) *KeySampler {
 // Next draws a key.
 func (k *KeySampler) Next(stream *rng.Stream) int32 {
 	switch {
-	case k.uniformCount > 0:
-		return int32(min(int(stream.Float64()*float64(k.uniformCount)), k.uniformCount-1))
+	case k.uniformKeyCount > 0:
+		return int32(min(int(stream.Float64()*float64(k.uniformKeyCount)), k.uniformKeyCount-1))
 	case k.table != nil:
 		return k.table.next(stream)
 	}
-	return k.rejection.next(stream)
+	return k.rejectionSampler.next(stream)
 }
 
 // keyWeights returns the weight 1/(k+1)^skew of each key k, and the sum of all weights. Keys beyond
-// the first maxTableKeys are included only in the sum.
+// the first maxAliasTableKeys are included only in the sum.
 func keyWeights(k scenario.KeyDistribution) (weights []float64, sum float64) {
-	weights = make([]float64, min(k.Count, maxTableKeys))
+	weights = make([]float64, min(k.Count, maxAliasTableKeys))
 	if len(weights) < k.Count {
 		z := newZipfSampler(k)
 		sum = z.maxArea - z.areaUpTo(float64(len(weights))+0.5)
@@ -63,26 +63,27 @@ func keyWeights(k scenario.KeyDistribution) (weights []float64, sum float64) {
 	return weights, sum
 }
 
-// A PartitionShareCache computes the fraction of keyed records that each partition receives. It
+// A PartitionFractionCache computes the fraction of keyed records that each partition receives. It
 // caches the results, because a scenario may have hundreds of producers with the same keys and a
 // simulated year has thousands of incidents.
-type PartitionShareCache struct {
+type PartitionFractionCache struct {
 	mutex sync.Mutex
-	cache map[shareCacheKey][]float64
+	cache map[partitionFractionKey][]float64
 }
 
-// A shareCacheKey holds the inputs that determine the partition shares.
-type shareCacheKey struct {
+// A partitionFractionKey holds the inputs that determine which fraction of the records each
+// partition receives.
+type partitionFractionKey struct {
 	keys       scenario.KeyDistribution
 	partitions int
 }
 
-// SharesFor returns the fraction of records that each partition receives for the key distribution
+// RecordFractionsByPartition returns the fraction of records that each partition receives for the key distribution
 // k. Rare keys beyond the first million are spread evenly over all partitions.
-func (s *PartitionShareCache) SharesFor(k scenario.KeyDistribution, partitions int) []float64 {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	shares, cached := s.cache[shareCacheKey{k, partitions}]
+func (c *PartitionFractionCache) RecordFractionsByPartition(k scenario.KeyDistribution, partitions int) []float64 {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	shares, cached := c.cache[partitionFractionKey{k, partitions}]
 	if cached {
 		return shares
 	}
@@ -98,10 +99,10 @@ func (s *PartitionShareCache) SharesFor(k scenario.KeyDistribution, partitions i
 			shares[i] += rest / float64(partitions)
 		}
 	}
-	if s.cache == nil {
-		s.cache = make(map[shareCacheKey][]float64)
+	if c.cache == nil {
+		c.cache = make(map[partitionFractionKey][]float64)
 	}
-	s.cache[shareCacheKey{k, partitions}] = shares
+	c.cache[partitionFractionKey{k, partitions}] = shares
 	return shares
 }
 

@@ -41,7 +41,7 @@ func TestKeysFollowZipf(t *testing.T) {
 		const count, draws = 200, 100_000
 		k := scenario.KeyDistribution{Count: count, Skew: skew}
 		weights, sum := keyWeights(k)
-		for name, keys := range map[string]*KeySampler{"few": NewKeySampler(k), "many": {rejection: newZipfSampler(k)}} {
+		for name, keys := range map[string]*KeySampler{"few": NewKeySampler(k), "many": {rejectionSampler: newZipfSampler(k)}} {
 			s := rng.New(1, "keys", "draws")
 			seen := make([]float64, count)
 			for range draws {
@@ -50,13 +50,14 @@ func TestKeysFollowZipf(t *testing.T) {
 			chi, classes, want, got := 0.0, 0.0, 0.0, 0.0
 			for key, weight := range weights {
 				want, got = want+draws*weight/sum, got+seen[key]
-				if want >= 10 || key == count-1 { // pool rare keys, because the χ² test needs enough draws per class
+				if want >= 10 || key == count-1 { // pool rare keys, because the χ² test needs enough draws per bin
 					chi += (got - want) * (got - want) / max(want, 1)
 					classes++
 					want, got = 0, 0
 				}
 			}
-			// Allow four standard deviations of χ², plus a margin for a small last class.
+			// Allow four standard deviations of χ², plus a margin because the last bin may have few
+			// draws.
 			if free := classes - 1; math.Abs(chi-free) > 4*math.Sqrt(2*free)+3 {
 				t.Errorf("skew %g, drawn like %s: χ² = %.1f, want %.0f ± %.0f", skew, name, chi, free, 4*math.Sqrt(2*free))
 			}
@@ -87,10 +88,11 @@ func TestBillionKeysFollowZipf(t *testing.T) {
 	}
 }
 
-// The partition shares must cover all keys, including the rare ones that are not tabulated.
-func TestPartitionSharesIncludeRareKeys(t *testing.T) {
+// The partitions' fractions of the records must add up to 1, including the rare keys beyond the
+// first million.
+func TestPartitionFractionsIncludeRareKeys(t *testing.T) {
 	t.Parallel()
-	total, shares := 0.0, new(PartitionShareCache).SharesFor(scenario.KeyDistribution{Count: 100_000_000}, 12)
+	total, shares := 0.0, new(PartitionFractionCache).RecordFractionsByPartition(scenario.KeyDistribution{Count: 100_000_000}, 12)
 	for p, share := range shares {
 		total += share
 		if math.Abs(share-1.0/12) > 0.001 {
@@ -102,7 +104,7 @@ func TestPartitionSharesIncludeRareKeys(t *testing.T) {
 	}
 }
 
-func BenchmarkKeys(b *testing.B) {
+func BenchmarkDrawAndPartitionKey(b *testing.B) {
 	for name, count := range map[string]int{"few": 10_000, "many": 100_000_000} {
 		b.Run(name, func(b *testing.B) {
 			keys, s := NewKeySampler(scenario.KeyDistribution{Count: count, Skew: 0.9}), rng.New(1, "keys", "draws")

@@ -11,7 +11,7 @@ import (
 
 // A SizeSampler draws record sizes, which are either fixed or lognormal.
 type SizeSampler struct {
-	fixed     unit.Bytes // the fixed size; 0 if sizes are lognormal
+	fixedSize unit.Bytes // the fixed size; 0 if sizes are lognormal
 	mu, sigma float64    // mean and standard deviation of ln(size in bytes)
 }
 
@@ -22,16 +22,16 @@ func NewSizeSampler(r scenario.RecordSize) SizeSampler {
 		panic(fmt.Sprintf("workload: record sizes of mean %d and 99th percentile %d", r.Mean, r.P99))
 	}
 	if r.Fixed || r.P99 == r.Mean {
-		return SizeSampler{fixed: r.Mean}
+		return SizeSampler{fixedSize: r.Mean}
 	}
 	sigma := rng.LognormalSigma(float64(r.Mean), float64(r.P99))
 	return SizeSampler{mu: math.Log(float64(r.Mean)) - sigma*sigma/2, sigma: sigma}
 }
 
-// PracticalMax returns the size that only one in a billion records exceeds.
-func (s *SizeSampler) PracticalMax() unit.Bytes {
-	if s.fixed > 0 {
-		return s.fixed
+// PracticalMaxSize returns the size that only one in a billion records exceeds.
+func (s *SizeSampler) PracticalMaxSize() unit.Bytes {
+	if s.fixedSize > 0 {
+		return s.fixedSize
 	}
 	return unit.Bytes(math.Exp(s.mu + float64(6*s.sigma)))
 }
@@ -39,9 +39,9 @@ func (s *SizeSampler) PracticalMax() unit.Bytes {
 // FractionAbove returns the fraction of records that are larger than size.
 func (s *SizeSampler) FractionAbove(size unit.Bytes) float64 {
 	switch {
-	case s.fixed > size:
+	case s.fixedSize > size:
 		return 1
-	case s.fixed > 0:
+	case s.fixedSize > 0:
 		return 0
 	}
 	return math.Erfc((math.Log(float64(size))-s.mu)/(s.sigma*math.Sqrt2)) / 2
@@ -49,8 +49,8 @@ func (s *SizeSampler) FractionAbove(size unit.Bytes) float64 {
 
 // Next draws a size of at least one byte.
 func (s *SizeSampler) Next(stream *rng.Stream) unit.Bytes {
-	if s.fixed > 0 {
-		return s.fixed
+	if s.fixedSize > 0 {
+		return s.fixedSize
 	}
 	return max(1, unit.Bytes(math.Round(math.Exp(s.mu+float64(s.sigma*stream.Norm())))))
 }

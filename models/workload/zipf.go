@@ -11,8 +11,8 @@ import (
 // generating random numbers with a given distribution, IEEE Trans. Software Eng. 17(9), 1991). A
 // draw takes one random word and no logarithm, regardless of the skew.
 type aliasTable struct {
-	keepProbability []float64 // probability of returning the drawn column's own key
-	aliasKey        []int32   // key to return instead of the column's own
+	keepProbability []float64 // per column of the table, the probability of returning its own key
+	aliasKey        []int32   // per column of the table, the key to return otherwise
 }
 
 // newAliasTable builds an alias table. It overwrites weights, which becomes part of the table.
@@ -39,7 +39,7 @@ func newAliasTable(weights []float64, sum float64) *aliasTable {
 			small = append(small, l)
 		}
 	}
-	for _, i := range small { // entries left over because of rounding
+	for _, i := range small { // columns left over because of rounding always return their own key
 		t.keepProbability[i] = 1
 	}
 	return t
@@ -54,14 +54,15 @@ func (t *aliasTable) next(stream *rng.Stream) int32 {
 	return t.aliasKey[i]
 }
 
-// A zipfSampler draws keys without a table, by rejection-inversion (Hörmann and Derflinger,
-// Rejection-inversion to generate variates from monotone discrete distributions, ACM Trans.
-// Modeling and Computer Simulation 6(3), 1996). It picks a point in the area under x^-skew, where
-// key k-1 owns the strip that ends at k+½, and accepts the point if it lies in the last k^-skew of
-// that strip's area.
+// A zipfSampler draws Zipf-distributed keys without a table, by rejection-inversion (Hörmann and
+// Derflinger, Rejection-inversion to generate variates from monotone discrete distributions, ACM
+// Trans. Modeling and Computer Simulation 6(3), 1996). The area under x^-skew is divided into
+// vertical strips, and the strip that ends at k+½ belongs to key k-1. The sampler picks a uniform
+// point in the area. It accepts the key if the point lies in the last part of its strip, of area
+// k^-skew.
 type zipfSampler struct {
 	skew, count      float64
-	minArea, maxArea float64 // areas at the start of the first strip and the end of the last
+	minArea, maxArea float64 // range of areaUpTo from which uniform points are drawn
 }
 
 func newZipfSampler(k scenario.KeyDistribution) *zipfSampler {
@@ -73,7 +74,7 @@ func newZipfSampler(k scenario.KeyDistribution) *zipfSampler {
 func (z *zipfSampler) next(stream *rng.Stream) int32 {
 	for {
 		at := z.minArea + float64(stream.Float64()*(z.maxArea-z.minArea))
-		k := min(max(1, math.Round(z.inverseArea(at))), z.count)
+		k := min(max(1, math.Round(z.invertAreaUpTo(at))), z.count)
 		if at >= z.areaUpTo(k+0.5)-math.Pow(k, -z.skew) {
 			return int32(k) - 1
 		}
@@ -90,8 +91,8 @@ func (z *zipfSampler) areaUpTo(x float64) float64 {
 	return math.Expm1((1-z.skew)*log) / (1 - z.skew)
 }
 
-// inverseArea returns the x at which areaUpTo equals area.
-func (z *zipfSampler) inverseArea(area float64) float64 {
+// invertAreaUpTo returns the x at which areaUpTo equals area.
+func (z *zipfSampler) invertAreaUpTo(area float64) float64 {
 	if z.skew == 1 {
 		return math.Exp(area)
 	}

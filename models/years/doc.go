@@ -1,21 +1,22 @@
-// Package years implements the yearly model. It estimates the impact of years of failures as a sum
-// over incident classes: the frequency of each class times its impact. The flow model (models/flow)
-// computes the impact, using the batch model. The frequency of overlapping failures in one replica
-// set comes from probability alone (models/markov).
+// Package years implements the yearly model, which estimates the impact of years of failures. It
+// groups similar incidents into classes, and adds up the frequency of each class times its impact.
+// The flow model (models/flow) computes the impact, using the batch model. The frequency of
+// overlapping failures in one replica set is calculated by models/markov.
 //
-// A Study consists of incident classes. Each has a frequency per run and some sample incidents,
-// with their impact relative to a fault-free period of the same length. The setup type holds the
-// scenario's brokers, partitions and faults, and metricTable holds the metrics of a run.
-//   - window.go simulates a sample incident as some hours of the flow model.
+// A Study consists of these incident classes. Each has a frequency per run and some simulated
+// incidents, whose impact is measured relative to a fault-free period of the same length. The
+// clusterLayout type holds the scenario's brokers, partitions and faults, and metricTable holds the
+// metrics of a run.
+//   - incident_simulation.go simulates one incident as some hours of the flow model.
 //   - single_failures.go covers failures that occur alone.
 //   - double_failures.go covers overlapping failures that a replica set survives.
-//   - total_loss.go covers the loss of all replicas, using paths drawn by package markov.
+//   - total_loss.go covers the loss of all replicas, using outage sequences from package markov.
 //   - sum.go adds up the classes.
-//   - draw.go draws individual runs for the samples of the result.
+//   - draw.go draws the individual runs of the result.
 //   - expected.go sets the metrics of the result to their expected values.
-//   - warnings.go reports estimates that rest on few samples.
+//   - warnings.go reports estimates that rest on few simulated incidents.
 //
-// A study with other failure rates can reuse the samples.
+// A study with other failure rates can reuse the simulated incidents.
 //
 // TestYearlyModelMatchesBatchModel (package models) compares the sum with the batch model, and
 // TestYearlyIntervalCoverage checks its intervals against 200 estimates. Each is enabled by a flag.

@@ -13,39 +13,39 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// overlapTrials is how many second failures are drawn for each single incident. The trials are
+// secondFailureDrawCount is how many second failures are drawn for each single incident. The trials are
 // cheap, because they are not simulated.
-const overlapTrials = 200
+const secondFailureDrawCount = 200
 
 // A doubleFailure is an incident of two overlapping failures, with its expected number per run.
 type doubleFailure struct {
 	incident
-	frequency               float64
-	firstFault, secondFault int // indexes of the two random faults
+	expectedCountPerRun               float64
+	firstFaultIndex, secondFaultIndex int // indexes of the two random faults
 }
 
-// addDoubleFailures estimates how often a second failure starts before the brokers of the first
-// have caught up, in a replica set that both failures affect but that keeps a replica. It simulates
-// some of these incidents.
+// addDoubleFailures adds incidents in which a second failure starts before the brokers of the first
+// have caught up. It covers the cases where both failures affect the same replica set and one
+// replica survives. It estimates their frequency and simulates some of them.
 //
 // If producers are unaffected by two missing replicas, a double failure has the same impact as its
 // two failures separately, and nothing is added.
 func (s *Study) addDoubleFailures(ctx context.Context) error {
-	if !s.setup.rejectsWritesWithTwoDown() {
+	if !s.layout.rejectsWritesWithTwoReplicasDown() {
 		return nil
 	}
-	rates, total := make([]float64, s.singleClassCount), 0.0
+	rates, total := make([]float64, s.singleFailureClassCount), 0.0
 	for i := range rates {
-		rates[i] = s.classes[i].frequency / float64(s.setup.spec.Duration)
+		rates[i] = s.incidentClasses[i].expectedCountPerRun / float64(s.layout.spec.Duration)
 		total += rates[i]
 	}
 	var pairs []doubleFailure
 	frequency := 0.0
 	for i := range rates {
-		for n := range s.classes[i].samples {
-			found := s.drawOverlaps(i, n, rates, total)
+		for n := range s.incidentClasses[i].simulatedIncidents {
+			found := s.drawOverlappingFailures(i, n, rates, total)
 			for _, p := range found {
-				frequency += p.frequency
+				frequency += p.expectedCountPerRun
 			}
 			pairs = append(pairs, found...)
 		}
@@ -53,10 +53,10 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 	if len(pairs) == 0 {
 		return nil
 	}
-	k := incidentClass{name: "two at a time", frequency: frequency, frequencyError: 2 / math.Sqrt(float64(len(pairs))), cannotLoseAcked: s.setup.allProducersUseAcksAll()}
-	err := s.addClassAdaptively(ctx, &k, func(n int) []incident {
+	k := incidentClass{name: "two at a time", expectedCountPerRun: frequency, frequencyRelativeError: 2 / math.Sqrt(float64(len(pairs))), cannotLoseAckedRecords: s.layout.allProducersUseAcksAll()}
+	err := s.sampleAndAddIncidentClass(ctx, &k, func(n int) []incident {
 		var chosen []incident
-		for _, p := range systematicSample(pairs, func(p *doubleFailure) float64 { return p.frequency }, n, s.setup.spec.Seed) {
+		for _, p := range systematicSample(pairs, func(p *doubleFailure) float64 { return p.expectedCountPerRun }, n, s.layout.spec.Seed) {
 			chosen = append(chosen, p.incident)
 		}
 		return chosen
@@ -65,28 +65,28 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 		return err
 	}
 	for i := range pairs { // these failures no longer count as single incidents
-		for _, fault := range []int{pairs[i].firstFault, pairs[i].secondFault} {
-			s.classes[fault].frequency = max(0, s.classes[fault].frequency-pairs[i].frequency)
+		for _, fault := range []int{pairs[i].firstFaultIndex, pairs[i].secondFaultIndex} {
+			s.incidentClasses[fault].expectedCountPerRun = max(0, s.incidentClasses[fault].expectedCountPerRun-pairs[i].expectedCountPerRun)
 		}
 	}
 	return nil
 }
 
-// rejectsWritesWithTwoDown reports whether the writes of some acks=all producer are rejected when
+// rejectsWritesWithTwoReplicasDown reports whether the writes of some acks=all producer are rejected when
 // two of a partition's three or more replicas are down.
-func (s *setup) rejectsWritesWithTwoDown() bool {
-	return slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool {
+func (l *clusterLayout) rejectsWritesWithTwoReplicasDown() bool {
+	return slices.ContainsFunc(l.spec.Producers, func(p scenario.Producer) bool {
 		return p.Config.Acks == scenario.AcksAll && slices.ContainsFunc(p.TopicIndexes(), func(t int) bool {
-			topic := &s.spec.Topics[t]
+			topic := &l.spec.Topics[t]
 			return topic.ReplicationFactor > 2 && topic.Config.MinInsyncReplicas > topic.ReplicationFactor-2
 		})
 	})
 }
 
-// drawOverlaps draws failures of all classes at random times during a single incident, and returns
-// those that overlap with it in a replica set.
-func (s *Study) drawOverlaps(first, n int, rates []float64, total float64) []doubleFailure {
-	x := &s.classes[first].samples[n]
+// drawOverlappingFailures draws second failures at random times during one simulated single
+// failure. It returns the pairs that affect the same replica set at the same time.
+func (s *Study) drawOverlappingFailures(first, n int, rates []float64, total float64) []doubleFailure {
+	x := &s.incidentClasses[first].simulatedIncidents[n]
 	if len(x.outages) == 0 {
 		return nil
 	}
@@ -95,26 +95,26 @@ func (s *Study) drawOverlaps(first, n int, rates []float64, total float64) []dou
 		to = max(to, o.From.Add(outageDuration(o)))
 	}
 	affected := x.affectedBrokers()
-	placed := slices.DeleteFunc(slices.Clone(s.setup.placements[x.replication]), func(replicas []int) bool { return countReplicasOn(replicas, affected) == 0 })
-	draws := rng.New(s.setup.spec.Seed, fmt.Sprintf("year/fault %d/%d", first, n), "second ones")
-	trialFrequency := s.classes[first].frequency / float64(len(s.classes[first].samples)) * float64(to.Sub(from)) * total / overlapTrials
+	placed := slices.DeleteFunc(slices.Clone(s.layout.replicaPlacementsByRun[x.runIndex]), func(replicas []int) bool { return countReplicasOn(replicas, affected) == 0 })
+	draws := rng.New(s.layout.spec.Seed, fmt.Sprintf("year/fault %d/%d", first, n), "second ones")
+	trialFrequency := s.incidentClasses[first].expectedCountPerRun / float64(len(s.incidentClasses[first].simulatedIncidents)) * float64(to.Sub(from)) * total / secondFailureDrawCount
 	var found []doubleFailure
-	for range overlapTrials {
+	for range secondFailureDrawCount {
 		second, at := drawWeightedIndex(rates, total, &draws), from.Add(draws.UniformDuration(0, to.Sub(from)))
-		faults := s.setup.drawFailure(s.classes[second].faultIndexes[0], at.Sub(0), draws.IntN(s.SamplesPerClass), &draws)
-		if !s.setup.isSurvivableOverlap(x.outages, faults, at, placed) {
+		faults := s.layout.drawFailure(s.incidentClasses[second].faultIndexes[0], at.Sub(0), draws.IntN(s.SamplesPerIncidentClass), &draws)
+		if !s.layout.isSurvivableOverlap(x.outages, faults, at, placed) {
 			continue
 		}
 		combined := slices.Concat(x.faults, faults)
 		slices.SortStableFunc(combined, func(a, b scenario.Fault) int { return int(a.At - b.At) })
-		found = append(found, doubleFailure{incident{faults: combined, replication: x.replication}, trialFrequency, first, second})
+		found = append(found, doubleFailure{incident{faults: combined, runIndex: x.runIndex}, trialFrequency, first, second})
 	}
 	return found
 }
 
 // isSurvivableOverlap reports whether faults affect a partition that is already missing a replica,
 // without taking the last replica of any such partition.
-func (s *setup) isSurvivableOverlap(outages []flow.Outage, faults []scenario.Fault, at sim.Time, placed [][]int) bool {
+func (l *clusterLayout) isSurvivableOverlap(outages []flow.Outage, faults []scenario.Fault, at sim.Time, placed [][]int) bool {
 	down, affected := make(map[int]bool), make(map[int]bool)
 	for _, o := range outages {
 		if o.From <= at && at < o.From.Add(max(outageDuration(o), time.Second)) {
@@ -124,7 +124,7 @@ func (s *setup) isSurvivableOverlap(outages []flow.Outage, faults []scenario.Fau
 		}
 	}
 	for i := range faults {
-		for _, b := range s.brokersOf(&faults[i].Target) {
+		for _, b := range l.brokersOf(&faults[i].Target) {
 			affected[b] = !down[b]
 		}
 	}
@@ -136,7 +136,7 @@ func (s *setup) isSurvivableOverlap(outages []flow.Outage, faults []scenario.Fau
 		}
 		alreadyDown := countReplicasOn(replicas, down)
 		if alreadyDown > 0 && alreadyDown+newlyDown == len(replicas) {
-			return false // counted by addTotalLosses
+			return false // all replicas are lost, which addAllReplicasLostIncidents counts
 		}
 		overlaps = overlaps || alreadyDown > 0
 	}

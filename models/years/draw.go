@@ -10,32 +10,34 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Run draws the replication with the given zero-based number. Each class occurs a random number of
-// times, and each occurrence has the impact of a randomly chosen sample incident.
-func (s *Study) Run(number int) result.Replication {
-	run := make(metricValues, len(s.table.columns))
-	copy(run, s.table.baseline)
-	for i := range s.classes {
-		k := &s.classes[i]
-		draws := rng.New(rng.DeriveSeed(s.setup.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), k.name)
+// DrawRun draws the result of the run with the given zero-based number. Each kind of incident
+// occurs a random number of times, and each occurrence has the impact of a randomly chosen
+// simulated incident of that kind.
+func (s *Study) DrawRun(number int) result.Replication {
+	run := make(metricValues, len(s.metrics.columns))
+	copy(run, s.metrics.faultFreeValues)
+	for i := range s.incidentClasses {
+		k := &s.incidentClasses[i]
+		draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), k.name)
 		for range s.drawIncidentCount(k, &draws) {
-			x := &k.samples[draws.IntN(len(k.samples))]
+			x := &k.simulatedIncidents[draws.IntN(len(k.simulatedIncidents))]
 			for c := range run {
-				if s.table.columns[c].aggregation == aggregateMax {
-					run[c] = max(run[c], x.impact[c])
+				if s.metrics.columns[c].aggregation == aggregateMax {
+					run[c] = max(run[c], x.metricImpacts[c])
 				} else {
-					run[c] += x.impact[c]
+					run[c] += x.metricImpacts[c]
 				}
 			}
 		}
 	}
-	return result.Replication{Index: number, Observations: s.table.observations(run)}
+	return result.Replication{Index: number, Observations: s.metrics.observations(run)}
 }
 
-// drawIncidentCount draws the Poisson-distributed number of incidents of a class in one run.
+// drawIncidentCount draws how often incidents of kind k occur in one run, from a Poisson
+// distribution.
 func (s *Study) drawIncidentCount(k *incidentClass, draws rand.Source) int {
-	if k.frequency == 0 || len(k.samples) == 0 {
+	if k.expectedCountPerRun == 0 || len(k.simulatedIncidents) == 0 {
 		return 0
 	}
-	return int(distuv.Poisson{Lambda: k.frequency, Src: draws}.Rand())
+	return int(distuv.Poisson{Lambda: k.expectedCountPerRun, Src: draws}.Rand())
 }

@@ -10,33 +10,34 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// TestExposureCoversAffectedPartitions checks that a broker which leads one of three partitions
-// exposes a third of the load, or nothing with acks=all. Two brokers that hold all replicas of a
-// partition expose the records written since the first one failed, plus those not yet flushed.
-func TestExposureCoversAffectedPartitions(t *testing.T) {
+// TestRecordsAtRiskCoverAffectedPartitions checks the upper bound on lost records. The failure of a
+// broker that leads one of three partitions puts a third of the load at risk, or nothing with
+// acks=all. If two failed brokers hold all replicas of a partition, the records written since the
+// first failure are at risk, plus those not yet flushed.
+func TestRecordsAtRiskCoverAffectedPartitions(t *testing.T) {
 	t.Parallel()
 	const load = 100.0
 	for _, c := range []struct {
 		name    string
 		acks    scenario.Acks
-		brokers []kafka.BrokerID // these fail one minute apart
-		want    exposure
+		brokers []kafka.BrokerID // brokers that fail, one minute apart
+		want    lossExposure
 	}{
-		{"a leader", scenario.AcksLeader, []kafka.BrokerID{1}, exposure{leaderRate: load}},
-		{"a leader that waits for others", scenario.AcksAll, []kafka.BrokerID{1}, exposure{}},
-		{"all copies", scenario.AcksAll, []kafka.BrokerID{1, 2}, exposure{recordsOnLostSets: load * (time.Minute + maxUnflushedTime).Seconds()}},
-		{"nobody", scenario.AcksLeader, nil, exposure{}},
+		{"a leader", scenario.AcksLeader, []kafka.BrokerID{1}, lossExposure{recordRateOfLostLeaders: load}},
+		{"a leader that waits for others", scenario.AcksAll, []kafka.BrokerID{1}, lossExposure{}},
+		{"all copies", scenario.AcksAll, []kafka.BrokerID{1, 2}, lossExposure{recordsOnLostReplicaSets: load * (time.Minute + maxUnflushedTime).Seconds()}},
+		{"nobody", scenario.AcksLeader, nil, lossExposure{}},
 	} {
-		s := setup{
-			spec:       &scenario.Spec{Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: c.acks}}}, Groups: make([]scenario.Group, 1)},
-			placements: [][][]int{{{1, 2}, {2, 3}, {3, 1}}},
-			peakRates:  []float64{load, load, load},
+		s := clusterLayout{
+			spec:                   &scenario.Spec{Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: c.acks}}}, Groups: make([]scenario.Group, 1)},
+			replicaPlacementsByRun: [][][]int{{{1, 2}, {2, 3}, {3, 1}}},
+			peakRateByPartition:    []float64{load, load, load},
 		}
 		x := incident{}
 		for i, b := range c.brokers {
 			x.outages = append(x.outages, flow.Outage{Brokers: []kafka.BrokerID{b}, From: sim.Time(time.Duration(i) * time.Minute), To: sim.Time(time.Hour)})
 		}
-		if got := s.exposureOf(&x); got != c.want {
+		if got := s.lossExposureOf(&x); got != c.want {
 			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
 		}
 	}

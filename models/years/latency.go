@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// maxLatencyProducers is how many of the busiest producers are sampled for produce latency. A large
+// maxProducersSampledForLatency is how many of the busiest producers are sampled for produce latency. A large
 // cluster has hundreds, and each may need its own simulation.
-const maxLatencyProducers = 4
+const maxProducersSampledForLatency = 4
 
 // sampleProduceLatency measures the fault-free produce latency at the mean load, using the batch
 // model. The yearly model computes no latencies itself; the delay that incidents add is reported as
@@ -24,10 +24,10 @@ func (s *Study) sampleProduceLatency(ctx context.Context) error {
 		rate            float64
 	}
 	var producers []topicProducer
-	loads, positions := make([]float64, len(s.setup.spec.Topics)), make([]int, len(s.setup.spec.Topics))
-	for i := range s.setup.spec.Producers {
-		p := &s.setup.spec.Producers[i]
-		rate := workload.NewCurve(p.Rate, s.setup.period).Integral(sim.Time(s.setup.period)) / s.setup.period.Seconds()
+	loads, positions := make([]float64, len(s.layout.spec.Topics)), make([]int, len(s.layout.spec.Topics))
+	for i := range s.layout.spec.Producers {
+		p := &s.layout.spec.Producers[i]
+		rate := workload.NewCurve(p.Rate, s.layout.loadCyclePeriod).Integral(sim.Time(s.layout.loadCyclePeriod)) / s.layout.loadCyclePeriod.Seconds()
 		for _, topic := range p.TopicIndexes() {
 			share := rate / float64(len(p.TopicIndexes()))
 			producers = append(producers, topicProducer{topic, positions[topic], share})
@@ -35,11 +35,11 @@ func (s *Study) sampleProduceLatency(ctx context.Context) error {
 		}
 	}
 	slices.SortStableFunc(producers, func(a, b topicProducer) int { return cmp.Compare(b.rate, a.rate) })
-	for _, w := range producers[:min(len(producers), maxLatencyProducers)] {
+	for _, w := range producers[:min(len(producers), maxProducersSampledForLatency)] {
 		if w.rate == 0 {
 			continue
 		}
-		baseline, err := s.Sampler.Baseline(ctx, w.topic, unit.Rate(loads[w.topic]/float64(s.setup.spec.Topics[w.topic].Partitions)), 0)
+		baseline, err := s.Sampler.Baseline(ctx, w.topic, unit.Rate(loads[w.topic]/float64(s.layout.spec.Topics[w.topic].Partitions)), 0)
 		if err != nil {
 			return err
 		}

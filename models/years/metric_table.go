@@ -21,19 +21,19 @@ type metricColumn struct {
 type aggregation uint8
 
 const (
-	aggregateNone      aggregation = iota // not reported by the yearly model
-	aggregateSum                          // summed: records, events and partition-time
-	aggregateShortfall                    // a ratio: denominator minus numerator is summed
-	aggregateMax                          // the maximum over all incidents
-	aggregateDerived                      // computed from other columns
+	aggregateNone           aggregation = iota // not reported by the yearly model
+	aggregateSum                               // summed: records, events and partition-time
+	aggregateRatioShortfall                    // for ratios: the denominator minus the numerator is summed
+	aggregateMax                               // the maximum over all incidents
+	aggregateDerived                           // computed from other columns
 )
 
 const (
-	metricGenerated = "records.generated"
-	metricDelivered = "records.delivered"
-	metricInFlight  = "records.in_flight_at_end"
-	metricLostAcked = "records.lost.acked"
-	metricLossBound = "loss.bound.acked"
+	metricGenerated           = "records.generated"
+	metricDelivered           = "records.delivered"
+	metricInFlight            = "records.in_flight_at_end"
+	metricLostAcked           = "records.lost.acked"
+	metricAckedLossUpperBound = "loss.bound.acked"
 )
 
 // aggregationOf returns how a metric is combined across incidents. Latency and lag distributions
@@ -42,52 +42,53 @@ func aggregationOf(metric *scenario.Metric) aggregation {
 	switch {
 	case metric.Name == metricDelivered || metric.Name == metricInFlight:
 		return aggregateDerived
-	case metric.Kind == result.Count || strings.HasSuffix(metric.Name, ".time") && metric.Kind == result.Gauge || metric.Name == metricLossBound:
+	case metric.Kind == result.Count || strings.HasSuffix(metric.Name, ".time") && metric.Kind == result.Gauge || metric.Name == metricAckedLossUpperBound:
 		return aggregateSum
 	case metric.Kind == result.Ratio:
-		return aggregateShortfall
+		return aggregateRatioShortfall
 	case metric.Name == "produce.stall" || metric.Name == "rebalance.pause":
 		return aggregateMax
 	}
 	return aggregateNone
 }
 
-// simulateBaseline simulates one fault-free load period, and sets the table's columns and the
-// baseline values of a whole run.
+// simulateBaseline simulates one period of the load curve, such as a day, without faults. It
+// creates the metric table's columns from the result, and scales the values up to the duration of a
+// whole run.
 func (s *Study) simulateBaseline(ctx context.Context) error {
-	c, _, err := s.runWindow(ctx, s.Sampler, nil, s.setup.period, 0)
+	c, _, err := s.simulateWithFaults(ctx, s.Sampler, nil, s.layout.loadCyclePeriod, 0)
 	if err != nil {
 		return err
 	}
 	observed := c.Sheet.Observations()
 	for i := range observed {
-		base, _ := result.SplitName(observed[i].Name)
+		base, _ := result.SplitMetricName(observed[i].Name)
 		metric, found := scenario.MetricByName(base)
 		col := metricColumn{name: observed[i].Name}
 		if found {
 			col.aggregation = aggregationOf(&metric)
 		}
-		s.table.columns = append(s.table.columns, col)
+		s.metrics.columns = append(s.metrics.columns, col)
 	}
-	s.table.baseline = s.table.valuesOf(observed)
-	periods := float64(s.setup.spec.Duration) / float64(s.setup.period)
-	for i, c := range s.table.columns {
-		if c.aggregation == aggregateSum || c.aggregation == aggregateShortfall {
-			s.table.baseline[i] *= periods
+	s.metrics.faultFreeValues = s.metrics.valuesOf(observed)
+	periods := float64(s.layout.spec.Duration) / float64(s.layout.loadCyclePeriod)
+	for i, c := range s.metrics.columns {
+		if c.aggregation == aggregateSum || c.aggregation == aggregateRatioShortfall {
+			s.metrics.faultFreeValues[i] *= periods
 		}
 	}
-	s.table.denominators = make(metricValues, len(observed))
+	s.metrics.ratioDenominators = make(metricValues, len(observed))
 	for i := range observed {
-		s.table.denominators[i] = observed[i].Denominator * periods
+		s.metrics.ratioDenominators[i] = observed[i].Denominator * periods
 	}
 	return nil
 }
 
 // A metricTable lists the metrics that are counted for a run.
 type metricTable struct {
-	columns      []metricColumn
-	baseline     metricValues // values of a run without incidents
-	denominators metricValues // denominators of the ratio columns
+	columns           []metricColumn
+	faultFreeValues   metricValues // values of a run without incidents
+	ratioDenominators metricValues // denominators of the ratio columns
 }
 
 // valuesOf converts the observations of a run to column values.
@@ -95,7 +96,7 @@ func (t *metricTable) valuesOf(observed []result.Observation) metricValues {
 	values := make(metricValues, len(t.columns))
 	for i, c := range t.columns {
 		switch c.aggregation {
-		case aggregateShortfall:
+		case aggregateRatioShortfall:
 			values[i] = observed[i].Denominator - observed[i].Numerator
 		case aggregateSum, aggregateMax:
 			values[i] = observed[i].Value
@@ -105,13 +106,13 @@ func (t *metricTable) valuesOf(observed []result.Observation) metricValues {
 	return values
 }
 
-// subtractBaseline returns by how much a run exceeds a fault-free run. Maxima and the loss bound
-// are left unchanged.
-func (t *metricTable) subtractBaseline(run, baseline metricValues) metricValues {
+// excessOverBaseline returns by how much each metric of a run exceeds that of a fault-free run.
+// Maxima and the upper bound on lost records are returned unchanged.
+func (t *metricTable) excessOverBaseline(run, baseline metricValues) metricValues {
 	excess := make(metricValues, len(run))
 	for i, c := range t.columns {
 		excess[i] = run[i]
-		if c.aggregation != aggregateMax && c.name != metricLossBound {
+		if c.aggregation != aggregateMax && c.name != metricAckedLossUpperBound {
 			excess[i] -= baseline[i]
 		}
 	}
@@ -129,7 +130,7 @@ func (t *metricTable) indexOf(name string) int {
 }
 
 // baselineOf returns the value of the named observation in a run without incidents.
-func (t *metricTable) baselineOf(name string) float64 { return t.baseline[t.indexOf(name)] }
+func (t *metricTable) baselineOf(name string) float64 { return t.faultFreeValues[t.indexOf(name)] }
 
 // observations converts column values to the observations of a run. Every generated record that is
 // not lost counts as delivered.
@@ -143,17 +144,17 @@ func (t *metricTable) observations(run metricValues) []result.Observation {
 	observed := make([]result.Observation, len(run))
 	for i, c := range t.columns {
 		o := result.Observation{Name: c.name, Observed: c.aggregation != aggregateNone, Value: run[i]}
-		base, labels := result.SplitName(c.name)
+		base, labels := result.SplitMetricName(c.name)
 		switch {
-		case c.aggregation == aggregateShortfall:
-			o.Value, o.Denominator, o.Numerator = 0, t.denominators[i], max(0, t.denominators[i]-run[i])
+		case c.aggregation == aggregateRatioShortfall:
+			o.Value, o.Denominator, o.Numerator = 0, t.ratioDenominators[i], max(0, t.ratioDenominators[i]-run[i])
 		case base == metricDelivered:
 			o.Value = values[metricGenerated+labels]
-			for _, lost := range result.LostNames() {
+			for _, lost := range result.LostRecordMetricNames() {
 				o.Value -= values[lost+labels]
 			}
 			o.Value = max(0, o.Value)
-		case c.aggregation == aggregateSum && base != metricLossBound && strings.HasSuffix(base, ".time"):
+		case c.aggregation == aggregateSum && base != metricAckedLossUpperBound && strings.HasSuffix(base, ".time"):
 			o.Value = max(0, run[i])
 		case c.aggregation == aggregateSum:
 			o.Value = values[c.name]

@@ -10,22 +10,22 @@ import (
 // A Replay is an incident that can be simulated again for inspection.
 type Replay struct {
 	*impact.Replay
-	Cause     string
-	Frequency float64 // expected number of such incidents per run
+	Cause               string
+	ExpectedCountPerRun float64 // expected number of such incidents per run
 }
 
-// Replay returns a typical incident of the class that contributes most to a metric, or nil if no
-// class contributes.
-func (s *Study) Replay(ctx context.Context, metric string) (*Replay, error) {
-	column := s.table.indexOf(metric)
+// ReplayTypicalIncident returns a typical incident of the kind that contributes most to a metric,
+// ready to be simulated again. It returns nil if no incident contributes.
+func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Replay, error) {
+	column := s.metrics.indexOf(metric)
 	if column < 0 {
 		return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
 	}
 	k, highest := -1, 0.0
-	for i := range s.classes {
-		cost := s.impactPerIncident(&s.classes[i], s.table.columnQuantity(column)).mean
-		if s.table.columns[column].aggregation != aggregateMax {
-			cost *= s.classes[i].frequency
+	for i := range s.incidentClasses {
+		cost := s.impactPerIncident(&s.incidentClasses[i], s.metrics.measureOfColumn(column)).mean
+		if s.metrics.columns[column].aggregation != aggregateMax {
+			cost *= s.incidentClasses[i].expectedCountPerRun
 		}
 		if cost > highest {
 			k, highest = i, cost
@@ -34,16 +34,16 @@ func (s *Study) Replay(ctx context.Context, metric string) (*Replay, error) {
 	if k < 0 {
 		return nil, nil //nolint:nilnil // as above
 	}
-	x := s.typicalIncident(&s.classes[k], column)
-	if spec, note := s.setup.replaySpec(x); spec != nil {
-		return &Replay{&impact.Replay{Spec: spec, NamedSpec: spec, Number: x.replication}, s.classes[k].describe(note), s.classes[k].frequency}, nil
+	x := s.typicalIncident(&s.incidentClasses[k], column)
+	if spec, note := s.layout.replaySpec(x); spec != nil {
+		return &Replay{&impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: x.runIndex}, s.incidentClasses[k].describe(note), s.incidentClasses[k].expectedCountPerRun}, nil
 	}
-	drawn, err := s.windowModel(x.faults, x.windowDuration()).NewRunner(s.samplerFor(x)).FirstSummaryIncident(ctx, x.replication)
+	drawn, err := s.flowModelWithFaults(x.faults, x.simulationDuration()).NewRunner(s.samplerFor(x)).FirstSummaryIncident(ctx, x.runIndex)
 	if err != nil || drawn == nil {
 		return nil, err
 	}
 	replay, err := s.samplerFor(x).Replay(ctx, drawn.Incident, drawn.Draw)
-	return &Replay{replay, s.classes[k].describe("on a few brokers like yours"), s.classes[k].frequency}, err
+	return &Replay{replay, s.incidentClasses[k].describe("on a few brokers like yours"), s.incidentClasses[k].expectedCountPerRun}, err
 }
 
 // describe returns the name of the class, followed by note in parentheses if note is not empty.
@@ -54,15 +54,15 @@ func (k *incidentClass) describe(note string) string {
 	return k.name + " (" + note + ")"
 }
 
-// typicalIncident returns the sample of a class whose positive impact on a column is closest to the
-// class mean.
+// typicalIncident returns the simulated incident of kind k whose impact on the given metric column
+// is positive and closest to the mean for that kind.
 func (s *Study) typicalIncident(k *incidentClass, column int) *incident {
-	mean := s.impactPerIncident(k, s.table.columnQuantity(column)).mean
+	mean := s.impactPerIncident(k, s.metrics.measureOfColumn(column)).mean
 	best, distance := 0, math.Inf(1)
-	for i := range k.samples {
-		if cost := k.samples[i].impact[column]; cost > 0 && math.Abs(cost-mean) < distance {
+	for i := range k.simulatedIncidents {
+		if cost := k.simulatedIncidents[i].metricImpacts[column]; cost > 0 && math.Abs(cost-mean) < distance {
 			best, distance = i, math.Abs(cost-mean)
 		}
 	}
-	return &k.samples[best]
+	return &k.simulatedIncidents[best]
 }

@@ -18,33 +18,33 @@ const (
 	// replayWarmup is how long clients run before the first fault of a replay, and replayCooldown
 	// is how long they run after the last one.
 	replayWarmup, replayCooldown = 20 * time.Second, 30 * time.Second
-	// maxReplayWait is the longest time in a replay from the start or end of one fault to the next.
-	maxReplayWait = 2 * time.Minute
+	// maxReplayFaultInterval is the longest time in a replay from the start or end of one fault to the next.
+	maxReplayFaultInterval = 2 * time.Minute
 	// maxReplayEvents is the approximate event budget of a replay in the batch model, which is a
-	// second or two of CPU time. minReplayLoadShare is the smallest fraction of the load that is
+	// second or two of CPU time. minReplayLoadFraction is the smallest fraction of the load that is
 	// still worth replaying.
-	maxReplayEvents, minReplayLoadShare = 2e6, 0.001
+	maxReplayEvents, minReplayLoadFraction = 2e6, 0.001
 )
 
 // replaySpec returns an incident as a scenario for the batch model, with the original cluster and
 // clients and the load at the hour of the incident. The note describes how it differs from the
 // incident. The spec is nil if the batch model does not support the scenario or would take too
 // long.
-func (s *setup) replaySpec(x *incident) (spec *scenario.Spec, note string) {
-	replay := *s.spec
+func (l *clusterLayout) replaySpec(x *incident) (spec *scenario.Spec, note string) {
+	replay := *l.spec
 	var shortenedNote string
-	replay.Faults, replay.Duration, shortenedNote = shortenFaults(x.faults)
+	replay.Faults, replay.Duration, shortenedNote = compressFaultTimeline(x.faults)
 	replay.Warmup, replay.Objectives = replayWarmup/2, nil
 	if len(replay.UnsupportedBy(scenario.BatchModel)) > 0 {
 		return nil, ""
 	}
 	replay.Producers = slices.Clone(replay.Producers)
 	for i := range replay.Producers {
-		rate := workload.NewCurve(replay.Producers[i].Rate, s.period).Rate(sim.Time((x.faults[0].At - windowWarmup) % s.period))
+		rate := workload.NewCurve(replay.Producers[i].Rate, l.loadCyclePeriod).Rate(sim.Time((x.faults[0].At - incidentWarmupTime) % l.loadCyclePeriod))
 		replay.Producers[i].Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: rate, Weekend: 1}
 	}
 	notes := []string{shortenedNote}
-	if share := affordableLoadShare(&replay); share == 0 {
+	if share := loadFractionWithinEventBudget(&replay); share == 0 {
 		return nil, ""
 	} else if share < 1 {
 		replay.Producers = scaleLoad(replay.Producers, share)
@@ -53,11 +53,11 @@ func (s *setup) replaySpec(x *incident) (spec *scenario.Spec, note string) {
 	return &replay, strings.Join(slices.DeleteFunc(notes, func(n string) bool { return n == "" }), ", ")
 }
 
-// affordableLoadShare returns the fraction of the load at which spec stays below maxReplayEvents,
+// loadFractionWithinEventBudget returns the fraction of the load at which spec stays below maxReplayEvents,
 // or 0 if no fraction is small enough.
-func affordableLoadShare(spec *scenario.Spec) float64 {
+func loadFractionWithinEventBudget(spec *scenario.Spec) float64 {
 	scaled, share := *spec, 1.0
-	for ; share > minReplayLoadShare; share /= 2 {
+	for ; share > minReplayLoadFraction; share /= 2 {
 		scaled.Producers = scaleLoad(spec.Producers, share)
 		if batch.EstimateEvents(&scaled) < maxReplayEvents {
 			return share
@@ -75,10 +75,10 @@ func scaleLoad(producers []scenario.Producer, share float64) []scenario.Producer
 	return scaled
 }
 
-// shortenFaults returns the faults in the same sequence, with each wait capped at maxReplayWait,
-// and the end of the replay. If it shortened anything, shortenedNote gives the original and the
-// shortened duration.
-func shortenFaults(faults []scenario.Fault) (shortened []scenario.Fault, end time.Duration, shortenedNote string) {
+// compressFaultTimeline returns the faults in the same order, with the time between consecutive
+// starts and ends capped at maxReplayFaultInterval. It also returns the duration of the replay. If
+// it shortened anything, shortenedNote gives the original and the shortened duration.
+func compressFaultTimeline(faults []scenario.Fault) (shortened []scenario.Fault, end time.Duration, shortenedNote string) {
 	var instants []time.Duration
 	for i := range faults {
 		instants = append(instants, faults[i].At, faults[i].At+faults[i].Duration)
@@ -88,7 +88,7 @@ func shortenFaults(faults []scenario.Fault) (shortened []scenario.Fault, end tim
 	at := make([]time.Duration, len(instants))
 	at[0] = replayWarmup
 	for i := 1; i < len(at); i++ {
-		at[i] = at[i-1] + min(maxReplayWait, instants[i]-instants[i-1])
+		at[i] = at[i-1] + min(maxReplayFaultInterval, instants[i]-instants[i-1])
 	}
 	when := func(t time.Duration) time.Duration { return at[slices.Index(instants, t)] }
 	for _, f := range faults {

@@ -12,30 +12,30 @@ import (
 
 // Report returns the breakdown of the study's losses by cause.
 func (s *Study) Report() *result.YearlyResult {
-	w := s.sampleWeightsOf(s.table.columnQuantity(s.table.indexOf(metricLostAcked)))
-	y := &result.YearlyResult{Span: float64(s.setup.spec.Duration) / float64(scenario.Year), Sets: s.replicaSetCount, Effective: w.effectiveCount, Largest: w.largestShare}
+	w := s.sampleWeightSummaryOf(s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked)))
+	y := &result.YearlyResult{Span: float64(s.layout.spec.Duration) / float64(scenario.Year), Sets: s.replicaSetCount, Effective: w.effectiveSampleSize, Largest: w.largestIncidentShare}
 	if l := s.produceLatency; l != nil && l.Count() > 0 {
 		y.Latency = result.BaselineLatency{Median: l.Quantile(0.5) / 1e9, P99: l.Quantile(0.99) / 1e9}
 	}
-	for i := range s.classes {
-		k := &s.classes[i]
-		for _, name := range result.LostNames() {
-			q := s.table.columnQuantity(s.table.indexOf(name))
+	for i := range s.incidentClasses {
+		k := &s.incidentClasses[i]
+		for _, name := range result.LostRecordMetricNames() {
+			q := s.metrics.measureOfColumn(s.metrics.indexOf(name))
 			e := s.impactPerIncident(k, q)
-			if k.frequency*e.high == 0 || e.mean == 0 && len(k.samples) > 0 && k.frequency*e.high < 1 { // skip upper bounds below one record
+			if k.expectedCountPerRun*e.high == 0 || e.mean == 0 && len(k.simulatedIncidents) > 0 && k.expectedCountPerRun*e.high < 1 { // skip upper bounds below one record
 				continue
 			}
-			if len(k.samples) == 0 && !q.includesAckedLoss {
+			if len(k.simulatedIncidents) == 0 && !q.includesAckedLoss {
 				continue // report the upper bound only once, under acknowledged records
 			}
 			y.Parts = append(y.Parts, result.LossByCause{
 				Cause: k.name, Often: s.causeFrequency(k.name), Lost: strings.TrimPrefix(name, "records."),
-				Records: k.frequency * e.mean, CI95: result.Interval{Low: k.frequency * max(0, e.low), High: k.frequency * e.high},
+				Records: k.expectedCountPerRun * e.mean, CI95: result.Interval{Low: k.expectedCountPerRun * max(0, e.low), High: k.expectedCountPerRun * e.high},
 			})
 		}
 	}
-	for _, name := range result.LostNames() {
-		if lost := s.table.baselineOf(name); lost > 0 {
+	for _, name := range result.LostRecordMetricNames() {
+		if lost := s.metrics.baselineOf(name); lost > 0 {
 			y.Parts = append(y.Parts, result.LossByCause{Cause: "no failure: the load alone", Lost: strings.TrimPrefix(name, "records."), Records: lost, CI95: result.Interval{Low: lost, High: lost}})
 		}
 	}
@@ -46,20 +46,19 @@ func (s *Study) Report() *result.YearlyResult {
 	return y
 }
 
-// causeFrequency returns the expected number of incidents per run with the given cause, summed over
-// all classes.
+// causeFrequency returns the expected number of incidents per run with the given cause.
 func (s *Study) causeFrequency(cause string) float64 {
 	frequency := 0.0
-	for i := range s.classes {
-		if s.classes[i].name == cause {
-			frequency += s.classes[i].frequency
+	for i := range s.incidentClasses {
+		if s.incidentClasses[i].name == cause {
+			frequency += s.incidentClasses[i].expectedCountPerRun
 		}
 	}
 	return frequency
 }
 
-// mergeByCause adds up the parts with the same cause and kind of loss. One cause can have several
-// parts, because machines fail both alone and in pairs.
+// mergeByCause adds up the entries with the same cause and kind of loss. One cause can have several
+// entries, because machines fail both alone and in pairs.
 func mergeByCause(parts []result.LossByCause) []result.LossByCause {
 	var all []result.LossByCause
 	for _, p := range parts {
@@ -77,29 +76,30 @@ func mergeByCause(parts []result.LossByCause) []result.LossByCause {
 	return all
 }
 
-// DurabilityCase returns the study's durability figures under the given name.
-func (s *Study) DurabilityCase(name string) result.SensitivityCase {
-	acked, all := s.table.columnQuantity(s.table.indexOf(metricLostAcked)), s.table.totalLostQuantity("")
+// DurabilitySummary returns the study's durability figures as one row of a sensitivity analysis,
+// labelled with name.
+func (s *Study) DurabilitySummary(name string) result.SensitivityCase {
+	acked, all := s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked)), s.metrics.totalLostRecordsMeasure("")
 	lossFrequency := s.frequencyOfImpact(acked)
 	return result.SensitivityCase{
-		Name: name, Acked: s.estimateNines(acked, s.table.baselineOf("records.acked")), EndToEnd: s.estimateNines(all, s.table.baselineOf(metricGenerated)),
+		Name: name, Acked: s.estimateNines(acked, s.metrics.baselineOf("records.acked")), EndToEnd: s.estimateNines(all, s.metrics.baselineOf(metricGenerated)),
 		AnyLoss: -math.Expm1(-lossFrequency.mean), AnyLossCI95: result.Interval{Low: -math.Expm1(-max(0, lossFrequency.low)), High: -math.Expm1(-lossFrequency.high)},
 	}
 }
 
-func (s *Study) estimateNines(q quantity, all float64) result.NinesEstimate {
+func (s *Study) estimateNines(q impactMeasure, all float64) result.NinesEstimate {
 	e := s.expectedPerRun(q)
-	return result.NinesEstimate{Mean: nines(e.mean / all), CI95: result.Interval{Low: nines(max(e.high, 1) / all), High: nines(e.low / all)}}
+	return result.NinesEstimate{Mean: ninesOfDurability(e.mean / all), CI95: result.Interval{Low: ninesOfDurability(max(e.high, 1) / all), High: ninesOfDurability(e.low / all)}}
 }
 
 // WithoutHumanError returns the study without operator mistakes, which no replication factor
 // protects against. It returns nil if the study has none.
 func (s *Study) WithoutHumanError() *Study {
 	isHumanError := func(k incidentClass) bool { return k.isHumanError }
-	if !slices.ContainsFunc(s.classes, isHumanError) {
+	if !slices.ContainsFunc(s.incidentClasses, isHumanError) {
 		return nil
 	}
 	other := *s
-	other.classes = slices.DeleteFunc(slices.Clone(s.classes), isHumanError)
+	other.incidentClasses = slices.DeleteFunc(slices.Clone(s.incidentClasses), isHumanError)
 	return &other
 }

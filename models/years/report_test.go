@@ -12,25 +12,25 @@ import (
 // are merged into one cause, although only the pairs lost records.
 func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	t.Parallel()
-	s := &Study{setup: setup{spec: &scenario.Spec{Duration: scenario.Year}}}
-	s.table.columns = []metricColumn{{metricGenerated, aggregateSum}}
-	for _, name := range result.LostNames() {
-		s.table.columns = append(s.table.columns, metricColumn{name, aggregateSum})
+	s := &Study{layout: clusterLayout{spec: &scenario.Spec{Duration: scenario.Year}}}
+	s.metrics.columns = []metricColumn{{metricGenerated, aggregateSum}}
+	for _, name := range result.LostRecordMetricNames() {
+		s.metrics.columns = append(s.metrics.columns, metricColumn{name, aggregateSum})
 	}
-	s.table.baseline = make(metricValues, len(s.table.columns))
-	s.table.baseline[0] = 1e9
+	s.metrics.faultFreeValues = make(metricValues, len(s.metrics.columns))
+	s.metrics.faultFreeValues[0] = 1e9
 	incidents := func(lost float64) []incident {
 		all := make([]incident, 12)
 		for i := range all {
-			all[i].usesFineSampler, all[i].impact = true, make(metricValues, len(s.table.columns))
-			all[i].impact[s.table.indexOf(metricLostAcked)] = lost
+			all[i].usesHighPrecisionSampler, all[i].metricImpacts = true, make(metricValues, len(s.metrics.columns))
+			all[i].metricImpacts[s.metrics.indexOf(metricLostAcked)] = lost
 		}
 		return all
 	}
-	s.classes = []incidentClass{
-		{name: "a process crashes", frequency: 24, samples: incidents(0)},
-		{name: "a machine reboots", frequency: 4, samples: incidents(0)},
-		{name: "a machine reboots", frequency: 1, samples: incidents(100)},
+	s.incidentClasses = []incidentClass{
+		{name: "a process crashes", expectedCountPerRun: 24, simulatedIncidents: incidents(0)},
+		{name: "a machine reboots", expectedCountPerRun: 4, simulatedIncidents: incidents(0)},
+		{name: "a machine reboots", expectedCountPerRun: 1, simulatedIncidents: incidents(100)},
 	}
 	parts := s.Report().Parts
 	if len(parts) != 2 {
@@ -48,7 +48,7 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 // the loss of one machine.
 func TestClusterWideFaultDescription(t *testing.T) {
 	t.Parallel()
-	s := &setup{}
+	s := &clusterLayout{}
 	for each, want := range map[string]string{"machine": "a broker's machine is lost", "cluster": "machine loss in a cluster"} {
 		f := scenario.Fault{Kind: scenario.MachineLoss, Process: &scenario.FaultProcess{Each: each}}
 		if got := s.describeFault(&f); got != want {

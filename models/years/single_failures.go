@@ -17,29 +17,29 @@ import (
 // addSingleFailures simulates each random fault in isolation, at times of day and with downtimes
 // that cover their distributions.
 func (s *Study) addSingleFailures(ctx context.Context) error {
-	var rare []int // faults that take all replicas of a partition at once
-	for i := range s.setup.spec.Faults {
-		f := &s.setup.spec.Faults[i]
+	var rare []int // indexes of faults that take down all replicas of a partition at once
+	for i := range s.layout.spec.Faults {
+		f := &s.layout.spec.Faults[i]
 		if f.Process.Together.Copies {
 			rare = append(rare, i)
 			continue
 		}
-		s.classes = append(s.classes, s.setup.classOfFault(i))
+		s.incidentClasses = append(s.incidentClasses, s.layout.incidentClassOfFault(i))
 	}
 	if s.BaseStudy != nil {
-		for i := range s.classes {
-			s.classes[i].samples, s.classes[i].cannotLoseAcked = s.BaseStudy.classes[i].samples, s.BaseStudy.classes[i].cannotLoseAcked
+		for i := range s.incidentClasses {
+			s.incidentClasses[i].simulatedIncidents, s.incidentClasses[i].cannotLoseAckedRecords = s.BaseStudy.incidentClasses[i].simulatedIncidents, s.BaseStudy.incidentClasses[i].cannotLoseAckedRecords
 		}
-	} else if err := s.sampleSingleFailures(ctx, "one at a time", s.classes, s.SamplesPerClass, false); err != nil {
+	} else if err := s.sampleSingleFailures(ctx, "one at a time", s.incidentClasses, s.SamplesPerIncidentClass, false); err != nil {
 		return err
 	}
-	s.singleClassCount = len(s.classes)
+	s.singleFailureClassCount = len(s.incidentClasses)
 	for _, i := range rare {
-		k := s.setup.classOfFault(i)
-		err := s.addClassAdaptively(ctx, &k, func(n int) []incident {
+		k := s.layout.incidentClassOfFault(i)
+		err := s.sampleAndAddIncidentClass(ctx, &k, func(n int) []incident {
 			chosen := make([]incident, n)
 			for e := range chosen {
-				chosen[e] = s.setup.singleFailureSample(i, e, n)
+				chosen[e] = s.layout.drawSingleFailureIncident(i, e, n)
 			}
 			return chosen
 		})
@@ -50,14 +50,14 @@ func (s *Study) addSingleFailures(ctx context.Context) error {
 	return nil
 }
 
-// sampleSingleFailures simulates sample incidents for classes that consist of one fault each. If
-// fine is set, they use FineSampler.
-func (s *Study) sampleSingleFailures(ctx context.Context, description string, classes []incidentClass, sampleCount int, fine bool) error {
+// sampleSingleFailures simulates sampleCount incidents for each of the given kinds of single
+// failure. If highPrecision is set, it uses Options.HighPrecisionSampler.
+func (s *Study) sampleSingleFailures(ctx context.Context, description string, classes []incidentClass, sampleCount int, highPrecision bool) error {
 	var all []incident
 	for i := range classes {
 		for n := range sampleCount {
-			x := s.setup.singleFailureSample(classes[i].faultIndexes[0], n, sampleCount)
-			x.usesFineSampler = fine && len(x.faults) == 1
+			x := s.layout.drawSingleFailureIncident(classes[i].faultIndexes[0], n, sampleCount)
+			x.usesHighPrecisionSampler = highPrecision && len(x.faults) == 1
 			all = append(all, x)
 		}
 	}
@@ -66,41 +66,41 @@ func (s *Study) sampleSingleFailures(ctx context.Context, description string, cl
 	}
 	for i := range classes {
 		k := &classes[i]
-		k.samples, all = all[:sampleCount:sampleCount], all[sampleCount:]
-		k.cannotLoseAcked = s.setup.allProducersUseAcksAll() && !slices.ContainsFunc(k.samples, func(x incident) bool { return !x.leavesReplicaUnaffected })
+		k.simulatedIncidents, all = all[:sampleCount:sampleCount], all[sampleCount:]
+		k.cannotLoseAckedRecords = s.layout.allProducersUseAcksAll() && !slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return !x.leavesReplicaUnaffected })
 	}
 	return nil
 }
 
-// FineSampleFactor multiplies the number of samples for a class that dominates the uncertainty of
-// the result.
-const FineSampleFactor = 2
+// HighPrecisionSampleFactor is how many times more incidents are simulated for a kind of failure
+// that dominates the uncertainty of the result.
+const HighPrecisionSampleFactor = 2
 
-// resampleUncertainClasses simulates the single-failure classes that dominate the uncertainty
-// again, with more samples.
-func (s *Study) resampleUncertainClasses(ctx context.Context) error {
+// resampleUncertainIncidentClasses simulates more incidents for the kinds of single failure that
+// dominate the uncertainty of the result.
+func (s *Study) resampleUncertainIncidentClasses(ctx context.Context) error {
 	if s.BaseStudy != nil {
 		return nil
 	}
-	for i := range s.singleClassCount {
-		if !s.isUncertaintyAbove(&s.classes[i], toleratedErrorShare) {
+	for i := range s.singleFailureClassCount {
+		if !s.isLossUncertaintyAbove(&s.incidentClasses[i], toleratedLossErrorFraction) {
 			continue
 		}
-		if err := s.sampleSingleFailures(ctx, s.classes[i].name, s.classes[i:i+1], FineSampleFactor*s.SamplesPerClass, true); err != nil {
+		if err := s.sampleSingleFailures(ctx, s.incidentClasses[i].name, s.incidentClasses[i:i+1], HighPrecisionSampleFactor*s.SamplesPerIncidentClass, true); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// classOfFault returns the incident class of a random fault that occurs alone.
-func (s *setup) classOfFault(fault int) incidentClass {
-	f := &s.spec.Faults[fault]
-	return incidentClass{name: s.describeFault(f), frequency: s.frequencyPerRun(f), isHumanError: f.Process.Human, faultIndexes: []int{fault}}
+// incidentClassOfFault returns the incident class of a random fault that occurs alone.
+func (l *clusterLayout) incidentClassOfFault(fault int) incidentClass {
+	f := &l.spec.Faults[fault]
+	return incidentClass{name: l.describeFault(f), expectedCountPerRun: l.frequencyPerRun(f), isHumanError: f.Process.Human, faultIndexes: []int{fault}}
 }
 
 // describeFault returns the name under which a random fault appears in reports.
-func (s *setup) describeFault(f *scenario.Fault) string {
+func (l *clusterLayout) describeFault(f *scenario.Fault) string {
 	if f.Process.Cause != "" {
 		return f.Process.Cause
 	}
@@ -113,62 +113,63 @@ func (s *setup) describeFault(f *scenario.Fault) string {
 }
 
 // frequencyPerRun returns the expected number of occurrences of a random fault in one run.
-func (s *setup) frequencyPerRun(f *scenario.Fault) float64 {
-	if f.Process.Law == scenario.TracedFaults {
+func (l *clusterLayout) frequencyPerRun(f *scenario.Fault) float64 {
+	if f.Process.Law == scenario.TraceFileFaults {
 		return float64(len(f.Process.Failures))
 	}
-	return s.spec.FailuresPerYear(f) * float64(s.spec.Duration) / float64(scenario.Year)
+	return l.spec.FailuresPerYear(f) * float64(l.spec.Duration) / float64(scenario.Year)
 }
 
-// singleFailureSample returns the n-th of sampleCount incidents of a random fault. Their start
+// drawSingleFailureIncident returns the n-th of sampleCount incidents of a random fault. Their start
 // times are spread evenly over the load period, and their downtimes are the means of each third of
 // the downtime distribution.
-func (s *setup) singleFailureSample(fault, n, sampleCount int) incident {
-	draws := rng.New(s.spec.Seed, fmt.Sprintf("year/fault %d/%d", fault, n), "incident")
+func (l *clusterLayout) drawSingleFailureIncident(fault, n, sampleCount int) incident {
+	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/fault %d/%d", fault, n), "incident")
 	phase := (float64(n) + draws.Float64()) / float64(sampleCount)
-	at := windowWarmup + time.Duration(phase*float64(s.period))
-	return incident{faults: s.drawFailure(fault, at, n, &draws), replication: n}
+	at := incidentWarmupTime + time.Duration(phase*float64(l.loadCyclePeriod))
+	return incident{faults: l.drawFailure(fault, at, n, &draws), runIndex: n}
 }
 
-// drawFailure returns the ordinary faults of one occurrence of a random fault at the given time.
-func (s *setup) drawFailure(fault int, at time.Duration, n int, draws *rng.Stream) []scenario.Fault {
-	f := &s.spec.Faults[fault]
+// drawFailure draws one occurrence of a random fault at the given time, and returns the concrete
+// faults that it consists of.
+func (l *clusterLayout) drawFailure(fault int, at time.Duration, n int, draws *rng.Stream) []scenario.Fault {
+	f := &l.spec.Faults[fault]
 	var faults []scenario.Fault
-	if p := f.Process; p.Law == scenario.TracedFaults {
+	if p := f.Process; p.Law == scenario.TraceFileFaults {
 		if len(p.Failures) == 0 {
 			return nil
 		}
 		one := *f
-		one.Process, one.IsSampled, one.Duration, one.Target = nil, true, stratumDowntime(&p.Duration, n), p.Failures[n%len(p.Failures)].Target
+		one.Process, one.IsSampled, one.Duration, one.Target = nil, true, meanDowntimeOfStratum(&p.Duration, n), p.Failures[n%len(p.Failures)].Target
 		faults = []scenario.Fault{one}
 	} else {
-		units := s.failureUnits[fault]
+		units := l.possibleTargetsByFault[fault]
 		if len(units) == 0 {
 			return nil
 		}
-		faults = failures.ExpandFailure(s.spec, f, units[draws.IntN(len(units))], stratumDowntime(&p.Duration, n), draws)
+		faults = failures.ExpandFailure(l.spec, f, units[draws.IntN(len(units))], meanDowntimeOfStratum(&p.Duration, n), draws)
 	}
 	for i := range faults {
-		faults[i].At = at + faults[i].At.Round(staggerGranularity)
+		faults[i].At = at + faults[i].At.Round(faultDelayGranularity)
 	}
 	return faults
 }
 
-// staggerGranularity is the step to which the delays between the faults of one failure are rounded.
-// Without rounding, each failure would need its own sample set.
-const staggerGranularity = 30 * time.Second
+// faultDelayGranularity is the step to which the delays between the faults of one correlated
+// failure are rounded. Without rounding, no two failures could share cached simulations.
+const faultDelayGranularity = 30 * time.Second
 
-// downtimeStrata is how many values represent a downtime distribution. It limits the number of
-// sample sets per fault.
-const downtimeStrata = 3
+// downtimeStratumCount is how many representative values stand in for a downtime distribution. A
+// small number limits how many distinct incidents are simulated for each fault.
+const downtimeStratumCount = 3
 
-// stratumDowntime splits a downtime distribution into downtimeStrata equally likely parts and
-// returns the mean of part n modulo downtimeStrata.
-func stratumDowntime(d *scenario.RandomDuration, n int) time.Duration {
+// meanDowntimeOfStratum splits a downtime distribution into downtimeStratumCount equally likely parts and
+// returns the mean of part n modulo downtimeStratumCount.
+func meanDowntimeOfStratum(d *scenario.RandomDuration, n int) time.Duration {
 	const steps = 20
 	sum, quantile := 0.0, downtimeQuantile(d)
 	for i := range steps {
-		sum += quantile((float64(n%downtimeStrata) + (float64(i)+0.5)/steps) / downtimeStrata)
+		sum += quantile((float64(n%downtimeStratumCount) + (float64(i)+0.5)/steps) / downtimeStratumCount)
 	}
 	return max(1, time.Duration(sum/steps).Round(time.Second))
 }
@@ -176,12 +177,12 @@ func stratumDowntime(d *scenario.RandomDuration, n int) time.Duration {
 // downtimeQuantile returns the quantile function of a downtime distribution, in nanoseconds.
 func downtimeQuantile(d *scenario.RandomDuration) func(p float64) float64 {
 	switch d.Distribution {
-	case scenario.ExponentialTime:
+	case scenario.ExponentialDistribution:
 		return func(p float64) float64 { return -math.Log1p(-p) * float64(d.Mean) }
-	case scenario.LognormalTime:
-		sigma := math.Log(float64(d.P99)/float64(d.Median)) / rng.Z99
+	case scenario.LognormalDistribution:
+		sigma := math.Log(float64(d.P99)/float64(d.Median)) / rng.StdNormalP99
 		return func(p float64) float64 { return float64(d.Median) * math.Exp(sigma*math.Sqrt2*math.Erfinv(2*p-1)) }
-	case scenario.FixedTime:
+	case scenario.FixedDistribution:
 	}
 	return func(float64) float64 { return float64(d.Mean) }
 }

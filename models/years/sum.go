@@ -11,109 +11,111 @@ import (
 // An estimate is an expected value with its 95 % confidence interval.
 type estimate struct{ mean, low, high float64 }
 
-// A quantity is a measure of impact, computed from the metric values of an incident.
-type quantity struct {
-	value             func(metricValues) float64
-	includesAckedLoss bool // includes acknowledged records, so zero observed loss still gets an upper bound
+// An impactMeasure computes one number, such as the count of lost records, from the metric values
+// of an incident.
+type impactMeasure struct {
+	valueOf           func(metricValues) float64
+	includesAckedLoss bool // if set, an upper bound is reported even when no loss was observed
 	isOnlyAckedLoss   bool // counts only lost acknowledged records
 	countsLostRecords bool // counts lost records of any kind
-	labels            string
+	metricLabels      string
 }
 
-// columnQuantity returns the quantity that reads column i.
-func (t *metricTable) columnQuantity(i int) quantity {
-	base, labels := result.SplitName(t.columns[i].name)
-	return quantity{
-		value: func(c metricValues) float64 { return c[i] }, includesAckedLoss: base == metricLostAcked, isOnlyAckedLoss: base == metricLostAcked,
-		countsLostRecords: slices.Contains(result.LostNames(), base), labels: labels,
+// measureOfColumn returns an impactMeasure whose value is the metric in column i.
+func (t *metricTable) measureOfColumn(i int) impactMeasure {
+	base, labels := result.SplitMetricName(t.columns[i].name)
+	return impactMeasure{
+		valueOf: func(c metricValues) float64 { return c[i] }, includesAckedLoss: base == metricLostAcked, isOnlyAckedLoss: base == metricLostAcked,
+		countsLostRecords: slices.Contains(result.LostRecordMetricNames(), base), metricLabels: labels,
 	}
 }
 
-// expectedPerRun returns the expected value of q in a run: the baseline plus, for each class, its
-// frequency times its impact per incident.
-func (s *Study) expectedPerRun(q quantity) estimate {
-	return sumOverClasses(q.value(s.table.baseline), s.classes, func(k *incidentClass) estimate { return s.impactPerIncident(k, q) })
+// expectedPerRun returns the expected value of q in a run: its value without faults plus, for each
+// kind of incident, the frequency times the impact per incident.
+func (s *Study) expectedPerRun(q impactMeasure) estimate {
+	return sumOverIncidentClasses(q.valueOf(s.metrics.faultFreeValues), s.incidentClasses, func(k *incidentClass) estimate { return s.impactPerIncident(k, q) })
 }
 
 // frequencyOfImpact returns the expected number of incidents per run that have a positive impact on
 // q.
-func (s *Study) frequencyOfImpact(q quantity) estimate {
-	return sumOverClasses(0, s.classes, func(k *incidentClass) estimate {
+func (s *Study) frequencyOfImpact(q impactMeasure) estimate {
+	return sumOverIncidentClasses(0, s.incidentClasses, func(k *incidentClass) estimate {
 		hits := 0
-		for _, x := range k.samples {
-			if q.value(x.impact) > 0 {
+		for _, x := range k.simulatedIncidents {
+			if q.valueOf(x.metricImpacts) > 0 {
 				hits++
 			}
 		}
 		switch {
-		case hits == 0 && (k.cannotLoseAcked && q.isOnlyAckedLoss || !q.includesAckedLoss):
+		case hits == 0 && (k.cannotLoseAckedRecords && q.isOnlyAckedLoss || !q.includesAckedLoss):
 			return estimate{}
-		case len(k.samples) == 0:
+		case len(k.simulatedIncidents) == 0:
 			return estimate{0, 0, 1}
-		case k.alwaysLosesAcked:
+		case k.alwaysLosesAckedRecords:
 			return estimate{1, 1, 1}
 		}
-		share, n := float64(hits)/float64(len(k.samples)), s.independentSamples(k)
-		i := stats.ClopperPearsonInterval(int(math.Round(share*float64(n))), n, confidence)
+		share, n := float64(hits)/float64(len(k.simulatedIncidents)), s.independentSampleCount(k)
+		i := stats.ClopperPearsonInterval(int(math.Round(share*float64(n))), n, confidenceLevel)
 		return estimate{share, i.Low, i.High}
 	})
 }
 
-const confidence = 0.95
+const confidenceLevel = 0.95
 
-// sumOverClasses adds frequency times impact, over all classes, to baseline. The interval is built
-// from the intervals of the terms, because each may be one-sided (the method of variance estimates
-// recovery; Zou and Donner, Construction of confidence limits about effect measures, Statistics in
-// Medicine 27, 2008).
-func sumOverClasses(baseline float64, classes []incidentClass, impactOf func(*incidentClass) estimate) estimate {
+// sumOverIncidentClasses returns baseline plus the sum of frequency times impact over all kinds of
+// incident. The confidence interval is built from the intervals of the terms, because each may be
+// one-sided (the method of variance estimates recovery; Zou and Donner, Construction of confidence
+// limits about effect measures, Statistics in Medicine 27, 2008).
+func sumOverIncidentClasses(baseline float64, classes []incidentClass, impactOf func(*incidentClass) estimate) estimate {
 	total, below, above := baseline, 0.0, 0.0
 	for i := range classes {
 		k := &classes[i]
-		if k.frequency == 0 {
+		if k.expectedCountPerRun == 0 {
 			continue
 		}
 		e := impactOf(k)
-		value, frequencyError := k.frequency*e.mean, k.frequency*e.mean*k.frequencyError
+		value, frequencyError := k.expectedCountPerRun*e.mean, k.expectedCountPerRun*e.mean*k.frequencyRelativeError
 		total += value
-		below += square(value-k.frequency*e.low) + square(frequencyError)
-		above += square(k.frequency*e.high-value) + square(frequencyError)
+		below += square(value-k.expectedCountPerRun*e.low) + square(frequencyError)
+		above += square(k.expectedCountPerRun*e.high-value) + square(frequencyError)
 	}
 	return estimate{total, total - math.Sqrt(below), total + math.Sqrt(above)}
 }
 
 func square(x float64) float64 { return x * x }
 
-// impactPerIncident estimates the mean impact on q of one incident of a class.
-func (s *Study) impactPerIncident(k *incidentClass, q quantity) estimate {
+// impactPerIncident estimates the mean value of the measure q for one incident of kind k.
+func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) estimate {
 	switch {
-	case k.cannotLoseAcked && q.isOnlyAckedLoss, len(k.samples) == 0 && !q.countsLostRecords: // a class too rare to simulate affects only loss counts
+	case k.cannotLoseAckedRecords && q.isOnlyAckedLoss, len(k.simulatedIncidents) == 0 && !q.countsLostRecords: // incidents too rare to simulate count only towards lost records
 		return estimate{}
-	case len(k.samples) == 0:
-		return estimate{0, 0, k.maxLoss}
+	case len(k.simulatedIncidents) == 0:
+		return estimate{0, 0, k.maxLostRecordsPerIncident}
 	}
-	values := make([]float64, len(k.samples))
-	for i, x := range k.samples {
-		values[i] = q.value(x.impact)
+	values := make([]float64, len(k.simulatedIncidents))
+	for i, x := range k.simulatedIncidents {
+		values[i] = q.valueOf(x.metricImpacts)
 	}
 	if slices.Min(values) == 0 && slices.Max(values) == 0 {
-		if k.cannotLoseAcked || !q.includesAckedLoss {
+		if k.cannotLoseAckedRecords || !q.includesAckedLoss {
 			return estimate{}
 		}
-		return estimate{0, 0, stats.ZeroEventUpperBound(s.independentSamples(k), confidence) * s.maxAckedLoss(k, q.labels)}
+		return estimate{0, 0, stats.ZeroEventUpperBound(s.independentSampleCount(k), confidenceLevel) * s.maxAckedLoss(k, q.metricLabels)}
 	}
 	stride := 1
 	if len(k.faultIndexes) > 0 {
-		stride = downtimeStrata
+		stride = downtimeStratumCount
 	}
-	return estimateMean(values, s.independentSamples(k), stride)
+	return estimateMean(values, s.independentSampleCount(k), stride)
 }
 
-// estimateMean returns the mean of values, with a confidence interval. Values whose indexes are
-// congruent modulo independent share one simulated incident, so only the means of those groups vary
-// randomly. Groups that are stride apart have the same downtime and consecutive times of day.
-// Differences between downtimes are not sampling error, so the variance is estimated from those
-// neighbouring groups (successive differences; Wolter, Introduction to Variance Estimation, 2007,
-// 8.2).
+// estimateMean returns the mean of values, with a confidence interval.
+//
+// Values whose indexes differ by a multiple of the argument independent come from the same
+// simulation, so they are first averaged into one group. Groups that are stride apart have the same
+// downtime and consecutive times of day. The variance is estimated only from such pairs of groups,
+// because differences between downtimes are not sampling error (successive differences; Wolter,
+// Introduction to Variance Estimation, 2007, 8.2).
 func estimateMean(values []float64, independent, stride int) estimate {
 	mean := sumValues(values) / float64(len(values))
 	groups := make([]float64, min(independent, len(values)))
@@ -132,7 +134,7 @@ func estimateMean(values []float64, independent, stride int) estimate {
 	for i := range pairs {
 		squares += square(groups[i+stride] - groups[i])
 	}
-	halfWidth := stats.StudentTCriticalValue(pairs, (1-confidence)/2) * math.Sqrt(squares/2/float64(pairs)/float64(len(groups)))
+	halfWidth := stats.StudentTCriticalValue(pairs, (1-confidenceLevel)/2) * math.Sqrt(squares/2/float64(pairs)/float64(len(groups)))
 	e := estimate{mean, mean - halfWidth, mean + halfWidth}
 	if slices.Min(values) >= 0 {
 		e.low = max(0, e.low)
@@ -140,43 +142,45 @@ func estimateMean(values []float64, independent, stride int) estimate {
 	return e
 }
 
-// maxAckedLoss returns the mean upper bound on the acknowledged records that an incident of a class
-// can lose. It is based on the exposure of the samples, assuming that each lost leader loses
-// maxLeaderLossSeconds of its traffic.
+// maxAckedLoss returns an upper bound on the acknowledged records that one incident of kind k can
+// lose, averaged over the simulated incidents. It counts the records at risk in partitions that
+// lost all replicas. For each partition that lost its leader, it adds
+// maxSecondsLostPerLeaderFailure seconds of traffic.
 func (s *Study) maxAckedLoss(k *incidentClass, labels string) float64 {
-	at, sum, lossSeconds := s.table.indexOf(metricLossBound+labels), 0.0, s.maxLeaderLossSeconds()
-	for i := range k.samples {
-		x := &k.samples[i]
-		limit := s.table.baselineOf(metricGenerated + labels)
+	at, sum, lossSeconds := s.metrics.indexOf(metricAckedLossUpperBound+labels), 0.0, s.maxSecondsLostPerLeaderFailure()
+	for i := range k.simulatedIncidents {
+		x := &k.simulatedIncidents[i]
+		limit := s.metrics.baselineOf(metricGenerated + labels)
 		if at >= 0 {
-			limit = x.impact[at]
+			limit = x.metricImpacts[at]
 		}
-		sum += max(1, min(limit, x.recordsOnLostSets+x.leaderRate*lossSeconds))
+		sum += max(1, min(limit, x.recordsOnLostReplicaSets+x.recordRateOfLostLeaders*lossSeconds))
 	}
-	return sum / float64(len(k.samples))
+	return sum / float64(len(k.simulatedIncidents))
 }
 
-// maxLeaderLossSeconds returns the most traffic, in seconds, that partitions lost with their leader
-// in any single-failure sample.
-func (s *Study) maxLeaderLossSeconds() float64 {
-	at, longest := s.table.indexOf(metricLostAcked), 0.0
-	for i := range s.singleClassCount {
-		for _, x := range s.classes[i].samples {
-			if x.leaderRate > 0 && x.recordsOnLostSets == 0 {
-				longest = max(longest, x.impact[at]/x.leaderRate)
+// maxSecondsLostPerLeaderFailure returns the largest loss of acknowledged records that a leader
+// failure caused in any simulated single failure. The loss is expressed in seconds of the affected
+// partitions' traffic.
+func (s *Study) maxSecondsLostPerLeaderFailure() float64 {
+	at, longest := s.metrics.indexOf(metricLostAcked), 0.0
+	for i := range s.singleFailureClassCount {
+		for _, x := range s.incidentClasses[i].simulatedIncidents {
+			if x.recordRateOfLostLeaders > 0 && x.recordsOnLostReplicaSets == 0 {
+				longest = max(longest, x.metricImpacts[at]/x.recordRateOfLostLeaders)
 			}
 		}
 	}
 	return longest
 }
 
-// independentSamples returns an upper bound on the number of distinct batch-model simulations
-// behind the samples of a class.
-func (s *Study) independentSamples(k *incidentClass) int {
-	if slices.ContainsFunc(k.samples, func(x incident) bool { return len(x.faults) > 1 || x.usesFineSampler }) {
-		return len(k.samples)
+// independentSampleCount returns an upper bound on how many distinct batch-model simulations were
+// used for the incidents of kind k.
+func (s *Study) independentSampleCount(k *incidentClass) int {
+	if slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return len(x.faults) > 1 || x.usesHighPrecisionSampler }) {
+		return len(k.simulatedIncidents)
 	}
-	return min(len(k.samples), s.Sampler.SampleCount())
+	return min(len(k.simulatedIncidents), s.Sampler.SampleCount())
 }
 
 func sumValues(values []float64) float64 {

@@ -9,10 +9,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestSumIntervalCoverage uses two incident classes: one always has a gamma-distributed impact, and
-// the other has an impact in one case out of four. Of 1,000 intervals, 92 to 99 % must contain the
-// true sum; at 95 % coverage the standard error is 0.7 %.
-func TestSumIntervalCoverage(t *testing.T) {
+// TestConfidenceIntervalCoversTrueTotalImpact sums the impact of two kinds of incident. One always
+// has a gamma-distributed impact, and the other has an impact in one case out of four. Of 1,000
+// confidence intervals, 92 to 99 % must contain the true sum; at 95 % coverage the standard error
+// is 0.7 %.
+func TestConfidenceIntervalCoversTrueTotalImpact(t *testing.T) {
 	t.Parallel()
 	const commonFrequency, rareFrequency, sampleCount = 40, 3, 24
 	trueSum, covered := commonFrequency*10.0+rareFrequency*0.25*100, 0
@@ -25,8 +26,8 @@ func TestSumIntervalCoverage(t *testing.T) {
 				rare[i] = 100
 			}
 		}
-		classes := []incidentClass{{name: "usual", frequency: commonFrequency}, {name: "rare", frequency: rareFrequency}}
-		e := sumOverClasses(0, classes, func(k *incidentClass) estimate {
+		classes := []incidentClass{{name: "usual", expectedCountPerRun: commonFrequency}, {name: "rare", expectedCountPerRun: rareFrequency}}
+		e := sumOverIncidentClasses(0, classes, func(k *incidentClass) estimate {
 			if k.name == "usual" {
 				return estimateMean(common, sampleCount, 1)
 			}
@@ -55,7 +56,8 @@ func TestSystematicSampleFollowsWeights(t *testing.T) {
 		}
 	}
 	for i, n := range taken {
-		// Each unit of weight gets a sixth of the 2,500 picks, give or take one pick per sample.
+		// The weights add up to 6, so item i should get i/6 of the 2,500 picks. Each call of
+		// systematicSample can deviate by at most one pick.
 		if want := 2500 * i / 6; math.Abs(float64(n-want)) > 60 {
 			t.Errorf("thing %d was taken %d times, want about %d", i, n, want)
 		}
@@ -67,15 +69,15 @@ func TestSystematicSampleFollowsWeights(t *testing.T) {
 func TestDowntimeStrataPreserveMean(t *testing.T) {
 	t.Parallel()
 	for _, d := range []scenario.RandomDuration{
-		{Distribution: scenario.FixedTime, Mean: time.Hour},
-		{Distribution: scenario.ExponentialTime, Mean: time.Hour},
-		{Distribution: scenario.LognormalTime, Median: 10 * time.Minute, P99: 2 * time.Hour},
+		{Distribution: scenario.FixedDistribution, Mean: time.Hour},
+		{Distribution: scenario.ExponentialDistribution, Mean: time.Hour},
+		{Distribution: scenario.LognormalDistribution, Median: 10 * time.Minute, P99: 2 * time.Hour},
 	} {
 		sum := time.Duration(0)
-		for n := range downtimeStrata {
-			sum += stratumDowntime(&d, n)
+		for n := range downtimeStratumCount {
+			sum += meanDowntimeOfStratum(&d, n)
 		}
-		if got, want := float64(sum)/downtimeStrata, d.MeanDowntime(); math.Abs(got/want-1) > 0.05 {
+		if got, want := float64(sum)/downtimeStratumCount, d.MeanDowntimeNanos(); math.Abs(got/want-1) > 0.05 {
 			t.Errorf("%+v: %v on average, want %v", d, time.Duration(got), time.Duration(want))
 		}
 	}

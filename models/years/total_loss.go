@@ -15,27 +15,29 @@ import (
 )
 
 const (
-	// initialCycles is how many outage cycles of a replica set are simulated, each taking a few
-	// microseconds. If a few cycles dominate the estimate, up to maxCycles are simulated.
-	initialCycles, maxCycles = 50_000, 800_000
-	// rejoinUncertainty is how much longer than estimated a replica may be out of sync, while its
+	// initialOutageCycleCount is how many outage cycles of a replica set are simulated. A cycle
+	// lasts from a first outage until full recovery or the loss of all replicas, and takes a few
+	// microseconds to simulate. If a few cycles dominate the estimate, up to maxOutageCycleCount
+	// are simulated.
+	initialOutageCycleCount, maxOutageCycleCount = 50_000, 800_000
+	// isrRejoinTimeUncertainty is how much longer than estimated a replica may be out of sync, while its
 	// broker starts and rejoins the ISR.
-	rejoinUncertainty = 20 * time.Second
-	// correlatedFailureDraws is how many multi-broker failures are drawn to estimate which replicas
+	isrRejoinTimeUncertainty = 20 * time.Second
+	// correlatedFailureDrawCount is how many multi-broker failures are drawn to estimate which replicas
 	// of a set they affect.
-	correlatedFailureDraws = 2_000
+	correlatedFailureDrawCount = 2_000
 	// maxOutageKinds limits the number of distinct outages that are modelled for a replica set.
 	maxOutageKinds = 60
 )
 
-// A lossPath is a sequence of outages that takes down all replicas of a replica set.
-type lossPath struct {
+// A replicaSetLossSequence is a sequence of outages that takes down all replicas of a replica set.
+type replicaSetLossSequence struct {
 	markov.LossPath
 	replicaSet []int
 	outages    []outage
 }
 
-// An outage is a way in which a random fault takes down replicas of a set.
+// An outage describes how a random fault takes down some replicas of a replica set.
 type outage struct {
 	markov.Outage
 	faultIndex  int
@@ -43,16 +45,16 @@ type outage struct {
 	catchUpTime time.Duration // time out of sync after the broker returns
 }
 
-// addTotalLosses estimates how often successive failures take down all replicas of some partition,
+// addAllReplicasLostIncidents estimates how often successive failures take down all replicas of some partition,
 // and simulates some of those sequences. A failure that takes down all replicas by itself counts as
 // a single failure.
-func (s *Study) addTotalLosses(ctx context.Context) error {
-	groups := s.setup.replicaSetsByRackPattern()
-	var harmful, harmless []lossPath
+func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
+	groups := s.layout.replicaSetsByRackPattern()
+	var harmful, harmless []replicaSetLossSequence
 	relativeError, warning := 0.0, ""
 	for _, sets := range groups {
 		s.replicaSetCount += len(sets)
-		outages := s.outagesOfSets(sets)
+		outages := s.outagesOfReplicaSets(sets)
 		set := markov.ReplicaSet{ReplicaCount: len(sets[0])}
 		for i := range outages {
 			set.Outages = append(set.Outages, outages[i].Outage)
@@ -60,19 +62,19 @@ func (s *Study) addTotalLosses(ctx context.Context) error {
 		if len(sets[0]) < 2 || len(outages) == 0 {
 			continue
 		}
-		paths, rate := markov.SimulateLossPaths(set, initialCycles, maxCycles, s.setup.spec.Seed)
+		paths, rate := markov.SimulateLossPaths(set, initialOutageCycleCount, maxOutageCycleCount, s.layout.spec.Seed)
 		warning = cmp.Or(warning, rate.Warning())
 		if rate.Value > 0 {
 			relativeError = max(relativeError, (rate.Interval.High-rate.Interval.Low)/2/rate.Value)
 		}
-		for i := range outages { // each other replica may be down slightly longer than estimated
-			relativeError = max(relativeError, float64(len(sets[0])-1)*float64(rejoinUncertainty)/float64(outages[i].MeanDuration+rejoinUncertainty))
+		for i := range outages { // each replica but the last to fail may be down slightly longer than estimated
+			relativeError = max(relativeError, float64(len(sets[0])-1)*float64(isrRejoinTimeUncertainty)/float64(outages[i].MeanDuration+isrRejoinTimeUncertainty))
 		}
 		harmful, harmless = slices.Grow(harmful, len(paths)), slices.Grow(harmless, len(paths))
 		for i, p := range paths {
-			p.Rate *= float64(len(sets)) * float64(s.setup.spec.Duration) / float64(markov.Year)
-			path := lossPath{p, sets[i%len(sets)], outages}
-			if s.setup.canLoseAcked(&path) {
+			p.LossesPerYear *= float64(len(sets)) * float64(s.layout.spec.Duration) / float64(markov.Year)
+			path := replicaSetLossSequence{p, sets[i%len(sets)], outages}
+			if s.layout.canLoseAckedRecords(&path) {
 				harmful = append(harmful, path)
 			} else {
 				harmless = append(harmless, path)
@@ -81,37 +83,37 @@ func (s *Study) addTotalLosses(ctx context.Context) error {
 	}
 	for _, x := range []struct {
 		name            string
-		paths           []lossPath
+		paths           []replicaSetLossSequence
 		cannotLoseAcked bool
 	}{{"all copies, one by one", harmful, false}, {"all copies away for a while", harmless, true}} {
-		if err := s.addLossPaths(ctx, incidentClass{name: x.name, cannotLoseAcked: x.cannotLoseAcked, frequencyError: relativeError, frequencyWarning: warning}, x.paths); err != nil {
+		if err := s.addLossSequenceIncidents(ctx, incidentClass{name: x.name, cannotLoseAckedRecords: x.cannotLoseAcked, frequencyRelativeError: relativeError, frequencyWarning: warning}, x.paths); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Study) addLossPaths(ctx context.Context, k incidentClass, paths []lossPath) error {
+func (s *Study) addLossSequenceIncidents(ctx context.Context, k incidentClass, paths []replicaSetLossSequence) error {
 	if len(paths) == 0 {
 		return nil
 	}
-	k.alwaysLosesAcked = !k.cannotLoseAcked && !slices.ContainsFunc(paths, func(path lossPath) bool { return !s.setup.alwaysLosesRecords(&path) })
+	k.alwaysLosesAckedRecords = !k.cannotLoseAckedRecords && !slices.ContainsFunc(paths, func(path replicaSetLossSequence) bool { return !s.layout.alwaysLosesRecords(&path) })
 	for i := range paths {
-		k.frequency += paths[i].Rate
+		k.expectedCountPerRun += paths[i].LossesPerYear
 	}
-	return s.addClassAdaptively(ctx, &k, func(n int) []incident {
+	return s.sampleAndAddIncidentClass(ctx, &k, func(n int) []incident {
 		var chosen []incident
-		for i, path := range systematicSample(paths, func(path *lossPath) float64 { return path.Rate }, n, s.setup.spec.Seed) {
-			chosen = append(chosen, incident{faults: s.setup.faultsOfPath(&path, (float64(i)+0.5)/float64(n))})
+		for i, path := range systematicSample(paths, func(path *replicaSetLossSequence) float64 { return path.LossesPerYear }, n, s.layout.spec.Seed) {
+			chosen = append(chosen, incident{faults: s.layout.faultsOfLossSequence(&path, (float64(i)+0.5)/float64(n))})
 		}
 		return chosen
 	})
 }
 
-// alwaysLosesRecords reports whether a path destroys the disks of all replicas in a scenario
-// without consumers, which is certain to lose records.
-func (s *setup) alwaysLosesRecords(path *lossPath) bool {
-	return len(s.spec.Groups) == 0 && !slices.ContainsFunc(path.Steps, func(b markov.PathStep) bool { return path.outages[b.Outage].kind != scenario.DiskLoss })
+// alwaysLosesRecords reports whether a sequence of outages is certain to lose records: it destroys
+// the disks of all replicas, and the scenario has no consumers.
+func (l *clusterLayout) alwaysLosesRecords(path *replicaSetLossSequence) bool {
+	return len(l.spec.Groups) == 0 && !slices.ContainsFunc(path.Steps, func(b markov.LossPathOutage) bool { return path.outages[b.OutageIndex].kind != scenario.DiskLoss })
 }
 
 // maxUnflushedTime bounds how long a machine keeps records only in memory. Every 5 s the kernel
@@ -119,26 +121,26 @@ func (s *setup) alwaysLosesRecords(path *lossPath) bool {
 // vm.dirty_expire_centisecs).
 const maxUnflushedTime = time.Minute
 
-// canLoseAcked reports whether a path can lose acknowledged records. With acks=all and no unclean
-// election, the last replica to fail has all acknowledged records and becomes leader when it
-// returns, so a loss requires its disk or machine to lose data. If min.insync.replicas is at least
-// 2, the second-to-last replica also has all the records, and becomes leader if it is an eligible
-// leader replica.
-func (s *setup) canLoseAcked(path *lossPath) bool {
-	if !s.allProducersUseAcksAll() || slices.ContainsFunc(s.spec.Topics, func(t scenario.Topic) bool { return t.Config.UncleanElection }) {
+// canLoseAckedRecords reports whether a sequence of outages can lose acknowledged records. With
+// acks=all and no unclean election, the last replica to fail has all acknowledged records and
+// becomes leader when it returns. A loss therefore requires its disk or machine to lose data. If
+// min.insync.replicas is at least 2, the second-to-last replica also has all the records, and
+// becomes leader if it is an eligible leader replica (ELR).
+func (l *clusterLayout) canLoseAckedRecords(path *replicaSetLossSequence) bool {
+	if !l.allProducersUseAcksAll() || slices.ContainsFunc(l.spec.Topics, func(t scenario.Topic) bool { return t.Config.UncleanElection }) {
 		return true
 	}
 	last := path.Steps[len(path.Steps)-1]
-	if !losesReplicaData(path.outages[last.Outage].kind) {
+	if !losesReplicaData(path.outages[last.OutageIndex].kind) {
 		return false
 	}
-	dependsOnLastReplica := slices.ContainsFunc(s.spec.Clusters, func(c scenario.Cluster) bool { return !c.ELR }) ||
-		slices.ContainsFunc(s.spec.Topics, func(t scenario.Topic) bool { return t.Config.MinInsyncReplicas < 2 })
-	if dependsOnLastReplica || len(path.outages[last.Outage].Replicas) > 1 || len(path.Steps) < 2 {
+	dependsOnLastReplica := slices.ContainsFunc(l.spec.Clusters, func(c scenario.Cluster) bool { return !c.ELR }) ||
+		slices.ContainsFunc(l.spec.Topics, func(t scenario.Topic) bool { return t.Config.MinInsyncReplicas < 2 })
+	if dependsOnLastReplica || len(path.outages[last.OutageIndex].Replicas) > 1 || len(path.Steps) < 2 {
 		return true
 	}
 	previous := path.Steps[len(path.Steps)-2]
-	return losesReplicaData(path.outages[previous.Outage].kind) || last.Start-previous.Start < maxUnflushedTime
+	return losesReplicaData(path.outages[previous.OutageIndex].kind) || last.Start-previous.Start < maxUnflushedTime
 }
 
 // losesReplicaData reports whether a kind of fault destroys records on a replica.
@@ -146,17 +148,18 @@ func losesReplicaData(kind scenario.FaultKind) bool {
 	return kind == scenario.DiskLoss || kind == scenario.MachineLoss || kind == scenario.RackLoss
 }
 
-// faultsOfPath returns the faults of a path, starting at the given fraction of the load period.
-func (s *setup) faultsOfPath(path *lossPath, phase float64) []scenario.Fault {
-	at := windowWarmup + time.Duration(phase*float64(s.period))
+// faultsOfLossSequence converts a sequence of outages to faults. The phase argument is their start
+// time, as a fraction of the load curve's period.
+func (l *clusterLayout) faultsOfLossSequence(path *replicaSetLossSequence, phase float64) []scenario.Fault {
+	at := incidentWarmupTime + time.Duration(phase*float64(l.loadCyclePeriod))
 	var faults []scenario.Fault
 	for _, b := range path.Steps {
-		o := &path.outages[b.Outage]
+		o := &path.outages[b.OutageIndex]
 		for _, c := range o.Replicas {
-			f := s.spec.Faults[o.faultIndex]
+			f := l.spec.Faults[o.faultIndex]
 			f.Process, f.IsSampled, f.Kind, f.At = nil, true, o.kind, at+b.Start-path.Steps[0].Start
 			f.Duration = max(time.Second, b.Duration-o.catchUpTime)
-			f.Target = s.brokerTarget(path.replicaSet[c])
+			f.Target = l.brokerTarget(path.replicaSet[c])
 			faults = append(faults, f)
 		}
 	}
@@ -164,11 +167,11 @@ func (s *setup) faultsOfPath(path *lossPath, phase float64) []scenario.Fault {
 }
 
 // replicaSetsByRackPattern returns the distinct replica sets, grouped by rackPattern.
-func (s *setup) replicaSetsByRackPattern() [][][]int {
+func (l *clusterLayout) replicaSetsByRackPattern() [][][]int {
 	var groups [][][]int
 	var keys []string
-	for _, set := range markov.Copysets(s.placements[0]) {
-		key := s.rackPattern(set)
+	for _, set := range markov.Copysets(l.replicaPlacementsByRun[0]) {
+		key := l.rackPattern(set)
 		i := slices.Index(keys, key)
 		if i < 0 {
 			i = len(keys)
@@ -180,31 +183,31 @@ func (s *setup) replicaSetsByRackPattern() [][][]int {
 }
 
 // rackPattern returns a key made of a replica set's cluster and of which replicas share a rack.
-func (s *setup) rackPattern(set []int) string {
+func (l *clusterLayout) rackPattern(set []int) string {
 	racks := make([]string, len(set))
 	first := make([]int, len(set))
-	cluster := s.brokerTarget(set[0]).Cluster
+	cluster := l.brokerTarget(set[0]).Cluster
 	for i, b := range set {
-		t := s.brokerTarget(b)
-		racks[i] = s.spec.Clusters[t.Cluster].Brokers[t.Node-1].Rack
+		t := l.brokerTarget(b)
+		racks[i] = l.spec.Clusters[t.Cluster].Brokers[t.Node-1].Rack
 		first[i] = slices.Index(racks[:i+1], racks[i])
 	}
 	return fmt.Sprint(cluster, first)
 }
 
-// outagesOfSets returns the outages that affect replica sets with the same rack pattern. Rates are
-// per set.
-func (s *Study) outagesOfSets(sets [][]int) []outage {
+// outagesOfReplicaSets returns the outages that affect the given replica sets, which must all be
+// spread over racks in the same way. Each outage's rate applies to one replica set.
+func (s *Study) outagesOfReplicaSets(sets [][]int) []outage {
 	var all []outage
-	for i := range s.setup.spec.Faults {
-		f := &s.setup.spec.Faults[i]
-		if f.Process == nil || f.Process.Law == scenario.TracedFaults {
+	for i := range s.layout.spec.Faults {
+		f := &s.layout.spec.Faults[i]
+		if f.Process == nil || f.Process.Law == scenario.TraceFileFaults {
 			continue
 		}
 		all = append(all, s.outagesOfFault(i, sets)...)
 	}
 	slices.SortStableFunc(all, func(a, b outage) int { // largest expected downtime first
-		return int(math.Copysign(1, b.Rate*float64(b.MeanDuration)-a.Rate*float64(a.MeanDuration)))
+		return int(math.Copysign(1, b.RatePerYear*float64(b.MeanDuration)-a.RatePerYear*float64(a.MeanDuration)))
 	})
 	return all[:min(len(all), maxOutageKinds)]
 }
@@ -212,20 +215,20 @@ func (s *Study) outagesOfSets(sets [][]int) []outage {
 // outagesOfFault returns the rates at which a random fault takes down each combination of replicas.
 // They are exact for single-broker faults, and estimated from many draws for multi-broker faults.
 func (s *Study) outagesOfFault(fault int, sets [][]int) []outage {
-	f := &s.setup.spec.Faults[fault]
+	f := &s.layout.spec.Faults[fault]
 	p, replicationFactor := f.Process, len(sets[0])
-	units := s.setup.failureUnits[fault]
+	units := s.layout.possibleTargetsByFault[fault]
 	if len(units) == 0 {
 		return nil
 	}
-	failuresPerYear := float64(len(units)) * float64(markov.Year) / p.MeanUptime() // counted per year of uptime
+	failuresPerYear := float64(len(units)) * float64(markov.Year) / p.MeanUptimeNanos() // counted per year of uptime
 	catchUp, quantile := s.meanCatchUpTime(fault), downtimeQuantile(&p.Duration)
 	outageOf := func(replicas []int, kind scenario.FaultKind, rate float64) outage {
 		o := outage{faultIndex: fault, kind: kind, catchUpTime: catchUp}
-		o.Replicas, o.Rate, o.MeanDuration = replicas, rate, time.Duration(p.Duration.MeanDowntime())+catchUp
-		if p.Duration.Distribution != scenario.ExponentialTime {
+		o.Replicas, o.RatePerYear, o.MeanDuration = replicas, rate, time.Duration(p.Duration.MeanDowntimeNanos())+catchUp
+		if p.Duration.Distribution != scenario.ExponentialDistribution {
 			o.DrawDuration = func(draws *rng.Stream) time.Duration {
-				return max(1, time.Duration(quantile(draws.OpenFloat64()))) + catchUp
+				return max(1, time.Duration(quantile(draws.Float64InOpenInterval()))) + catchUp
 			}
 		}
 		return o
@@ -238,10 +241,10 @@ func (s *Study) outagesOfFault(fault int, sets [][]int) []outage {
 		return all
 	}
 	var found []outage
-	draws := rng.New(s.setup.spec.Seed, fmt.Sprintf("year/fault %d", fault), "whom it hits")
-	for n := range correlatedFailureDraws {
+	draws := rng.New(s.layout.spec.Seed, fmt.Sprintf("year/fault %d", fault), "whom it hits")
+	for n := range correlatedFailureDrawCount {
 		set := sets[n%len(sets)]
-		for kind, replicas := range s.setup.affectedReplicasByKind(failures.ExpandFailure(s.setup.spec, f, units[n%len(units)], time.Minute, &draws), set) {
+		for kind, replicas := range s.layout.affectedReplicasByKind(failures.ExpandFailure(s.layout.spec, f, units[n%len(units)], time.Minute, &draws), set) {
 			if len(replicas) == 0 || len(replicas) == replicationFactor {
 				continue
 			}
@@ -250,7 +253,7 @@ func (s *Study) outagesOfFault(fault int, sets [][]int) []outage {
 				i = len(found)
 				found = append(found, outageOf(replicas, scenario.FaultKind(kind), 0))
 			}
-			found[i].Rate += failuresPerYear / correlatedFailureDraws
+			found[i].RatePerYear += failuresPerYear / correlatedFailureDrawCount
 		}
 	}
 	return found
@@ -258,11 +261,11 @@ func (s *Study) outagesOfFault(fault int, sets [][]int) []outage {
 
 // affectedReplicasByKind returns the positions in set of the replicas that faults affect, indexed
 // by fault kind.
-func (s *setup) affectedReplicasByKind(faults []scenario.Fault, set []int) [][]int {
-	affected := make([][]int, int(scenario.Evacuation)+1)
+func (l *clusterLayout) affectedReplicasByKind(faults []scenario.Fault, set []int) [][]int {
+	affected := make([][]int, int(scenario.ClusterEvacuation)+1)
 	for c, b := range set {
 		for i := range faults {
-			if slices.Contains(s.brokersOf(&faults[i].Target), b) {
+			if slices.Contains(l.brokersOf(&faults[i].Target), b) {
 				affected[faults[i].Kind] = append(affected[faults[i].Kind], c)
 				break
 			}
@@ -275,11 +278,11 @@ func (s *setup) affectedReplicasByKind(faults []scenario.Fault, set []int) [][]i
 // over the single-failure samples of a fault.
 func (s *Study) meanCatchUpTime(fault int) time.Duration {
 	sum, n := time.Duration(0), 0
-	for i := range s.classes {
-		if !slices.Equal(s.classes[i].faultIndexes, []int{fault}) {
+	for i := range s.incidentClasses {
+		if !slices.Equal(s.incidentClasses[i].faultIndexes, []int{fault}) {
 			continue
 		}
-		for _, x := range s.classes[i].samples {
+		for _, x := range s.incidentClasses[i].simulatedIncidents {
 			for k, o := range x.outages {
 				if k < len(x.faults) {
 					sum, n = sum+max(0, outageDuration(o)-x.faults[k].Duration), n+1

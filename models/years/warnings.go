@@ -5,37 +5,39 @@ import (
 	"math"
 )
 
-// sampleWeights measures how much a sum depends on a few sample incidents.
-type sampleWeights struct {
-	sampleCount    int     // number of simulated incidents
-	effectiveCount float64 // effective sample size (Σw)²/Σw², as in markov.Estimate
-	largestShare   float64 // share of the sum due to the costliest incident
+// A sampleWeightSummary measures how much an estimated total depends on a few of the simulated
+// incidents.
+type sampleWeightSummary struct {
+	sampleCount          int     // number of simulated incidents
+	effectiveSampleSize  float64 // effective sample size (Σw)²/Σw², as in markov.Estimate
+	largestIncidentShare float64 // share of the sum due to the costliest incident
 }
 
-// minEffectiveSamples is the effective sample size below which a 95 % interval is reported as
-// unreliable. With 4, about 83 % of the intervals contain the true value (see markov.Estimate).
-// Only one of the three sampled downtimes may cause any loss, so a dozen incidents can count as
-// four.
+// minEffectiveSamples is the effective sample size below which a 95 % confidence interval is
+// reported as unreliable. At a size of 4, about 83 % of the intervals contain the true value (see
+// markov.Estimate). The limit is just below 4 because that size is normal: twelve simulated
+// incidents cover three downtimes, and often only the four with one of the downtimes lose records.
 const minEffectiveSamples = 3.5
 
-// sampleWeightsOf returns the weights of the sample incidents that contribute to q.
-func (s *Study) sampleWeightsOf(q quantity) sampleWeights {
-	w, all, squares := sampleWeights{}, 0.0, 0.0
-	for i := range s.classes {
-		k := &s.classes[i]
-		if k.frequency == 0 || k.cannotLoseAcked && q.isOnlyAckedLoss {
+// sampleWeightSummaryOf measures how evenly the simulated incidents contribute to the expected
+// value of q.
+func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
+	w, all, squares := sampleWeightSummary{}, 0.0, 0.0
+	for i := range s.incidentClasses {
+		k := &s.incidentClasses[i]
+		if k.expectedCountPerRun == 0 || k.cannotLoseAckedRecords && q.isOnlyAckedLoss {
 			continue
 		}
-		w.sampleCount += len(k.samples)
-		for _, x := range k.samples {
-			cost := k.frequency / float64(len(k.samples)) * max(0, q.value(x.impact))
-			all, squares, w.largestShare = all+cost, squares+square(cost), max(w.largestShare, cost)
+		w.sampleCount += len(k.simulatedIncidents)
+		for _, x := range k.simulatedIncidents {
+			cost := k.expectedCountPerRun / float64(len(k.simulatedIncidents)) * max(0, q.valueOf(x.metricImpacts))
+			all, squares, w.largestIncidentShare = all+cost, squares+square(cost), max(w.largestIncidentShare, cost)
 		}
 	}
 	if all == 0 {
-		return sampleWeights{sampleCount: w.sampleCount}
+		return sampleWeightSummary{sampleCount: w.sampleCount}
 	}
-	w.effectiveCount, w.largestShare = all*all/squares, w.largestShare/all
+	w.effectiveSampleSize, w.largestIncidentShare = all*all/squares, w.largestIncidentShare/all
 	return w
 }
 
@@ -43,13 +45,13 @@ func (s *Study) sampleWeightsOf(q quantity) sampleWeights {
 // the lost records, or a few simulated runs dominate the rate at which all replicas are lost.
 func (s *Study) Warnings() []string {
 	var all []string
-	acked := s.table.columnQuantity(s.table.indexOf(metricLostAcked))
-	if w := s.sampleWeightsOf(acked); w.effectiveCount > 0 && w.effectiveCount < minEffectiveSamples {
+	acked := s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked))
+	if w := s.sampleWeightSummaryOf(acked); w.effectiveSampleSize > 0 && w.effectiveSampleSize < minEffectiveSamples {
 		all = append(all, fmt.Sprintf("of %d simulated incidents as few as %.0f carry the acknowledged records that are lost, one alone %.0f %% of them: their interval may be too narrow; ask for more with precision",
-			w.sampleCount, math.Ceil(w.effectiveCount), 100*w.largestShare))
+			w.sampleCount, math.Ceil(w.effectiveSampleSize), 100*w.largestIncidentShare))
 	}
-	for i := range s.classes {
-		if k := &s.classes[i]; k.frequencyWarning != "" && k.frequency*s.impactPerIncident(k, acked).high > negligibleLossShare*s.expectedPerRun(acked).mean {
+	for i := range s.incidentClasses {
+		if k := &s.incidentClasses[i]; k.frequencyWarning != "" && k.expectedCountPerRun*s.impactPerIncident(k, acked).high > negligibleLossFraction*s.expectedPerRun(acked).mean {
 			all = append(all, "how often partitions lose all copies, one by one: "+k.frequencyWarning)
 		}
 	}

@@ -10,12 +10,12 @@ import (
 func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 	t.Parallel()
 	study := func(largest float64) *Study {
-		k := incidentClass{name: "a broker dies", frequency: 10, samples: make([]incident, 12)}
-		for i := range k.samples {
-			k.samples[i].impact, k.samples[i].usesFineSampler = metricValues{10}, true
+		k := incidentClass{name: "a broker dies", expectedCountPerRun: 10, simulatedIncidents: make([]incident, 12)}
+		for i := range k.simulatedIncidents {
+			k.simulatedIncidents[i].metricImpacts, k.simulatedIncidents[i].usesHighPrecisionSampler = metricValues{10}, true
 		}
-		k.samples[7].impact = metricValues{largest}
-		return &Study{table: metricTable{columns: []metricColumn{{metricLostAcked, aggregateSum}}, baseline: metricValues{0}}, classes: []incidentClass{k}}
+		k.simulatedIncidents[7].metricImpacts = metricValues{largest}
+		return &Study{metrics: metricTable{columns: []metricColumn{{metricLostAcked, aggregateSum}}, faultFreeValues: metricValues{0}}, incidentClasses: []incidentClass{k}}
 	}
 	if warnings := study(10).Warnings(); len(warnings) > 0 {
 		t.Errorf("equal incidents are doubted: %q", warnings)
@@ -24,8 +24,8 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 	if warnings := strings.Join(skewed.Warnings(), "\n"); !strings.Contains(warnings, "of 12 simulated incidents as few as 2 carry") || !strings.Contains(warnings, "one alone 91 %") {
 		t.Errorf("%q", warnings)
 	}
-	skewed.classes[0].samples[7].impact, skewed.classes[0].frequencyWarning = metricValues{10}, "of 100 simulated runs as few as 3 carry the answer"
-	if warnings := skewed.Warnings(); len(warnings) != 1 || !strings.HasSuffix(warnings[0], skewed.classes[0].frequencyWarning) {
+	skewed.incidentClasses[0].simulatedIncidents[7].metricImpacts, skewed.incidentClasses[0].frequencyWarning = metricValues{10}, "of 100 simulated runs as few as 3 carry the answer"
+	if warnings := skewed.Warnings(); len(warnings) != 1 || !strings.HasSuffix(warnings[0], skewed.incidentClasses[0].frequencyWarning) {
 		t.Errorf("how often they come is not doubted: %q", warnings)
 	}
 }

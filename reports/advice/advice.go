@@ -1,8 +1,9 @@
-// Package advice finds the changes that fix a scenario's worst problem.
+// Package advice finds the configuration changes that fix a scenario's worst problem.
 //
-// Each candidate is first screened in the worst run, with the same random numbers. The best one is then
-// confirmed in further runs of the whole scenario, which give the reported figure and its interval. The
-// search repeats on the changed scenario, so that up to three changes are tested together.
+// Each candidate change is first screened: it is simulated in the worst run only, with the same
+// random numbers. The best candidate is then confirmed in further runs of the whole scenario, which
+// give the reported effect and its interval. The search repeats on the changed scenario, so that up
+// to three changes are tested together.
 package advice
 
 import (
@@ -18,87 +19,94 @@ import (
 
 // A Rerunner simulates single runs of a scenario again, to diagnose a result and to test fixes.
 type Rerunner struct {
-	// Replay returns the event log of a run (0-based), or nil if the run has no incident to replay.
+	// Replay simulates a run (0-based) again and returns its event log. It returns nil for a flow
+	// model run without a broker incident, which has no event log.
 	Replay func(ctx context.Context, replication int) (*eventlog.Log, error)
-	// ReplayChanged returns the event log of a run of a changed scenario.
-	ReplayChanged func(ctx context.Context, changed *scenario.Spec, replication int) (*eventlog.Log, error)
+	// ReplayChangedScenario returns the event log of a run of a changed scenario.
+	ReplayChangedScenario func(ctx context.Context, changed *scenario.Spec, replication int) (*eventlog.Log, error)
 	// Rerun simulates one run of a changed scenario. Unless full is set, the flow model may skip
-	// the baseline latency and lag, which take most of its time.
+	// measuring the latency and lag without faults, which is the most expensive part of a run.
 	Rerun func(ctx context.Context, changed *scenario.Spec, replication int, full bool) (*result.Set, error)
 	// ParallelFor distributes work over the CPU cores.
 	ParallelFor result.ForEachFunc
 }
 
 const (
-	// minImprovement is the share by which a change must reduce the metric to be worth making.
-	minImprovement = 0.1
-	// dominantLossFactor is the factor by which one loss must exceed another to take precedence over it.
+	// minRelativeImprovement is the fraction by which a change must reduce the metric to be worth
+	// making.
+	minRelativeImprovement = 0.1
+	// dominantLossFactor is how many times more records one loss metric must count than another to
+	// be treated as the more important problem.
 	dominantLossFactor = 10
 	// maxFixes is the maximum number of fixes that are offered.
 	maxFixes = 3
-	// parallelRuns is the number of runs that are simulated in parallel before the budget is checked again.
-	parallelRuns = 4
-	// minConfirmations and maxConfirmations bound the number of runs in which a change is
-	// confirmed. That number never exceeds the number of runs in the result.
-	minConfirmations = result.MinRunsForQuantiles
-	maxConfirmations = 40
+	// parallelRunCount is the number of runs that the fix search simulates in parallel before it
+	// checks its simulation budget again.
+	parallelRunCount = 4
+	// minConfirmationRuns and maxConfirmationRuns bound the number of runs that are simulated to
+	// confirm that a change helps. That number never exceeds the number of runs in the original
+	// result.
+	minConfirmationRuns = result.MinRunsForQuantileInterval
+	maxConfirmationRuns = 40
 )
 
-// A fixSearch looks for changes that improve one scenario. Its costs are measured in runs of the
-// unchanged scenario.
+// A fixSearch looks for changes that improve one scenario. It has a simulation budget, whose unit
+// is the cost of one run of the unchanged scenario.
 type fixSearch struct {
 	*Rerunner
-	original        *scenario.Spec
-	set             *result.Set // result of the unchanged scenario
-	runs            []int       // the replications in which changes are confirmed, the worst first
-	screeningBudget float64     // maximum cost of screening the candidates for one step
-	spentBudget     float64
+	originalSpec           *scenario.Spec
+	originalResult         *result.Set // result of the unchanged scenario
+	confirmationRunIndexes []int       // the runs in which changes are confirmed, starting with the worst run
+	screeningBudgetInRuns  float64     // how many runs may be spent on trying out the candidates for one fix
+	budgetSpentInRuns      float64
 }
 
-// findFixes returns up to maxFixes confirmed changes that reduce the target metric. Each includes
-// the flags of the preceding steps. If they add no machines and leave part of the problem, the best
-// change that adds machines may follow as an alternative.
+// findFixes returns up to maxFixes changes that were confirmed by simulation to reduce the target
+// metric. The changes are cumulative: each includes the flags of the earlier ones. If they add no
+// machines and do not solve the whole problem, the best change that adds machines may follow as an
+// alternative.
 //
-// The first change is always confirmed, and so is a second one for a far larger loss. Further work
-// starts only while the search has cost less than budget runs plus one confirmation.
+// The first change is always confirmed regardless of the budget, and so is a second change that
+// addresses a far larger loss. Further work starts only while the search has simulated fewer than
+// budget runs plus the runs of one confirmation.
 func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *result.Set, target string, diagnosed []result.Fix, budget float64) ([]result.Fix, error) {
-	s := &fixSearch{Rerunner: r, original: spec, set: set, screeningBudget: budget, runs: runsToConfirm(set, target, budget)}
-	unchanged := &sample{fixSearch: s, spec: spec}
+	s := &fixSearch{Rerunner: r, originalSpec: spec, originalResult: set, screeningBudgetInRuns: budget, confirmationRunIndexes: runsToConfirm(set, target, budget)}
+	unchanged := &scenarioVariant{fixSearch: s, spec: spec}
 	if unchanged.isWithinObjectives(target) {
 		return nil, nil
 	}
-	first := s.screen(ctx, unchanged, target, diagnosed)
+	first := s.screenCandidates(ctx, unchanged, target, diagnosed)
 	var fixes []result.Fix
 	previous, metric, candidates := unchanged, target, first
 	for len(fixes) < maxFixes {
-		best := s.confirmBest(ctx, previous, metric, candidates)
+		best := s.confirmBestCandidate(ctx, previous, metric, candidates)
 		if best == nil {
 			break
 		}
-		if len(fixes) == 0 && !best.IsGuess {
-			addSharedTopics(set.Cause, unchanged, best.sample)
+		if len(fixes) == 0 && !best.IsGenericSuggestion {
+			addTopicsWithSameCause(set.Cause, unchanged, best.variant)
 		}
 		fix := best.toFix(previous, metric, len(fixes)+1)
 		fixes = append(fixes, fix)
-		fix.Effect.FailsObjective = best.sample.describeFailingObjectives(fixes...) != ""
-		previous, metric = best.sample, nextMetric(best.sample, metric)
-		isUrgent := len(fixes) == 1 && metric == dominantLoss(set, target)
-		if metric == "" || !s.hasBudget() && !isUrgent {
+		fix.Effect.FailsObjective = best.variant.describeFailingObjectives(fixes...) != ""
+		previous, metric = best.variant, nextMetricToReduce(best.variant, metric)
+		isUrgent := len(fixes) == 1 && metric == dominantLossMetric(set, target)
+		if metric == "" || !s.hasBudgetLeft() && !isUrgent {
 			break
 		}
 		if cause := s.diagnoseRemainingLoss(ctx, previous, metric); cause != nil {
-			explainRemaining(fix.Effect, cause)
+			setRemainingLossCause(fix.Effect, cause)
 			diagnosed = cause.Cures
 		}
 		if len(fixes) < maxFixes {
-			candidates = s.screen(ctx, previous, metric, diagnosed)
+			candidates = s.screenCandidates(ctx, previous, metric, diagnosed)
 		}
 	}
 	if n := len(fixes); n > 0 {
-		fixes[n-1].Gain += previous.describeFailingObjectives(fixes...)
+		fixes[n-1].Improvement += previous.describeFailingObjectives(fixes...)
 	}
 	if metric != "" {
-		fixes = s.appendAlternative(ctx, fixes, unchanged, target, first)
+		fixes = s.appendHardwareAlternative(ctx, fixes, unchanged, target, first)
 	}
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
@@ -106,52 +114,55 @@ func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *resu
 	return fixes, nil
 }
 
-// appendAlternative appends the best screened change that adds machines to a series of steps that adds none.
-func (s *fixSearch) appendAlternative(ctx context.Context, steps []result.Fix, unchanged *sample, target string, screened []*candidate) []result.Fix {
-	if n := len(steps); n == 0 || n == maxFixes || steps[n-1].NeedsHardware || !s.hasBudget() {
+// appendHardwareAlternative extends a list of fixes that add no machines with one alternative: the
+// best candidate that does add machines, if simulation confirms that it helps.
+func (s *fixSearch) appendHardwareAlternative(ctx context.Context, steps []result.Fix, unchanged *scenarioVariant, target string, screened []*candidateFix) []result.Fix {
+	if n := len(steps); n == 0 || n == maxFixes || steps[n-1].NeedsHardware || !s.hasBudgetLeft() {
 		return steps
 	}
-	screened = slices.DeleteFunc(screened, func(c *candidate) bool { return !c.addsMachines || c.wasTried })
-	best := s.confirmBest(ctx, unchanged, target, screened)
+	screened = slices.DeleteFunc(screened, func(c *candidateFix) bool { return !c.addsMachines || c.wasConfirmationAttempted })
+	best := s.confirmBestCandidate(ctx, unchanged, target, screened)
 	if best == nil {
 		return steps
 	}
 	fix := best.toFix(unchanged, target, 1)
-	failing := best.sample.describeFailingObjectives(fix)
-	fix.Gain += failing
+	failing := best.variant.describeFailingObjectives(fix)
+	fix.Improvement += failing
 	fix.Effect.FailsObjective = failing != ""
 	return append(steps, fix)
 }
 
-func (s *fixSearch) hasBudget() bool {
-	confirmation := float64(len(s.runs))
-	return s.spentBudget < max(s.screeningBudget, confirmation)+confirmation
+func (s *fixSearch) hasBudgetLeft() bool {
+	confirmation := float64(len(s.confirmationRunIndexes))
+	return s.budgetSpentInRuns < max(s.screeningBudgetInRuns, confirmation)+confirmation
 }
 
-// runsToConfirm returns the worst run and the runs that follow it. A larger budget allows more
-// runs, as long as three confirmations use at most half of it.
+// runsToConfirm returns the indexes of the runs in which fixes are confirmed: the worst run and the
+// runs that follow it. A larger budget, measured in runs, allows more of them, as long as
+// confirming three fixes uses at most half of the budget.
 func runsToConfirm(set *result.Set, metric string, budget float64) []int {
 	worst := worstRun(set, metric)
-	runs := make([]int, min(set.Replications, max(minConfirmations, int(budget/(2*maxFixes))), maxConfirmations))
+	runs := make([]int, min(set.Replications, max(minConfirmationRuns, int(budget/(2*maxFixes))), maxConfirmationRuns))
 	for i := range runs {
 		runs[i] = (worst + i) % set.Replications
 	}
 	return runs
 }
 
-// nextMetric returns what the next step has to reduce: a far larger loss, else the same metric while it
-// is noticeable and no objective allows it, and after a loss the worst kind of loss that remains. It returns
-// "" if nothing is left.
-func nextMetric(s *sample, metric string) string {
-	if larger := dominantLoss(s.set, metric); larger != "" && s.estimate(larger) > dominantLossFactor*s.estimate(metric) {
+// nextMetricToReduce returns the metric that the next fix should reduce, or "" if no problem is
+// left. A loss that is far larger than the current metric comes first. Next is the current metric,
+// if it is still noticeable and no objective allows its value. Last, if the current metric is a
+// loss, is the most severe loss that remains.
+func nextMetricToReduce(s *scenarioVariant, metric string) string {
+	if larger := dominantLossMetric(s.originalResult, metric); larger != "" && s.estimateMetric(larger) > dominantLossFactor*s.estimateMetric(metric) {
 		return larger
 	}
-	if isNoticeable(metric, s.estimate(metric)) && !s.isWithinObjectives(metric) {
+	if isNoticeable(metric, s.estimateMetric(metric)) && !s.isWithinObjectives(metric) {
 		return metric
 	}
 	if isLossMetric(metric) || metric == explain.MetricLossBound {
 		for _, loss := range explain.LossMetrics() {
-			if s.estimate(loss) > 0 {
+			if s.estimateMetric(loss) > 0 {
 				return loss
 			}
 		}
@@ -159,16 +170,17 @@ func nextMetric(s *sample, metric string) string {
 	return ""
 }
 
-// diagnoseRemainingLoss explains a loss that remains in a changed scenario. It returns nil for other metrics, whose
-// first diagnosis still applies, and if the cause is unknown.
-func (s *fixSearch) diagnoseRemainingLoss(ctx context.Context, changed *sample, metric string) *result.Cause {
+// diagnoseRemainingLoss finds the root cause of a record loss that remains after a fix was applied.
+// It returns nil if the cause is unknown, or if metric is not a loss metric, because the original
+// diagnosis then still applies.
+func (s *fixSearch) diagnoseRemainingLoss(ctx context.Context, changed *scenarioVariant, metric string) *result.Cause {
 	if !isLossMetric(metric) {
 		return nil
 	}
-	worst := changed.worstRunIndex(metric)
-	explanation, err := explain.Diagnose(changed.sets[worst], changed.spec, metric, 0, func() (*eventlog.Log, error) {
-		s.spentBudget += replayCost
-		return s.ReplayChanged(ctx, changed.spec, s.runs[worst])
+	worst := changed.worstRunPosition(metric)
+	explanation, err := explain.Diagnose(changed.resultsByRun[worst], changed.spec, metric, 0, func() (*eventlog.Log, error) {
+		s.budgetSpentInRuns += replayCostInRuns
+		return s.ReplayChangedScenario(ctx, changed.spec, s.confirmationRunIndexes[worst])
 	})
 	if err != nil || !explanation.HasCause() {
 		return nil
@@ -176,27 +188,27 @@ func (s *fixSearch) diagnoseRemainingLoss(ctx context.Context, changed *sample, 
 	return explanation.Cause()
 }
 
-// explainRemaining attaches a root cause to the remaining loss with the same metric.
-func explainRemaining(effect *result.Effect, cause *result.Cause) {
-	for i := range effect.Remaining {
-		if loss := &effect.Remaining[i]; loss.Metric == cause.Metric {
-			loss.Why = cause.Why
-			if len(loss.Topics) > max(1, len(cause.Topics)) && loss.Why != "" {
-				loss.Why = "in " + cmp.Or(result.FormatNames("topic", cause.Topics), "one of them") + ", " + loss.Why
+// setRemainingLossCause attaches a root cause to the remaining loss with the same metric.
+func setRemainingLossCause(effect *result.FixEffect, cause *result.Cause) {
+	for i := range effect.RemainingLosses {
+		if loss := &effect.RemainingLosses[i]; loss.Metric == cause.Metric {
+			loss.Cause = cause.Why
+			if len(loss.Topics) > max(1, len(cause.Topics)) && loss.Cause != "" {
+				loss.Cause = "in " + cmp.Or(result.FormatNames("topic", cause.Topics), "one of them") + ", " + loss.Cause
 			}
 		}
 	}
 }
 
-// addSharedTopics adds to a cause, which was diagnosed for one record, the other topics in which its fix
-// removes at least half of the loss.
-func addSharedTopics(cause *result.Cause, before, after *sample) {
+// addTopicsWithSameCause adds topics to a root cause that was diagnosed from a single record. A
+// topic is assumed to share the cause if the fix removes more than half of that topic's loss.
+func addTopicsWithSameCause(cause *result.Cause, before, after *scenarioVariant) {
 	if len(cause.Topics) == 0 {
 		return
 	}
-	for _, topic := range result.TopicsWithNonzero(cause.Metric, before.set) {
+	for _, topic := range result.TopicsWithNonzeroMetric(cause.Metric, before.originalResult) {
 		name := cause.Metric + "{topic=" + topic + "}"
-		if !slices.Contains(cause.Topics, topic) && after.estimate(name) < before.estimate(name)/2 {
+		if !slices.Contains(cause.Topics, topic) && after.estimateMetric(name) < before.estimateMetric(name)/2 {
 			cause.Topics = append(cause.Topics, topic)
 		}
 	}

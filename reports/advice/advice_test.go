@@ -52,21 +52,21 @@ func simulateAndEvaluateWith(tb testing.TB, spec *scenario.Spec, options models.
 	objectives.Evaluate(set, spec)
 	return set, &advice.Rerunner{
 		Replay: func(ctx context.Context, n int) (*eventlog.Log, error) {
-			events, _, err := models.RecordEvents(ctx, spec, options, n)
+			events, _, err := models.RecordEventLog(ctx, spec, options, n)
 			if errors.Is(err, models.ErrNoIncident) {
 				return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
 			}
 			return events, err
 		},
-		ReplayChanged: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Log, error) {
-			events, _, err := models.RecordEvents(ctx, changed, options, n)
+		ReplayChangedScenario: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Log, error) {
+			events, _, err := models.RecordEventLog(ctx, changed, options, n)
 			return events, err
 		},
 		Rerun: func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
 			if full {
 				return models.Rerun(ctx, changed, options, n)
 			}
-			return models.RerunCounts(ctx, changed, options, n)
+			return models.RerunCountsOnly(ctx, changed, options, n)
 		},
 		ParallelFor: models.ParallelFor,
 	}
@@ -92,7 +92,7 @@ func TestEachProblemGetsRootCauseAndFix(t *testing.T) {
 		name, scenario string
 		wantCause      string // substring of the root cause
 		wantFirstFlag  string // prefix of the first flag of the first fix
-		unwantedFlag   string // a change that does not help on its own
+		unwantedFlag   string // part of a flag that must not be in the first fix, because it does not help on its own
 	}{
 		{
 			"two controllers, one of them down", `scenario: quorum
@@ -251,7 +251,7 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 			}
 			t.Logf("%s: %s", cause.Metric, cause.Why)
 			for i := range cause.Cures {
-				t.Logf("%v: %s", cause.Cures[i].Overrides, cause.Cures[i].Gain)
+				t.Logf("%v: %s", cause.Cures[i].Overrides, cause.Cures[i].Improvement)
 			}
 			if !strings.Contains(cause.Why, c.wantCause) {
 				t.Errorf("it is told to come about because %s; want %q in it", cause.Why, c.wantCause)
@@ -260,7 +260,7 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 				t.Fatalf("advised is %+v; want %s first", cause.Cures, c.wantFirstFlag)
 			}
 			for _, fix := range cause.Cures {
-				if c.unwantedFlag != "" && fix.Step == 1 && strings.Contains(strings.Join(fix.Overrides, " "), c.unwantedFlag) {
+				if c.unwantedFlag != "" && fix.StepNumber == 1 && strings.Contains(strings.Join(fix.Overrides, " "), c.unwantedFlag) {
 					t.Errorf("%s is advised, and helps nobody here", c.unwantedFlag)
 				}
 			}
@@ -271,7 +271,7 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 // The flow model spends nearly all its time on batch runs of a small cluster. The search for fixes
 // must need fewer of those runs. It can come close, because confirming a change to a broker setting
 // samples the incidents of the confirmation runs again.
-func TestFixSearchCostsLessThanFlowRun(t *testing.T) {
+func TestFixSearchIsCheaperThanFlowModelSimulation(t *testing.T) {
 	t.Parallel()
 	for _, name := range effort.ByTestMode(nil, []string{"netflix-day"}, []string{"netflix-day", "keystone-day", "critical-data-with-a-standby"}) {
 		embedded, _ := scenarios.ByName(name)
@@ -294,7 +294,7 @@ func TestFixSearchCostsLessThanFlowRun(t *testing.T) {
 
 // A change that cannot be simulated is skipped, and the others are still tested. Canceling the
 // context stops the search.
-func TestSearchSkipsChangesThatFailToSimulate(t *testing.T) {
+func TestFixSearchSkipsChangesThatFailToSimulate(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	embedded, _ := scenarios.ByName("controller-is-leader")
@@ -323,8 +323,8 @@ func TestSearchSkipsChangesThatFailToSimulate(t *testing.T) {
 	}
 }
 
-// BenchmarkFixSearch measures the time of the search for fixes, absolute and relative to the runs
-// that it explains.
+// BenchmarkFixSearch measures how long the search for fixes takes, both in seconds and relative to
+// the original simulation.
 func BenchmarkFixSearch(b *testing.B) {
 	for _, name := range []string{"frozen-leader", "leader-crash-acks-1", "consumer-crash-cooperative", "netflix-day"} {
 		b.Run(name, func(b *testing.B) {

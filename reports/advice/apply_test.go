@@ -16,12 +16,12 @@ import (
 // The fixes for a scenario also help with another seed, and not only in the runs that were used to
 // select them. The fixes that are suggested after applying the first ones help as well.
 func TestFixesForShippedScenariosHelpWithOtherSeeds(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestAdviceOfRandomScenariosHolds")
+	effort.SkipUnlessLong(t, "TestFixesForRandomScenariosHelpWithOtherSeeds")
 	t.Parallel()
 	for _, embedded := range scenarios.Embedded() {
 		spec, problems := scenarios.Parse(embedded.Name, embedded.Source, nil)
 		if len(problems) > 0 || len(spec.BlockingProblems()) > 0 {
-			continue // the scenario needs other files
+			continue // skip scenarios that cannot run on their own, such as those that need other files
 		}
 		model, err := models.ChooseModel(spec, "auto")
 		if err != nil || model == "years" {
@@ -36,7 +36,7 @@ func TestFixesForShippedScenariosHelpWithOtherSeeds(t *testing.T) {
 
 // The fixes for randomly generated small clusters with one fault each also help with another seed.
 // Each scenario gets about one fix.
-func TestAdviceOfRandomScenariosHolds(t *testing.T) {
+func TestFixesForRandomScenariosHelpWithOtherSeeds(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(effort.ByTestMode(1, 6, 250)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -92,7 +92,7 @@ func checkFixesHelp(t *testing.T, text string, applied []string, depth int) {
 type fixChecker struct {
 	scenarioText string
 	options      models.Options
-	resultCache  map[string]*result.Set // keyed by scenario hash; two fixes give the same scenario in either order
+	resultCache  map[string]*result.Set // keyed by scenario hash, because two fixes applied in either order give the same scenario
 }
 
 func (c *fixChecker) applyFixes(t *testing.T, applied []string, depth int) {
@@ -105,7 +105,7 @@ func (c *fixChecker) applyFixes(t *testing.T, applied []string, depth int) {
 	for _, fix := range cause.Cures {
 		next := append(slices.Clone(applied), fix.Overrides...)
 		after := c.metricMean(t, next, cause.Metric)
-		message := fmt.Sprintf("%s is %.4g, and was %.4g, with %s (%s)", cause.Metric, after, before, strings.Join(next, " "), fix.Gain)
+		message := fmt.Sprintf("%s is %.4g, and was %.4g, with %s (%s)", cause.Metric, after, before, strings.Join(next, " "), fix.Improvement)
 		if t.Log(message); after > before {
 			t.Error(message)
 		}
@@ -132,9 +132,9 @@ func (c *fixChecker) metricMean(t *testing.T, changes []string, metric string) f
 	if !found {
 		return 0
 	}
-	column := m.Column("value")
+	column := m.PerRunValues("value")
 	if column == nil {
-		column = m.Column("max")
+		column = m.PerRunValues("max")
 	}
 	sum := 0.0
 	for _, v := range result.DropNaN(column) {

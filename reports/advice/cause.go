@@ -11,38 +11,40 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// minBudgetRecords is a number of records that takes only a moment to simulate. The search for
-// fixes may use about as many runs as the result has, or as many as add up to this number of
-// records, whichever is more.
-const minBudgetRecords = 200_000
+// minFixSearchBudgetRecords is the number of records that the search for fixes may always simulate,
+// which takes only a moment. The search may use as many runs as the original result has, or as many
+// runs as add up to this number of records, whichever is more.
+const minFixSearchBudgetRecords = 200_000
 
-// replayCost is the maximum cost of replaying a run with an event log, measured in runs without
-// one.
-const replayCost = 1.5
+// replayCostInRuns is an upper bound on the cost of simulating a run while recording its event log,
+// relative to a run without an event log.
+const replayCostInRuns = 1.5
 
-// maxBudgetFactor is the maximum factor by which the budget grows when further runs of the flow
-// model are cheap.
-const maxBudgetFactor = 4
+// maxFlowModelBudgetFactor is the largest factor by which the fix search's simulation budget is
+// multiplied for a flow model scenario whose additional runs are cheap.
+const maxFlowModelBudgetFactor = 4
 
-// cheapFlowDuration is the longest duration of a flow model scenario without incidents for which
-// another run takes less time than simulating its baseline did.
-const cheapFlowDuration = 4 * 7 * 24 * time.Hour
+// maxCheapFlowRunDuration is the longest simulated duration for which an additional flow model run
+// without incidents is cheap. Up to this duration, a run takes less time than the one-time
+// measurement of the scenario's latency and lag without faults.
+const maxCheapFlowRunDuration = 4 * 7 * 24 * time.Hour
 
-// Explain stores the root cause of the most important problem in set, together with tested fixes.
-// The objectives of set must already be evaluated. For the flow model, the steps come from one
-// sampled incident, if that incident shows the problem.
+// Explain finds the root cause of the most important problem in a simulation result, and stores it
+// in the result together with fixes that were tested by simulation. The result's objectives must
+// already be evaluated. For the flow model, the timeline comes from one separately simulated
+// incident, if that incident shows the problem.
 func (r *Rerunner) Explain(ctx context.Context, spec *scenario.Spec, set *result.Set) error {
 	budget := float64(set.Replications)
 	switch {
-	case set.Plane == "batch" && rerunBudget(set) < 2: // the budget covers at most the diagnosis
+	case set.Plane == "batch" && extraRunBudget(set) < 2: // there is only enough budget to diagnose the problem, not to test fixes
 		budget = 0
 	case set.Plane == "batch":
-		budget = max(1, float64(rerunBudget(set))-replayCost)
-	case len(spec.Services) > 0: // each change requires simulating the services again at all loads
-		budget = min(budget, parallelRuns)
-	case len(set.Incidents) == 0: // most of the time was spent on the baseline, which is reused
-		budget *= float64(min(maxBudgetFactor, int(cheapFlowDuration/spec.Duration)))
-	case set.Replications == 1: // testing even one change would double the time
+		budget = max(1, float64(extraRunBudget(set))-replayCostInRuns)
+	case len(spec.Services) > 0: // testing a fix is expensive: the services must be simulated again at every load level
+		budget = min(budget, parallelRunCount)
+	case len(set.Incidents) == 0: // extra runs are cheap, because the expensive fault-free baseline is cached
+		budget *= float64(min(maxFlowModelBudgetFactor, int(maxCheapFlowRunDuration/spec.Duration)))
+	case set.Replications == 1: // with a single run, testing even one fix would double the total time
 		budget = 0
 	}
 	for _, metric := range explain.MetricsByPriority(set) {
@@ -55,7 +57,7 @@ func (r *Rerunner) Explain(ctx context.Context, spec *scenario.Spec, set *result
 			return err
 		}
 		if explanation == nil {
-			continue // the time series shows a second of lag, but no record waited that long
+			continue // the metric shows about a second of lag, but the event log has no such delay to explain
 		}
 		return r.storeCauseAndFixes(ctx, spec, set, explanation, budget)
 	}
@@ -67,7 +69,7 @@ func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, 
 	cause := explanation.Cause()
 	set.Cause, cause.Cures = cause, nil
 	var larger *explain.Explanation
-	if metric := dominantLoss(set, explanation.Metric); metric != "" {
+	if metric := dominantLossMetric(set, explanation.Metric); metric != "" {
 		if larger, err = r.diagnoseRun(ctx, spec, set, metric, explain.SelectRun(set, metric, 0)); err != nil {
 			return err
 		}
@@ -85,19 +87,20 @@ func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, 
 	return err
 }
 
-// dominantLoss returns the largest kind of loss in a result if it is far larger than the given loss, or else "".
-func dominantLoss(set *result.Set, metric string) string {
-	largest := explain.LargestMetric(set, explain.LossMetrics())
-	if !isLossMetric(metric) || summaryValue(set, largest) <= dominantLossFactor*summaryValue(set, metric) {
+// dominantLossMetric returns the name of the loss metric with the largest mean in a result, if that
+// loss is far larger than the loss that metric counts. It returns "" otherwise.
+func dominantLossMetric(set *result.Set, metric string) string {
+	largest := explain.MetricWithLargestMean(set, explain.LossMetrics())
+	if !isLossMetric(metric) || summaryMetricValue(set, largest) <= dominantLossFactor*summaryMetricValue(set, metric) {
 		return ""
 	}
 	return largest
 }
 
-// rerunBudget returns how many additional runs may be simulated for a result.
-func rerunBudget(set *result.Set) int {
+// extraRunBudget returns how many additional runs may be simulated for a result.
+func extraRunBudget(set *result.Set) int {
 	if m, ok := set.Metric("records.generated"); ok && m.Mean > 0 {
-		return max(set.Replications, int(minBudgetRecords/m.Mean))
+		return max(set.Replications, int(minFixSearchBudgetRecords/m.Mean))
 	}
 	return set.Replications
 }
@@ -106,7 +109,7 @@ func rerunBudget(set *result.Set) int {
 func (r *Rerunner) diagnoseRun(ctx context.Context, spec *scenario.Spec, set *result.Set, metric string, run int) (*explain.Explanation, error) {
 	replay := func() (*eventlog.Log, error) { return r.Replay(ctx, run) }
 	if set.Plane == "batch" && set.Replications == 1 && !explain.IsQuickToReplay(set) {
-		replay = nil // a replay would take longer than the original run
+		replay = nil // simulating again with an event log would take longer than the original run
 	}
 	return explain.Diagnose(set, spec, metric, run, replay)
 }

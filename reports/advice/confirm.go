@@ -9,55 +9,61 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// earlyStopRuns is the number of runs after which a confirmation may end early.
-const earlyStopRuns = 3
+// minRunsBeforeEarlyStop is the number of runs in which a candidate fix is simulated before it may
+// be accepted or rejected without the remaining runs.
+const minRunsBeforeEarlyStop = 3
 
-// confirmBest returns the first of the screened candidates that also helps in the other runs, or nil.
-func (s *fixSearch) confirmBest(ctx context.Context, previous *sample, metric string, screened []*candidate) *candidate {
+// confirmBestCandidate takes ranked candidate fixes that helped in one run, and returns the first
+// that also helps in further runs, or nil.
+func (s *fixSearch) confirmBestCandidate(ctx context.Context, previous *scenarioVariant, metric string, screened []*candidateFix) *candidateFix {
 	for i, c := range screened {
-		if i > 0 && !s.hasBudget() || ctx.Err() != nil {
+		if i > 0 && !s.hasBudgetLeft() || ctx.Err() != nil {
 			break
 		}
-		c.wasTried = true
-		if isDurationMetric(metric) && c.screeningResult.Plane != "batch" { // screening skipped the baseline latency and lag
-			full, err := s.Rerun(ctx, c.sample.spec, s.runs[c.screeningRunIndex], true)
-			if s.spentBudget += c.runCost; err != nil || valueInRun(full, metric, 0) > (1-minImprovement)*previous.value(metric, c.screeningRunIndex) {
+		c.wasConfirmationAttempted = true
+		if isDurationMetric(metric) && c.screeningResult.Plane != "batch" { // repeat the run in full, because the quick first trial skipped the fault-free latency and lag
+			full, err := s.Rerun(ctx, c.variant.spec, s.confirmationRunIndexes[c.screeningRunPosition], true)
+			if s.budgetSpentInRuns += c.relativeRunCost; err != nil || valueInRun(full, metric, 0) > (1-minRelativeImprovement)*previous.metricInRun(metric, c.screeningRunPosition) {
 				continue
 			}
 			c.screeningResult = full
 		}
-		if c = c.withoutUnhelpedGroups(previous, metric); s.confirm(ctx, previous, metric, c) {
+		if c = c.withoutUnimprovedGroups(previous, metric); s.confirmCandidate(ctx, previous, metric, c) {
 			return c
 		}
 	}
 	return nil
 }
 
-// confirm simulates a candidate in the runs of the search, and reports whether it helps.
-func (s *fixSearch) confirm(ctx context.Context, previous *sample, metric string, c *candidate) bool {
-	if !s.simulate(ctx, c, metric, min(earlyStopRuns, len(s.runs))) {
+// confirmCandidate simulates a candidate fix in the search's confirmation runs, and reports whether
+// it helps.
+func (s *fixSearch) confirmCandidate(ctx context.Context, previous *scenarioVariant, metric string, c *candidateFix) bool {
+	if !s.simulateCandidate(ctx, c, metric, min(minRunsBeforeEarlyStop, len(s.confirmationRunIndexes))) {
 		return false
 	}
-	// In the flow model, each further run means simulating an incident, and a proof needs no more runs.
-	if len(s.set.Incidents) > 0 && c.sample.isProvenLossless(metric) && sum(c.sample.lossPerRun()) == 0 {
+	// Stop early if the fix provably prevents all loss. More runs would add no evidence, and each
+	// flow model run requires simulating an incident.
+	if len(s.originalResult.Incidents) > 0 && c.variant.isProvenLossless(metric) && sum(c.variant.lossPerRun()) == 0 {
 		return true
 	}
-	if before, after := c.valuesInOtherRuns(previous, metric); isNoticeable(metric, sum(before)) && sum(after) >= sum(before) {
+	if before, after := c.valuesInNonScreeningRuns(previous, metric); isNoticeable(metric, sum(before)) && sum(after) >= sum(before) {
 		return false
 	}
-	if !s.simulate(ctx, c, metric, len(s.runs)) || !c.isImprovement(previous, metric) {
+	if !s.simulateCandidate(ctx, c, metric, len(s.confirmationRunIndexes)) || !c.isImprovement(previous, metric) {
 		return false
 	}
-	// No other gain makes up for losing more acknowledged records.
-	return !losesMore(previous.lossPerRun(), c.sample.lossPerRun()) && !losesMore(previous.values(metricLostAcked), c.sample.values(metricLostAcked))
+	// Reject a fix that increases the total loss or the loss of acknowledged records, whatever else
+	// it improves.
+	return !losesMoreRecords(previous.lossPerRun(), c.variant.lossPerRun()) && !losesMoreRecords(previous.metricPerRun(metricLostAcked), c.variant.metricPerRun(metricLostAcked))
 }
 
-// simulate extends a candidate's sample to n runs. It returns false if a run fails.
-func (s *fixSearch) simulate(ctx context.Context, c *candidate, metric string, n int) bool {
+// simulateCandidate simulates a candidate fix until it has results for the first n confirmation
+// runs. It returns false if a run fails.
+func (s *fixSearch) simulateCandidate(ctx context.Context, c *candidateFix, metric string, n int) bool {
 	sets := make([]*result.Set, n)
-	copy(sets, c.sample.sets)
-	if c.screeningResult != nil && c.screeningRunIndex < n {
-		sets[c.screeningRunIndex] = c.screeningResult
+	copy(sets, c.variant.resultsByRun)
+	if c.screeningResult != nil && c.screeningRunPosition < n {
+		sets[c.screeningRunPosition] = c.screeningResult
 	}
 	var missing []int
 	for i := range sets {
@@ -66,47 +72,49 @@ func (s *fixSearch) simulate(ctx context.Context, c *candidate, metric string, n
 		}
 	}
 	s.ParallelFor(len(missing), func(i int) {
-		if set, err := s.Rerun(ctx, c.sample.spec, s.runs[missing[i]], isDurationMetric(metric)); err == nil {
+		if set, err := s.Rerun(ctx, c.variant.spec, s.confirmationRunIndexes[missing[i]], isDurationMetric(metric)); err == nil {
 			sets[missing[i]] = set
 		}
 	})
-	s.spentBudget += c.runCost * float64(len(missing))
-	c.sample.sets = sets
+	s.budgetSpentInRuns += c.relativeRunCost * float64(len(missing))
+	c.variant.resultsByRun = sets
 	return !slices.Contains(sets, nil)
 }
 
-// valuesInOtherRuns returns a metric without and with the candidate, in the runs that were not used to select it.
-func (c *candidate) valuesInOtherRuns(previous *sample, metric string) (before, after []float64) {
-	for i := range c.sample.runCount() {
-		if i != c.screeningRunIndex {
-			before, after = append(before, previous.value(metric, i)), append(after, c.sample.value(metric, i))
+// valuesInNonScreeningRuns returns a metric's values without and with the candidate fix. It omits
+// the run in which the candidate was screened, because selecting the candidate there biases that
+// run.
+func (c *candidateFix) valuesInNonScreeningRuns(previous *scenarioVariant, metric string) (before, after []float64) {
+	for i := range c.variant.runCount() {
+		if i != c.screeningRunPosition {
+			before, after = append(before, previous.metricInRun(metric, i)), append(after, c.variant.metricInRun(metric, i))
 		}
 	}
 	return before, after
 }
 
-// isImprovement reports whether a candidate reduces the scenario's metric by enough, and not just
-// by chance. Any change that draws different random numbers tends to improve the worst run, so the
-// evidence has to come from the other runs. A first step that the diagnosis suggested needs less
-// evidence.
-func (c *candidate) isImprovement(previous *sample, metric string) bool {
-	if c.sample.isProvenLossless(metric) {
+// isImprovement reports whether a candidate fix reduces a metric by enough, and not just by chance.
+// Any change that draws different random numbers tends to improve the worst run, so the evidence
+// has to come from the other runs. Less evidence is required for the first fix if the root cause
+// analysis suggested it.
+func (c *candidateFix) isImprovement(previous *scenarioVariant, metric string) bool {
+	if c.variant.isProvenLossless(metric) {
 		return true
 	}
-	oldFigure, newFigure := previous.estimate(metric), c.sample.estimate(metric)
-	isFirst := len(previous.flags) == 0
-	if newFigure > (1-minImprovement)*oldFigure || !isFirst && !isNoticeable(metric, oldFigure-newFigure) {
+	oldFigure, newFigure := previous.estimateMetric(metric), c.variant.estimateMetric(metric)
+	isFirst := len(previous.appliedFlags) == 0
+	if newFigure > (1-minRelativeImprovement)*oldFigure || !isFirst && !isNoticeable(metric, oldFigure-newFigure) {
 		return false
 	}
-	before, after := c.valuesInOtherRuns(previous, metric)
+	before, after := c.valuesInNonScreeningRuns(previous, metric)
 	switch {
 	case len(before) == 0:
 		return true
 	case !isNoticeable(metric, slices.Max(before)):
-		return !c.IsGuess && !isNoticeable(metric, slices.Max(after))
-	case sum(after) > (1-minImprovement)*sum(before):
+		return !c.IsGenericSuggestion && !isNoticeable(metric, slices.Max(after))
+	case sum(after) > (1-minRelativeImprovement)*sum(before):
 		return false
-	case isFirst && !c.IsGuess:
+	case isFirst && !c.IsGenericSuggestion:
 		return true
 	}
 	return isSmallerInEachRun(metric, before, after) || isSignificantlySmaller(after, before)
@@ -115,7 +123,7 @@ func (c *candidate) isImprovement(previous *sample, metric string) bool {
 // isSmallerInEachRun reports whether a metric fell by enough in every run where it is noticeable.
 func isSmallerInEachRun(metric string, before, after []float64) bool {
 	for i := range before {
-		if isNoticeable(metric, after[i]) && after[i] > (1-minImprovement)*before[i] {
+		if isNoticeable(metric, after[i]) && after[i] > (1-minRelativeImprovement)*before[i] {
 			return false
 		}
 	}
@@ -133,45 +141,46 @@ func isSignificantlySmaller(a, b []float64) bool {
 	return stats.MeanInterval(differences, twoSidedConfidence).Low > 0
 }
 
-// losesMore reports whether a change loses more records than before, given the loss in each run. If records were already
+// losesMoreRecords reports whether a change loses more records than before, given the loss in each run. If records were already
 // lost and there are enough runs, an increase that chance can explain does not count.
-func losesMore(before, after []float64) bool {
+func losesMoreRecords(before, after []float64) bool {
 	if sum(after) <= sum(before) {
 		return false
 	}
-	return sum(before) == 0 || len(before) < minConfirmations || sum(after) > 2*sum(before) || isSignificantlySmaller(before, after)
+	return sum(before) == 0 || len(before) < minConfirmationRuns || sum(after) > 2*sum(before) || isSignificantlySmaller(before, after)
 }
 
-// toFix converts a confirmed candidate to the fix with the given step number, measured against
-// previous.
-func (c *candidate) toFix(previous *sample, metric string, step int) result.Fix {
+// toFix converts a confirmed candidate to a result.Fix. step is its 1-based position in the
+// sequence of fixes. Its effect is measured against previous, the scenario with the earlier fixes
+// applied.
+func (c *candidateFix) toFix(previous *scenarioVariant, metric string, step int) result.Fix {
 	fix := c.MergedFix()
 	if step > 1 {
 		fix.Setting = "in addition, " + fix.Setting
 	}
-	fix.Step, fix.NeedsHardware = step, addsMachines(c.sample.flags)
-	fix.Overrides = collapseNumberedFlags(c.sample.original, c.sample.spec, c.sample.flags)
-	fix.Effect = measureEffect(previous, c.sample, metric)
-	fix.Gain = describeGain(fix.Effect)
+	fix.StepNumber, fix.NeedsHardware = step, addsMachines(c.variant.appliedFlags)
+	fix.Overrides = collapseNumberedFlags(c.variant.originalSpec, c.variant.spec, c.variant.appliedFlags)
+	fix.Effect = measureEffect(previous, c.variant, metric)
+	fix.Improvement = describeFixEffect(fix.Effect)
 	return fix
 }
 
 // measureEffect compares a metric before and after a change, and lists the losses that remain.
-func measureEffect(previous, changed *sample, metric string) *result.Effect {
-	e := &result.Effect{
-		Metric: metric, Statistic: "mean", Runs: changed.runCount(), Proven: changed.isProvenLossless(metric),
-		Before: result.Figure(previous.estimate(metric)), After: result.Figure(changed.estimate(metric)),
+func measureEffect(previous, changed *scenarioVariant, metric string) *result.FixEffect {
+	e := &result.FixEffect{
+		Metric: metric, Statistic: "mean", Runs: changed.runCount(), IsProvenLossless: changed.isProvenLossless(metric),
+		Before: result.Figure(previous.estimateMetric(metric)), After: result.Figure(changed.estimateMetric(metric)),
 	}
 	if isDurationMetric(metric) {
 		e.Statistic = "max"
 	}
-	if !e.Proven {
+	if !e.IsProvenLossless {
 		interval := predictionInterval(previous, changed, metric)
-		e.Interval = [2]result.Figure{result.Figure(interval.Low), result.Figure(interval.High)}
+		e.PredictionInterval = [2]result.Figure{result.Figure(interval.Low), result.Figure(interval.High)}
 	}
 	for _, loss := range explain.LossMetrics() {
-		if mean := changed.estimate(loss); mean > 0 {
-			e.Remaining = append(e.Remaining, result.RemainingLoss{Metric: loss, Mean: result.Figure(mean), Topics: result.TopicsWithNonzero(loss, changed.sets...)})
+		if mean := changed.estimateMetric(loss); mean > 0 {
+			e.RemainingLosses = append(e.RemainingLosses, result.RemainingLoss{Metric: loss, MeanRecordsPerRun: result.Figure(mean), Topics: result.TopicsWithNonzeroMetric(loss, changed.resultsByRun...)})
 		}
 	}
 	return e

@@ -42,8 +42,9 @@ func renderSummary(t *testing.T, set *result.Set) string {
 	return strings.Join(strings.Fields(text.String()), " ")
 }
 
-// findAndVerifyFixes returns the fixes for a scenario and its summary. It checks that each figure is exactly what
-// the fix's flags produce with the same seed, if the fix was tested in all runs or proven.
+// findAndVerifyFixes returns the fixes for a scenario and its summary. For each fix that was tested
+// in all runs or proven, it checks that the reported effect is exactly what the fix's flags produce
+// with the same seed.
 func findAndVerifyFixes(t *testing.T, text, model string, flags ...string) ([]result.Fix, string) {
 	t.Helper()
 	options := models.Options{Plane: model, Workers: 2, Cache: new(models.Cache)}
@@ -53,13 +54,13 @@ func findAndVerifyFixes(t *testing.T, text, model string, flags ...string) ([]re
 		t.Fatal("no fix is offered")
 	}
 	for _, fix := range set.Cause.Cures {
-		if e := fix.Effect; e.Runs == set.Replications || e.Proven {
+		if e := fix.Effect; e.Runs == set.Replications || e.IsProvenLossless {
 			changed, err := models.Simulate(t.Context(), mustParse(t, text, slices.Concat(flags, fix.Overrides)...), options)
 			if err != nil {
 				t.Fatal(err)
 			}
 			const tolerance = 1e-9
-			if got := actualValue(t, changed, e); got < float64(e.After)*(1-tolerance) || got > float64(e.After)*(1+tolerance) {
+			if got := observedEffectStatistic(t, changed, e); got < float64(e.After)*(1-tolerance) || got > float64(e.After)*(1+tolerance) {
 				t.Errorf("%v gives %s = %g, but the fix says %g", fix.Overrides, e.Metric, got, e.After)
 			}
 		}
@@ -70,7 +71,7 @@ func findAndVerifyFixes(t *testing.T, text, model string, flags ...string) ([]re
 func checkFlags(t *testing.T, fix *result.Fix, flags ...string) {
 	t.Helper()
 	if got := slices.Sorted(slices.Values(fix.Overrides)); !slices.Equal(got, slices.Sorted(slices.Values(flags))) {
-		t.Errorf("step %d has the flags %v, want %v", fix.Step, fix.Overrides, flags)
+		t.Errorf("step %d has the flags %v, want %v", fix.StepNumber, fix.Overrides, flags)
 	}
 }
 
@@ -83,7 +84,7 @@ func checkSummaryContains(t *testing.T, summary string, phrases ...string) {
 	}
 }
 
-func TestFixCoversBothProducersInTheFlowModel(t *testing.T) {
+func TestFlowModelFixCoversAllAffectedProducers(t *testing.T) {
 	effort.SkipUnlessLong(t, "TestFixCoversAllProducersThatShareTheCause")
 	t.Parallel()
 	text, err := os.ReadFile("testdata/two-producers.yaml")
@@ -124,21 +125,22 @@ func TestFixCoversAllProducersThatShareTheCause(t *testing.T) {
 	}
 }
 
-// A loss with another cause is reported, and the next step removes it. No bound covers a full buffer, so
-// that step does not promise that nothing is lost.
-func TestLossWithAnotherCauseIsReportedAndFixedNext(t *testing.T) {
+// If records are lost for two different causes, the first fix reports the remaining loss and the
+// second fix reduces it. The computed loss bound does not cover full producer buffers, so the
+// second fix must not claim to be proven.
+func TestLossRemainingAfterFirstFixIsReportedAndFixed(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	fixes, summary := findAndVerifyFixes(t, pausedLeaderScenario, "batch", "producers.safe.config.buffer.memory=40000", "producers.safe.config.max.block.ms=100")
-	remaining := fixes[0].Effect.Remaining
+	remaining := fixes[0].Effect.RemainingLosses
 	if len(remaining) != 1 || remaining[0].Metric != "records.lost.buffer" || !slices.Equal(remaining[0].Topics, []string{"c"}) {
 		t.Errorf("after the first step %+v remains, want the buffer's loss in topic c", remaining)
 	}
-	if len(fixes) < 2 || fixes[1].Step != 2 || !slices.Equal(fixes[1].Overrides[:len(fixes[0].Overrides)], fixes[0].Overrides) {
+	if len(fixes) < 2 || fixes[1].StepNumber != 2 || !slices.Equal(fixes[1].Overrides[:len(fixes[0].Overrides)], fixes[0].Overrides) {
 		t.Fatalf("got %+v, want a second step that includes the flags of the first", fixes)
 	}
-	if e := fixes[1].Effect; e.Before != remaining[0].Mean || e.After >= e.Before || e.Proven || !(e.Interval[1] > 0) {
-		t.Errorf("the second step has the effect %+v, want less than %g and an interval above 0", e, remaining[0].Mean)
+	if e := fixes[1].Effect; e.Before != remaining[0].MeanRecordsPerRun || e.After >= e.Before || e.IsProvenLossless || !(e.PredictionInterval[1] > 0) {
+		t.Errorf("the second step has the effect %+v, want less than %g and an interval above 0", e, remaining[0].MeanRecordsPerRun)
 	}
 	checkSummaryContains(t, summary, "Fix in addition, ")
 }
@@ -169,8 +171,9 @@ consumers:
 	}
 }
 
-// The only replica never returns, so a larger buffer would merely hold the records until the run ends.
-func TestHoldingRecordsUntilTheEndIsNoFix(t *testing.T) {
+// The broker with the partition's only replica never restarts, so a larger producer buffer would
+// merely hold the records until the run ends.
+func TestLargerBufferIsNotSuggestedWhenPartitionNeverRecovers(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	fixes, _ := findAndVerifyFixes(t, `scenario: held
@@ -187,7 +190,8 @@ faults: [{at: 2 s, kind: broker_crash, target: leader of a-0}]
 	}
 }
 
-// With 12 partitions at 10/s each, 6 consumers keep up. With 12 they would lag slightly less.
+// With 12 partitions at 10 records/s each, 6 consumers keep up. The fix should suggest 6, although
+// 12 consumers would lag slightly less.
 func TestFixSuggestsTheFewestConsumersThatKeepUp(t *testing.T) {
 	effort.SkipIfShort(t)
 	const text = `scenario: slow

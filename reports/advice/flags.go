@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// withFlags returns a scenario with further PATH=VALUE flags, or nil if it cannot run with them.
-func withFlags(spec *scenario.Spec, flags []string) *scenario.Spec {
+// applySetFlags returns a scenario with further PATH=VALUE flags, or nil if it cannot run with them.
+func applySetFlags(spec *scenario.Spec, flags []string) *scenario.Spec {
 	changes := slices.Clone(spec.Overrides)
 	for _, flag := range flags {
 		change, err := parse.ParseOverride(flag)
@@ -36,8 +36,9 @@ func addsMachines(flags []string) bool {
 	})
 }
 
-// collapseNumberedFlags replaces the flags for numbered entries, such as producers.app-1 to producers.app-30, with one
-// flag for producers.app-*, wherever that gives the same scenario.
+// collapseNumberedFlags shortens a list of --set flags. It replaces flags that differ only in a
+// number, such as those for producers.app-1 to producers.app-30, with one wildcard flag for
+// producers.app-*, provided that the resulting scenario is identical.
 func collapseNumberedFlags(original, changed *scenario.Spec, flags []string) []string {
 	lastNumber := regexp.MustCompile(`^([^=]*\D)\d+([^=\d]*=)`)
 	var patterns []string
@@ -53,7 +54,7 @@ func collapseNumberedFlags(original, changed *scenario.Spec, flags []string) []s
 		shorter := slices.Clone(flags)
 		shorter[slices.Index(shorter, flagsByPattern[pattern][0])] = pattern
 		shorter = slices.DeleteFunc(shorter, func(flag string) bool { return slices.Contains(flagsByPattern[pattern], flag) })
-		if spec := withFlags(original, shorter); spec != nil && spec.SHA256 == changed.SHA256 {
+		if spec := applySetFlags(original, shorter); spec != nil && spec.SHA256 == changed.SHA256 {
 			flags = shorter
 		}
 	}

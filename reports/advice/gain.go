@@ -8,34 +8,35 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// significantDigits is the precision of the numbers in the description of a gain. It matches the
-// summary of a result.
+// significantDigits is the precision of the numbers that describe a fix's effect. The run summary
+// uses the same precision.
 const significantDigits = 3
 
-// describeGain describes the effect of a fix. The text follows the description of the change.
-func describeGain(e *result.Effect) string {
+// describeFixEffect describes how a fix changes its metric, as in "writes stall for up to 2 s
+// instead of 9 s". The text is printed after the description of the fix.
+func describeFixEffect(e *result.FixEffect) string {
 	if isDurationMetric(e.Metric) {
-		return describeTimeGain(e) + " (" + describeEvidence(e, "s") + ")"
+		return describeDelayReduction(e) + " (" + describeRunCountAndInterval(e, "s") + ")"
 	}
 	noun, outcome := metricNounAndOutcome(e.Metric)
-	before, after := result.FormatNumber(roundFigure(e.Before)), roundFigure(e.After)
+	before, after := result.FormatNumber(roundForDisplay(e.Before)), roundForDisplay(e.After)
 	switch {
-	case e.Proven:
+	case e.IsProvenLossless:
 		return fmt.Sprintf("no %ss are %s, instead of %s per run (proven for these faults)", noun, outcome, before)
 	case after == 0:
-		text := fmt.Sprintf("no %ss were %s in %s, instead of %s per run", noun, outcome, result.Plural(e.Runs, "test run"), before)
-		if high := e.Interval[1]; high.Known() {
-			text += " (95 % interval 0 … " + result.FormatNumber(roundFigure(high)) + ")"
+		text := fmt.Sprintf("no %ss were %s in %s, instead of %s per run", noun, outcome, result.FormatCount(e.Runs, "test run"), before)
+		if high := e.PredictionInterval[1]; high.Known() {
+			text += " (95 % interval 0 … " + result.FormatNumber(roundForDisplay(high)) + ")"
 		}
 		return text
 	case after == 1:
-		return fmt.Sprintf("1 %s is %s per run instead of %s (%s)", noun, outcome, before, describeEvidence(e, ""))
+		return fmt.Sprintf("1 %s is %s per run instead of %s (%s)", noun, outcome, before, describeRunCountAndInterval(e, ""))
 	}
-	return fmt.Sprintf("%s %ss are %s per run instead of %s (%s)", result.FormatNumber(after), noun, outcome, before, describeEvidence(e, ""))
+	return fmt.Sprintf("%s %ss are %s per run instead of %s (%s)", result.FormatNumber(after), noun, outcome, before, describeRunCountAndInterval(e, ""))
 }
 
-func describeTimeGain(e *result.Effect) string {
-	before, after := result.FormatQuantity(roundFigure(e.Before), "s"), "up to "+result.FormatQuantity(roundFigure(e.After), "s")
+func describeDelayReduction(e *result.FixEffect) string {
+	before, after := result.FormatQuantity(roundForDisplay(e.Before), "s"), "up to "+result.FormatQuantity(roundForDisplay(e.After), "s")
 	if !isNoticeable(e.Metric, float64(e.After)) {
 		after = "less than " + result.FormatQuantity(explain.MinReportedDelay.Seconds(), "s")
 	}
@@ -45,22 +46,23 @@ func describeTimeGain(e *result.Effect) string {
 	return "consumers lag by " + after + " instead of " + before
 }
 
-// describeEvidence formats the number of test runs behind an effect and, if known, its 95 %
+// describeRunCountAndInterval formats the number of test runs behind an effect and, if known, its 95 %
 // interval.
-func describeEvidence(e *result.Effect, unit string) string {
-	runs := result.Plural(e.Runs, "test run")
-	if !e.Interval[1].Known() {
+func describeRunCountAndInterval(e *result.FixEffect, unit string) string {
+	runs := result.FormatCount(e.Runs, "test run")
+	if !e.PredictionInterval[1].Known() {
 		return runs
 	}
-	interval := result.Interval{Low: roundFigure(e.Interval[0]), High: roundFigure(e.Interval[1])}
+	interval := result.Interval{Low: roundForDisplay(e.PredictionInterval[0]), High: roundForDisplay(e.PredictionInterval[1])}
 	return runs + "; 95 % interval " + result.FormatInterval(interval, unit)
 }
 
-func roundFigure(f result.Figure) float64 {
+func roundForDisplay(f result.Figure) float64 {
 	return result.RoundSignificant(float64(f), significantDigits)
 }
 
-// metricNounAndOutcome returns what a metric counts, and what happened to each.
+// metricNounAndOutcome returns the noun for the things that a metric counts, such as "record", and
+// the phrase for what happened to them, such as "written twice".
 func metricNounAndOutcome(metric string) (noun, outcome string) {
 	noun = "record"
 	switch {

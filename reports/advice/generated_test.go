@@ -14,13 +14,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// TestFixesAreReproducedWithOtherSeeds runs generated scenarios with several producers and groups, and then
-// runs each fix's flags with another seed. The new figure has to be within the fix's interval.
+// TestPredictedFixEffectsHoldWithOtherSeeds finds fixes for generated scenarios with several
+// producers and groups, and then runs each fix with another seed. The metric has to fall within the
+// fix's prediction interval.
 //
-// A 95 % prediction interval misses one figure in twenty by chance, so single misses are only logged. The
-// test fails if the misses refute a coverage of 95 %, by a one-sided binomial test at 1 %. With 200 fixes,
-// that allows 18 misses. A proven figure must never be missed.
-func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
+// One value in twenty falls outside a 95 % interval by chance, so such cases are only logged. The
+// test fails if there are enough of them to refute a coverage of 95 %, by a one-sided binomial test
+// at 1 %. With 200 fixes, 18 may fall outside. A fix that is reported as proven must always hold.
+func TestPredictedFixEffectsHoldWithOtherSeeds(t *testing.T) {
 	t.Parallel()
 	count := effort.ByTestMode(2, 5, 200)
 	var fixes, misses, ran, advised atomic.Int64
@@ -38,7 +39,7 @@ func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
 				advised.Add(1)
 				for i := range cause.Cures {
 					fixes.Add(1)
-					if !isReproduced(t, text, options, &cause.Cures[i], 1000+seed) {
+					if !isFixEffectReproduced(t, text, options, &cause.Cures[i], 1000+seed) {
 						misses.Add(1)
 					}
 				}
@@ -55,25 +56,27 @@ func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
 	}
 }
 
-// isReproduced runs a scenario with a fix's flags and another seed, and checks the figure.
-func isReproduced(t *testing.T, text string, options models.Options, fix *result.Fix, seed uint64) bool {
+// isFixEffectReproduced runs a scenario with a fix's flags and another seed, and reports whether
+// the metric falls within the fix's prediction interval.
+func isFixEffectReproduced(t *testing.T, text string, options models.Options, fix *result.Fix, seed uint64) bool {
 	t.Helper()
 	set, err := models.Simulate(t.Context(), mustParse(t, text, append(slices.Clone(fix.Overrides), fmt.Sprint("seed=", seed))...), options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	e := fix.Effect
-	got := actualValue(t, set, e)
-	within := float64(e.Interval[0]) <= got && got <= float64(e.Interval[1])
-	t.Logf("within=%v %s step %d, got %.4g: %s: %s %v", within, set.Plane, fix.Step, got, fix.Headline(), fix.Gain, fix.Overrides)
-	if e.Proven && !within {
+	got := observedEffectStatistic(t, set, e)
+	within := float64(e.PredictionInterval[0]) <= got && got <= float64(e.PredictionInterval[1])
+	t.Logf("within=%v %s step %d, got %.4g: %s: %s %v", within, set.Plane, fix.StepNumber, got, fix.Headline(), fix.Improvement, fix.Overrides)
+	if e.IsProvenLossless && !within {
 		t.Errorf("%s is %g, although it was proven to be 0", e.Metric, got)
 	}
 	return within
 }
 
-// actualValue returns the statistic of a result that an effect predicts.
-func actualValue(t *testing.T, set *result.Set, e *result.Effect) float64 {
+// observedEffectStatistic returns the actual value, in a result, of the mean or maximum that a
+// fix's effect predicts.
+func observedEffectStatistic(t *testing.T, set *result.Set, e *result.FixEffect) float64 {
 	t.Helper()
 	m, found := set.Metric(e.Metric)
 	if !found {
@@ -85,8 +88,9 @@ func actualValue(t *testing.T, set *result.Set, e *result.Effect) float64 {
 	return m.Mean
 }
 
-// randomMultiClientScenario generates a short scenario with two topics, two or three producers, two groups and one
-// fault. Most clients share a weak setting. One scenario in five uses the flow model.
+// randomMultiClientScenario generates a short scenario with two topics, two or three producers, two
+// consumer groups and one injected fault. Most clients get the same randomly chosen settings, so
+// that they tend to share a problem. One scenario in five uses the flow model.
 func randomMultiClientScenario(seed uint64) (string, models.Options) {
 	random := rng.New(seed, "advice", "several clients")
 	pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }

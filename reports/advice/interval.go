@@ -10,39 +10,43 @@ import (
 )
 
 const (
-	confidence      = 0.95
-	tailProbability = (1 - confidence) / 2
-	// flowIncidentCount is the number of simulated incidents from which the runs of the flow model draw
-	// (models/impact). Another seed has other incidents, which adds to the variance of any mean.
-	flowIncidentCount = 20
-	// minRelativeHalfWidth is the minimum half-width of the interval for a duration, relative to
-	// that duration. Timeouts make a few runs agree more closely than further runs will.
+	confidenceLevel = 0.95
+	tailProbability = (1 - confidenceLevel) / 2
+	// flowModelIncidentCount is the number of incidents that the flow model simulates in advance
+	// (models/impact) and then reuses at random in its runs. Another seed simulates different
+	// incidents, which adds to the variance of any mean.
+	flowModelIncidentCount = 20
+	// minRelativeHalfWidth is the minimum half-width of the prediction interval for a stall or lag,
+	// as a fraction of its value. Stalls that end at a fixed timeout are almost identical in a few
+	// runs, so the observed variance understates the variation in further runs.
 	minRelativeHalfWidth = 0.05
 )
 
-// predictionInterval returns the 95 % prediction interval for the figure of a changed scenario: the range in which
-// the figure falls when the scenario is run with another seed.
+// predictionInterval returns the 95 % prediction interval for a metric of a changed scenario: the
+// range in which the metric's mean, or the maximum of a duration, falls when the scenario is run
+// with another seed.
 //
-// With n runs in the sample and m in the result, the mean of m future runs lies within
-// t·s·√(1/n + 1/m) of the sample's mean, and all m lie below mean + t'·s·√(1 + 1/n), where t' has the
-// tail probability divided by m. Source: Hahn and Meeker, Statistical Intervals, 1991, chapter 4.
-func predictionInterval(previous, changed *sample, metric string) result.Interval {
-	values := changed.values(metric)
+// Let n be the number of test runs and m the number of runs in the full result. The mean of m
+// future runs lies within t·s·√(1/n + 1/m) of the mean of the test runs, and all m values lie below
+// mean + t'·s·√(1 + 1/n), where t' has the tail probability divided by m. Source: Hahn and Meeker,
+// Statistical Intervals, 1991, chapter 4.
+func predictionInterval(previous, changed *scenarioVariant, metric string) result.Interval {
+	values := changed.metricPerRun(metric)
 	if len(values) < 2 {
 		return result.UnknownInterval()
 	}
-	n, m := float64(len(values)), float64(changed.set.Replications)
+	n, m := float64(len(values)), float64(changed.originalResult.Replications)
 	mean, variance := sum(values)/n, 0.0
 	for _, v := range values {
 		variance += float64((v - mean) * (v - mean) / (n - 1))
 	}
 	varianceFactor := 1/n + 1/m
-	if len(changed.set.Incidents) > 0 {
-		varianceFactor += 2.0 / flowIncidentCount
+	if len(changed.originalResult.Incidents) > 0 {
+		varianceFactor += 2.0 / flowModelIncidentCount
 	}
-	t, figure := stats.StudentTCriticalValue(len(values)-1, tailProbability), changed.estimate(metric)
+	t, figure := stats.StudentTCriticalValue(len(values)-1, tailProbability), changed.estimateMetric(metric)
 	if isDurationMetric(metric) {
-		low := mean - float64(t*math.Sqrt(variance*varianceFactor)) // a maximum is never below the mean
+		low := mean - float64(t*math.Sqrt(variance*varianceFactor)) // the lower bound for the mean is also a lower bound for the maximum
 		high := mean + float64(stats.StudentTCriticalValue(len(values)-1, tailProbability/m)*math.Sqrt(variance*(1+1/n)))
 		if !isNoticeable(metric, figure) {
 			return result.Interval{Low: 0, High: max(high, explain.MinReportedDelay.Seconds())}
@@ -53,20 +57,21 @@ func predictionInterval(previous, changed *sample, metric string) result.Interva
 	halfWidth := float64(t * math.Sqrt(max(variance, mean)*varianceFactor))
 	high := figure + halfWidth
 	if slices.Contains(values, 0) {
-		high = max(high, intermittentUpperBound(values, max(slices.Max(previous.values(metric)), worstRunValue(changed.set, metric))))
+		high = max(high, meanUpperBoundForSparseCount(values, max(slices.Max(previous.metricPerRun(metric)), worstRunValue(changed.originalResult, metric))))
 	}
 	return result.Interval{Low: max(0, figure-halfWidth), High: high}
 }
 
-// intermittentUpperBound bounds the mean of a count that is zero in some runs, for which Student's
-// interval is too narrow. It allows for more affected runs like the worst one observed (the
-// Clopper-Pearson limit of their share), and for rare, unobserved runs that are as bad as the worst
-// run without the change.
-func intermittentUpperBound(values []float64, worstWithout float64) float64 {
+// meanUpperBoundForSparseCount returns an upper bound on the mean of a count that is zero in some
+// runs, for which Student's interval is too narrow. It takes the larger of two bounds. The first
+// assumes that the fraction of nonzero runs is at its Clopper-Pearson upper limit and that each is
+// as bad as the worst one observed. The second allows for rare, unobserved runs with the value
+// worstWithout, that of the worst run without the fix.
+func meanUpperBoundForSparseCount(values []float64, worstWithout float64) float64 {
 	n := len(values)
 	affected := len(slices.DeleteFunc(slices.Clone(values), func(v float64) bool { return v == 0 }))
-	seen := stats.ClopperPearsonInterval(affected, n, confidence).High * slices.Max(values)
-	return max(seen, sum(values)/float64(n)+float64(stats.ZeroEventUpperBound(n, confidence)*worstWithout))
+	seen := stats.ClopperPearsonInterval(affected, n, confidenceLevel).High * slices.Max(values)
+	return max(seen, sum(values)/float64(n)+float64(stats.ZeroEventUpperBound(n, confidenceLevel)*worstWithout))
 }
 
 // worstRunValue returns the greatest value of a metric in any run of a result.

@@ -11,25 +11,25 @@ import (
 )
 
 // objectiveValue estimates the quantity that the scenario's i-th objective checks. It returns NaN
-// if no run has it. For a changed scenario, a quantile is approximated by the mean of the per-run
-// quantiles.
-func (s *sample) objectiveValue(i int) float64 {
-	if s.sets == nil {
-		if i >= len(s.set.Objectives) {
+// if no run observed that quantity. For a scenario with fixes applied, a quantile is approximated
+// by the mean of the per-run quantiles.
+func (v *scenarioVariant) objectiveValue(i int) float64 {
+	if v.resultsByRun == nil {
+		if i >= len(v.originalResult.Objectives) {
 			return math.NaN()
 		}
-		return s.set.Objectives[i].Observed
+		return v.originalResult.Objectives[i].Observed
 	}
 	var values []float64
-	for _, set := range s.sets {
+	for _, set := range v.resultsByRun {
 		if len(set.Objectives) == 0 {
-			objectives.Evaluate(set, s.spec)
+			objectives.Evaluate(set, v.spec)
 		}
 		if value := set.Objectives[i].Observed; !math.IsNaN(value) {
 			values = append(values, value)
 		}
 	}
-	switch aggregate := s.spec.Objectives[i].Aggregate; {
+	switch aggregate := v.spec.Objectives[i].Aggregate; {
 	case len(values) == 0:
 		return math.NaN()
 	case aggregate == scenario.AggregateMax:
@@ -37,11 +37,11 @@ func (s *sample) objectiveValue(i int) float64 {
 	case aggregate == scenario.AggregateMin:
 		return slices.Min(values)
 	}
-	return s.stratifiedMean(values)
+	return v.stratifiedMean(values)
 }
 
-// violates reports whether a known value is on the wrong side of an objective's limit.
-func violates(o *scenario.Objective, value float64) bool {
+// violatesObjective reports whether a known value is on the wrong side of an objective's limit.
+func violatesObjective(o *scenario.Objective, value float64) bool {
 	switch o.Op {
 	case scenario.OpLess:
 		return value >= o.Value
@@ -58,39 +58,41 @@ func violates(o *scenario.Objective, value float64) bool {
 	return value == o.Value
 }
 
-// isWithinObjectives reports whether a lag or stall needs no fix: an objective sets an upper limit on it, and no
-// objective that it affects is violated. An objective for one group or topic counts only if that one is the worst.
-func (s *sample) isWithinObjectives(metric string) bool {
+// isWithinObjectives reports whether a lag or stall is acceptable and needs no fix. That is the
+// case if an objective sets an upper limit on the metric and no objective that the metric affects
+// is violated. A limit for a single group or topic counts only if that group or topic has the worst
+// value.
+func (v *scenarioVariant) isWithinObjectives(metric string) bool {
 	if !isDurationMetric(metric) {
 		return false
 	}
 	isLimited := false
-	for i := range s.spec.Objectives {
-		o := &s.spec.Objectives[i]
+	for i := range v.spec.Objectives {
+		o := &v.spec.Objectives[i]
 		if !explain.AffectsObjective(metric, o.Metric) {
 			continue
 		}
-		value := s.objectiveValue(i)
-		if violates(o, value) {
+		value := v.objectiveValue(i)
+		if violatesObjective(o, value) {
 			return false
 		}
-		name, _ := result.SplitName(o.Metric)
-		if name == metric && !math.IsNaN(value) && violates(o, math.Inf(1)) && s.estimate(o.Metric) >= s.estimate(metric) {
+		name, _ := result.SplitMetricName(o.Metric)
+		if name == metric && !math.IsNaN(value) && violatesObjective(o, math.Inf(1)) && v.estimateMetric(o.Metric) >= v.estimateMetric(metric) {
 			isLimited = true
 		}
 	}
 	return isLimited
 }
 
-// describeFailingObjectives returns a clause that names the objectives that the sample still
-// violates on the metrics that the steps reduce, or "". It is appended to the gain of the last
-// step.
-func (s *sample) describeFailingObjectives(steps ...result.Fix) string {
+// describeFailingObjectives names the objectives that still fail after the given fixes, considering
+// only the metrics that those fixes target. It returns a clause to append to the description of the
+// last fix's effect, or "" if none fails.
+func (v *scenarioVariant) describeFailingObjectives(steps ...result.Fix) string {
 	var failing []string
-	for i := range s.spec.Objectives {
-		o := &s.spec.Objectives[i]
-		name, _ := result.SplitName(o.Metric)
-		if slices.ContainsFunc(steps, func(c result.Fix) bool { return c.Effect.Metric == name }) && violates(o, s.objectiveValue(i)) {
+	for i := range v.spec.Objectives {
+		o := &v.spec.Objectives[i]
+		name, _ := result.SplitMetricName(o.Metric)
+		if slices.ContainsFunc(steps, func(c result.Fix) bool { return c.Effect.Metric == name }) && violatesObjective(o, v.objectiveValue(i)) {
 			failing = append(failing, o.Expression)
 		}
 	}

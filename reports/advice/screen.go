@@ -12,52 +12,56 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// A candidate is a proposal, applied on top of the earlier steps.
-type candidate struct {
-	explain.Proposal
-	sample       *sample
-	addsMachines bool
-	wasTried     bool // confirmation has been attempted
+// A candidateFix is a proposed fix that is applied on top of the fixes found so far and tested by
+// simulation.
+type candidateFix struct {
+	explain.FixProposal
+	variant                  *scenarioVariant
+	addsMachines             bool
+	wasConfirmationAttempted bool // the fix has already been considered for confirmation in further runs
 
-	screeningResult   *result.Set // nil if the candidate could not be simulated
-	screeningRunIndex int         // index into fixSearch.runs
-	runCost           float64     // above 1 if the change makes a run process more records
+	screeningResult      *result.Set // result of the single trial run; nil if the fix could not be simulated
+	screeningRunPosition int         // position of the trial run in fixSearch.confirmationRunIndexes
+	relativeRunCost      float64     // cost of one run relative to the original scenario; above 1 if the fix makes it process more records
 }
 
-// screen simulates each proposal in the run where the metric is worst, and returns those that reduce it
-// there without losing more records. Changes that rule out the loss come first, then those that remove
-// nearly all of it, then those that need no machines, and within each class the most effective.
-func (s *fixSearch) screen(ctx context.Context, previous *sample, metric string, diagnosed []result.Fix) []*candidate {
-	position := previous.worstRunIndex(metric)
-	var passed []*candidate
-	start := s.spentBudget
-	for chunk := range slices.Chunk(s.buildCandidates(previous, metric, diagnosed), parallelRuns) {
-		if s.spentBudget-start+float64(len(chunk)) > s.screeningBudget || ctx.Err() != nil {
+// screenCandidates simulates each proposed fix once, in the run where the metric is worst. It
+// returns the fixes that reduce the metric there without losing more records, the best first. Fixes
+// that provably prevent the loss rank highest, then those that remove nearly all loss, then those
+// that need no more machines. Ties are ordered by the remaining value of the metric.
+func (s *fixSearch) screenCandidates(ctx context.Context, previous *scenarioVariant, metric string, diagnosed []result.Fix) []*candidateFix {
+	position := previous.worstRunPosition(metric)
+	var passed []*candidateFix
+	start := s.budgetSpentInRuns
+	for chunk := range slices.Chunk(s.buildCandidates(previous, metric, diagnosed), parallelRunCount) {
+		if s.budgetSpentInRuns-start+float64(len(chunk)) > s.screeningBudgetInRuns || ctx.Err() != nil {
 			break
 		}
 		s.ParallelFor(len(chunk), func(i int) {
-			if set, err := s.Rerun(ctx, chunk[i].sample.spec, s.runs[position], false); err == nil {
+			if set, err := s.Rerun(ctx, chunk[i].variant.spec, s.confirmationRunIndexes[position], false); err == nil {
 				chunk[i].screeningResult = set
 			}
 		})
 		for _, c := range chunk {
 			if c.screeningResult == nil { // a change that cannot be simulated is never suggested
-				s.spentBudget++
+				s.budgetSpentInRuns++
 				continue
 			}
-			c.screeningRunIndex, c.runCost = position, max(1, recordsHandled(c.screeningResult, 0)/max(1, recordsHandled(s.set, s.runs[position])))
-			s.spentBudget += c.runCost
+			c.screeningRunPosition, c.relativeRunCost = position, max(1, producedPlusDeliveredRecords(c.screeningResult, 0)/max(1, producedPlusDeliveredRecords(s.originalResult, s.confirmationRunIndexes[position])))
+			s.budgetSpentInRuns += c.relativeRunCost
 			if c.passesScreening(previous, metric) {
 				passed = append(passed, c)
 			}
 		}
 	}
-	isProvable := func(c *candidate) bool { return hasLossBound(metric) && guaranteesNoAckedLoss(c.sample.spec) }
-	// A larger buffer can merely turn dropped records into expired ones, so all kinds of loss count.
-	removesLoss := func(c *candidate) bool {
-		return isLossMetric(metric) && !hasLossBound(metric) && totalLoss(c.screeningResult) <= previous.lossPerRun()[position]/dominantLossFactor
+	isProvable := func(c *candidateFix) bool {
+		return isCoveredByLossBound(metric) && guaranteesNoAckedLoss(c.variant.spec)
 	}
-	slices.SortStableFunc(passed, func(a, b *candidate) int {
+	// A larger buffer can merely turn dropped records into expired ones, so all kinds of loss count.
+	removesLoss := func(c *candidateFix) bool {
+		return isLossMetric(metric) && !isCoveredByLossBound(metric) && totalLoss(c.screeningResult) <= previous.lossPerRun()[position]/dominantLossFactor
+	}
+	slices.SortStableFunc(passed, func(a, b *candidateFix) int {
 		return cmp.Or(
 			compareBools(isProvable(b), isProvable(a)),
 			compareBools(removesLoss(b), removesLoss(a)),
@@ -66,26 +70,27 @@ func (s *fixSearch) screen(ctx context.Context, previous *sample, metric string,
 			cmp.Compare(totalLoss(a.screeningResult), totalLoss(b.screeningResult)),
 		)
 	})
-	return preferSmallerGroups(passed, metric)
+	return preferSmallerConsumerGroups(passed, metric)
 }
 
-// preferSmallerGroups moves a candidate that resizes a group ahead of those with more consumers, if it meets the
-// lag objectives or lags about as little as they do.
-func preferSmallerGroups(ranked []*candidate, metric string) []*candidate {
+// preferSmallerConsumerGroups reorders ranked fixes that resize the same consumer group. A fix with
+// fewer consumers moves ahead of one with more if it meets the lag objectives or has about as
+// little lag.
+func preferSmallerConsumerGroups(ranked []*candidateFix, metric string) []*candidateFix {
 	if metric != explain.MetricLag {
 		return ranked
 	}
 	for i := range ranked {
-		path, size := ranked[i].groupSize()
+		path, size := ranked[i].proposedGroupSize()
 		lag := valueInRun(ranked[i].screeningResult, metric, 0)
 		for j := i + 1; j < len(ranked); j++ {
 			c := ranked[j]
-			otherPath, otherSize := c.groupSize()
+			otherPath, otherSize := c.proposedGroupSize()
 			if otherPath != path || otherSize >= size {
 				continue
 			}
-			screened := &sample{fixSearch: c.sample.fixSearch, spec: c.sample.spec, sets: []*result.Set{c.screeningResult}}
-			if extra := screened.estimate(metric) - lag; extra < minImprovement*lag || !isNoticeable(metric, extra) || screened.isWithinObjectives(metric) {
+			screened := &scenarioVariant{fixSearch: c.variant.fixSearch, spec: c.variant.spec, resultsByRun: []*result.Set{c.screeningResult}}
+			if extra := screened.estimateMetric(metric) - lag; extra < minRelativeImprovement*lag || !isNoticeable(metric, extra) || screened.isWithinObjectives(metric) {
 				copy(ranked[i+1:j+1], ranked[i:j])
 				ranked[i], size = c, otherSize
 			}
@@ -94,9 +99,10 @@ func preferSmallerGroups(ranked []*candidate, metric string) []*candidate {
 	return ranked
 }
 
-// groupSize returns the path and value of a candidate's first flag if it sets the size or maximum size of a group.
-func (c *candidate) groupSize() (path string, size int) {
-	path, value, _ := strings.Cut(c.Parts[0].Flags[0], "=")
+// proposedGroupSize returns the path and value of the fix's first --set flag if that flag sets the
+// size or the maximum size of a consumer group. Otherwise it returns "" and 0.
+func (c *candidateFix) proposedGroupSize() (path string, size int) {
+	path, value, _ := strings.Cut(c.FlagsByResource[0].Flags[0], "=")
 	size, err := strconv.Atoi(value)
 	if err != nil || !strings.HasSuffix(path, ".members") && !strings.HasSuffix(path, ".autoscaler.max") {
 		return "", 0
@@ -104,14 +110,14 @@ func (c *candidate) groupSize() (path string, size int) {
 	return path, size
 }
 
-// passesScreening reports whether a candidate reduced a metric by enough in its screening run, and lost no
-// more records than the worst run without it.
-func (c *candidate) passesScreening(previous *sample, metric string) bool {
+// passesScreening reports whether a candidate fix reduced a metric by enough in its single trial
+// run, and lost no more records than the worst run without the fix.
+func (c *candidateFix) passesScreening(previous *scenarioVariant, metric string) bool {
 	increase := func(name string) float64 {
-		return valueInRun(c.screeningResult, name, 0) - previous.value(name, c.screeningRunIndex)
+		return valueInRun(c.screeningResult, name, 0) - previous.metricInRun(name, c.screeningRunPosition)
 	}
 	gain := -increase(metric)
-	if gain < minImprovement*previous.value(metric, c.screeningRunIndex) {
+	if gain < minRelativeImprovement*previous.metricInRun(metric, c.screeningRunPosition) {
 		return false
 	}
 	// A larger buffer or a longer timeout saves no records if the producer still holds them when the run ends.
@@ -119,7 +125,7 @@ func (c *candidate) passesScreening(previous *sample, metric string) bool {
 	if isDroppedByProducer && increase("records.in_flight_at_end") > gain/2 && increase("records.acked") < gain/2 {
 		return false
 	}
-	return totalLoss(c.screeningResult) <= slices.Max(previous.lossPerRun()) && valueInRun(c.screeningResult, metricLostAcked, 0) <= slices.Max(previous.values(metricLostAcked))
+	return totalLoss(c.screeningResult) <= slices.Max(previous.lossPerRun()) && valueInRun(c.screeningResult, metricLostAcked, 0) <= slices.Max(previous.metricPerRun(metricLostAcked))
 }
 
 // compareBools puts false before true.
@@ -133,86 +139,90 @@ func compareBools(a, b bool) int {
 	return 1
 }
 
-// buildCandidates returns as many distinct proposals as the budget allows. It leaves out those that would
-// revise an earlier step.
-func (s *fixSearch) buildCandidates(previous *sample, metric string, diagnosed []result.Fix) []*candidate {
-	var all []*candidate
+// buildCandidates returns as many distinct candidate fixes as the simulation budget allows. It
+// omits those that would change a setting that an earlier fix has already changed.
+func (s *fixSearch) buildCandidates(previous *scenarioVariant, metric string, diagnosed []result.Fix) []*candidateFix {
+	var all []*candidateFix
 	seen := map[string]bool{previous.spec.SHA256: true}
 	for _, proposal := range explain.ProposeFixes(previous.spec, metric, diagnosed, previous.affectedResources(metric)) {
-		if len(all) == int(s.screeningBudget) {
+		if len(all) == int(s.screeningBudgetInRuns) {
 			break
 		}
-		path := explain.FlagPath(proposal.Parts[0].Flags[0])
-		if slices.ContainsFunc(previous.flags, func(flag string) bool { return explain.FlagPath(flag) == path }) {
+		path := explain.FlagPath(proposal.FlagsByResource[0].Flags[0])
+		if slices.ContainsFunc(previous.appliedFlags, func(flag string) bool { return explain.FlagPath(flag) == path }) {
 			continue
 		}
 		c := newCandidate(previous, proposal)
-		if c == nil && len(proposal.Parts) > 1 {
-			c = newCandidate(previous, withValidParts(previous, proposal))
+		if c == nil && len(proposal.FlagsByResource) > 1 {
+			c = newCandidate(previous, withoutInvalidResourceFlags(previous, proposal))
 		}
-		if c != nil && !seen[c.sample.spec.SHA256] {
-			seen[c.sample.spec.SHA256] = true
+		if c != nil && !seen[c.variant.spec.SHA256] {
+			seen[c.variant.spec.SHA256] = true
 			all = append(all, c)
 		}
 	}
 	return all
 }
 
-// newCandidate applies a proposal. It returns nil if the scenario rejects it or if it weakens a guarantee.
-func newCandidate(previous *sample, proposal explain.Proposal) *candidate {
+// newCandidate applies a proposed fix to the scenario variant previous. It returns nil if the
+// resulting scenario is invalid or has weaker guarantees against losing records.
+func newCandidate(previous *scenarioVariant, proposal explain.FixProposal) *candidateFix {
 	newFlags := proposal.MergedFix().Overrides
-	changed := withFlags(previous.spec, newFlags)
+	changed := applySetFlags(previous.spec, newFlags)
 	if changed == nil || guarantee.IsRiskier(previous.spec, changed) {
 		return nil
 	}
-	flags := slices.DeleteFunc(slices.Clone(previous.flags), func(earlier string) bool {
+	flags := slices.DeleteFunc(slices.Clone(previous.appliedFlags), func(earlier string) bool {
 		return slices.ContainsFunc(newFlags, func(flag string) bool { return explain.FlagPath(flag) == explain.FlagPath(earlier) })
 	})
-	return &candidate{
-		Proposal: proposal, addsMachines: addsMachines(newFlags),
-		sample: &sample{fixSearch: previous.fixSearch, spec: changed, flags: append(flags, newFlags...)},
+	return &candidateFix{
+		FixProposal: proposal, addsMachines: addsMachines(newFlags),
+		variant: &scenarioVariant{fixSearch: previous.fixSearch, spec: changed, appliedFlags: append(flags, newFlags...)},
 	}
 }
 
-// withValidParts drops the parts that cannot be applied. Checking one means parsing the whole scenario,
-// so only the worst affected are checked and kept.
-func withValidParts(previous *sample, proposal explain.Proposal) explain.Proposal {
-	const maxCheckedParts = 64
-	parts := proposal.Parts[:min(len(proposal.Parts), maxCheckedParts)]
-	valid := []explain.ProposalPart{parts[0]}
+// withoutInvalidResourceFlags removes from a proposal the producers, topics or groups whose flags
+// cannot be applied. Each check parses the whole scenario, so only the maxCheckedResources worst
+// affected ones are checked, and the rest are dropped.
+func withoutInvalidResourceFlags(previous *scenarioVariant, proposal explain.FixProposal) explain.FixProposal {
+	const maxCheckedResources = 64
+	parts := proposal.FlagsByResource[:min(len(proposal.FlagsByResource), maxCheckedResources)]
+	valid := []explain.ResourceFlags{parts[0]}
 	for _, part := range parts[1:] {
-		if proposal.Parts = []explain.ProposalPart{parts[0], part}; newCandidate(previous, proposal) != nil {
+		if proposal.FlagsByResource = []explain.ResourceFlags{parts[0], part}; newCandidate(previous, proposal) != nil {
 			valid = append(valid, part)
 		}
 	}
-	proposal.Parts = valid
+	proposal.FlagsByResource = valid
 	return proposal
 }
 
-// withoutUnhelpedGroups drops the groups whose own lag did not improve in the screening run, because their
-// lag has another cause. It returns c itself if all groups improved.
-func (c *candidate) withoutUnhelpedGroups(previous *sample, metric string) *candidate {
-	if metric != explain.MetricLag || !c.IsForGroups() {
+// withoutUnimprovedGroups removes from a lag fix the consumer groups whose own lag did not improve
+// in the trial run, because their lag has another cause. It returns c itself if all groups
+// improved.
+func (c *candidateFix) withoutUnimprovedGroups(previous *scenarioVariant, metric string) *candidateFix {
+	if metric != explain.MetricLag || !c.TargetsConsumerGroups() {
 		return c
 	}
-	proposal := c.Proposal
-	proposal.Parts = slices.DeleteFunc(slices.Clone(c.Parts), func(part explain.ProposalPart) bool {
+	proposal := c.FixProposal
+	proposal.FlagsByResource = slices.DeleteFunc(slices.Clone(c.FlagsByResource), func(part explain.ResourceFlags) bool {
 		name := metric + "{group=" + part.Name + "}"
-		return part.Name != c.Parts[0].Name && valueInRun(c.screeningResult, name, 0) > (1-minImprovement)*previous.value(name, c.screeningRunIndex)
+		return part.Name != c.FlagsByResource[0].Name && valueInRun(c.screeningResult, name, 0) > (1-minRelativeImprovement)*previous.metricInRun(name, c.screeningRunPosition)
 	})
-	if len(proposal.Parts) == len(c.Parts) {
+	if len(proposal.FlagsByResource) == len(c.FlagsByResource) {
 		return c
 	}
 	smaller := newCandidate(previous, proposal)
 	if smaller == nil {
 		return c
 	}
-	smaller.screeningRunIndex, smaller.runCost = c.screeningRunIndex, c.runCost
+	smaller.screeningRunPosition, smaller.relativeRunCost = c.screeningRunPosition, c.relativeRunCost
 	return smaller
 }
 
-// recordsHandled approximates the work of a run: each record is written, and processed by groups.
-func recordsHandled(set *result.Set, run int) float64 {
+// producedPlusDeliveredRecords returns the number of records that were generated plus the number
+// that were delivered to consumer groups. The sum approximates the cost of simulating a run.
+func producedPlusDeliveredRecords(set *result.Set, run int) float64 {
 	return valueInRun(set, "records.generated", run) + valueInRun(set, "records.delivered", run)
 }
 

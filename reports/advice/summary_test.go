@@ -8,9 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// A few acknowledged records are lost with acks=1, and far more because audit has no spare replica. A larger
-// buffer would only let those expire.
-func TestFarLargerLossIsNamedAndFixedAtItsRootCause(t *testing.T) {
+// A few acknowledged records are lost because of acks=1. Far more are dropped because the
+// replication factor of topic audit equals min.insync.replicas. The fix must add a replica, because
+// with a larger producer buffer those records would expire instead.
+func TestLargerOfTwoRecordLossesIsDiagnosedAndFixed(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: two-causes
@@ -44,7 +45,7 @@ faults: [{at: 2 s, kind: broker_pause, target: broker 2, duration: 90 s}]
 	}
 }
 
-func TestFixIsMeasuredAgainstTheObjectives(t *testing.T) {
+func TestObjectivesDecideWhetherFixIsNeededAndSufficient(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	// One consumer lags by about 13 s, and two consumers by about 4 s.
@@ -83,8 +84,9 @@ objectives:
 	}
 }
 
-// The records expire before the broker is fenced, but no session timeout would give the partition a leader.
-func TestSingleReplicaIsBlamedBeforeItsBrokerIsFenced(t *testing.T) {
+// The records expire before the crashed broker is fenced. The cause is still the replication factor
+// of 1, because faster fencing would not give the partition a new leader.
+func TestReplicationFactorOneIsBlamedEvenBeforeBrokerIsFenced(t *testing.T) {
 	t.Parallel()
 	cause := explainScenario(t, mustParse(t, `scenario: single
 duration: 10 s

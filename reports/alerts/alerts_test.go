@@ -38,8 +38,8 @@ faults:
   - {at: 120 s, kind: consumer_crash, target: members of billing, duration: 150 s}
 `
 
-// scrapeIncident returns the scrapes of the first run of incidentScenario.
-func scrapeIncident(t *testing.T) (run *scrape.Run) {
+// simulateIncidentScrapes returns the scrapes of the first run of incidentScenario.
+func simulateIncidentScrapes(t *testing.T) (run *scrape.Run) {
 	t.Helper()
 	simulateIncident(t, "batch", func(_ context.Context, r *scrape.Run) ([]result.Alert, error) {
 		run = r
@@ -70,22 +70,22 @@ func mustReadRules(t *testing.T, text string) *Rules {
 	return rules
 }
 
-// TestAgainstPromtool feeds the scrapes of a run and twenty rules to promtool, and checks that it
-// finds the same pending and firing alerts at each evaluation. The optimizations used when no rule
-// reads ALERTS must also find the same firings.
+// TestAgainstPromtool feeds the scrapes of a run and twenty rules to promtool, and checks that
+// promtool and this package find the same pending and firing alerts at each evaluation. It also
+// checks that the optimization that skips evaluations does not change which alerts fire.
 func TestAgainstPromtool(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile(filepath.Join("testdata", "twenty.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	run := scrapeIncident(t)
-	evaluated := func(disableShortcuts bool) *evaluation {
+	run := simulateIncidentScrapes(t)
+	evaluated := func(disableShortcuts bool) *ruleSetEvaluation {
 		rules := mustReadRules(t, string(text))
 		for _, r := range rules.all {
-			r.hasReaders = r.hasReaders || disableShortcuts
+			r.isReadByRules = r.isReadByRules || disableShortcuts
 		}
-		e := rules.newEvaluation(newStore(run, -run.At(1), 0)) // promtool's series start at time 0 and have no history
+		e := rules.newEvaluation(newSeriesStore(run, -run.At(1), 0)) // promtool's series start at time 0 and have no history
 		if err := e.run(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -93,16 +93,16 @@ func TestAgainstPromtool(t *testing.T) {
 	}
 	e := evaluated(true)
 	for i, w := range evaluated(false).evaluators {
-		fired := slices.ContainsFunc(w.streams, func(s *alertStream) bool { return len(s.episodes) > 0 })
+		fired := slices.ContainsFunc(w.alertGroups, func(s *alertGroup) bool { return len(s.firingPeriods) > 0 })
 		if w.Alert != "" && fired != (w.Alert != "TooLong") || w.errorText != "" {
 			t.Errorf("%s: fired is %v, and it fails by %q", w.Alert, fired, w.errorText)
 		}
-		if diff := cmp.Diff(formatEpisodes(e.evaluators[i]), formatEpisodes(w)); diff != "" {
+		if diff := cmp.Diff(formatFiringPeriods(e.evaluators[i]), formatFiringPeriods(w)); diff != "" {
 			t.Errorf("%s with shortcuts: %s", w.Alert, diff)
 		}
 	}
-	if e.alertingCount != 20 {
-		t.Errorf("%d rules", e.alertingCount)
+	if e.alertingRuleCount != 20 {
+		t.Errorf("%d rules", e.alertingRuleCount)
 	}
 	promtool, err := exec.LookPath("promtool")
 	if err != nil {
@@ -117,24 +117,24 @@ func TestAgainstPromtool(t *testing.T) {
 	}
 }
 
-func formatEpisodes(w *ruleEvaluator) (all []string) {
-	for _, s := range w.streams {
-		for _, x := range s.episodes {
-			all = append(all, fmt.Sprint(s.name, x.from, x.to))
+func formatFiringPeriods(w *ruleEvaluator) (all []string) {
+	for _, s := range w.alertGroups {
+		for _, x := range s.firingPeriods {
+			all = append(all, fmt.Sprint(s.name, x.firstEval, x.lastEval))
 		}
 	}
 	return all
 }
 
 // buildPromtoolTest returns a promtool unit test file. It is encoded as JSON, which is valid YAML.
-func buildPromtoolTest(t *testing.T, e *evaluation) []byte {
+func buildPromtoolTest(t *testing.T, e *ruleSetEvaluation) []byte {
 	t.Helper()
 	type object = map[string]any
 	var input, expected []object
-	for _, f := range e.families {
-		for _, s := range e.scraped[f.Name] {
+	for _, f := range e.metricFamilies {
+		for _, s := range e.scrapedSeriesByMetric[f.Name] {
 			var values []string
-			for k := 1; k < s.end; k++ {
+			for k := 1; k < s.endIndex; k++ {
 				values = append(values, strings.Replace(strconv.FormatFloat(s.value(k), 'f', -1, 64), "NaN", "stale", 1))
 			}
 			input = append(input, object{"series": s.labels.String(), "values": strings.Join(values, " ")})
@@ -142,12 +142,12 @@ func buildPromtoolTest(t *testing.T, e *evaluation) []byte {
 	}
 	for k := 1; k < e.exposition.Count; k++ {
 		samples := []object{}
-		for _, s := range e.written {
-			if s.labels.Get("__name__") == alertsMetricName && k > s.first && s.value(k-1) == 1 {
+		for _, s := range e.ruleOutputSeries {
+			if s.labels.Get("__name__") == alertsMetricName && k > s.firstIndex && s.value(k-1) == 1 {
 				samples = append(samples, object{"labels": s.labels.String(), "value": 1})
 			}
 		}
-		expected = append(expected, object{"expr": alertsMetricName, "eval_time": fmt.Sprint(e.scrapes.timeAt(k), "ms"), "exp_samples": samples})
+		expected = append(expected, object{"expr": alertsMetricName, "eval_time": fmt.Sprint(e.scrapeTimes.timeAt(k), "ms"), "exp_samples": samples})
 	}
 	rules, _ := filepath.Abs(filepath.Join("testdata", "twenty.yaml"))
 	text, err := json.Marshal(object{
@@ -166,14 +166,14 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	cases := []struct {
-		rule     string
-		from, to float64 // seconds after the first fault; NaN if the rule never fires
+		rule                   string
+		minSeconds, maxSeconds float64 // seconds after the first fault; NaN if the rule never fires
 	}{
 		{`expr: 'up{job="kafka", pod="main-kafka-2"} == 0'`, 0, 0},
 		{`expr: up == 0, for: 30s`, 30, 30},
 		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 53`, 7, 11},                     // 9 s broker session timeout, counted from the last heartbeat
 		{`expr: kafka_brokers == 2 and on () kafka_controller_kafkacontroller_fencedbrokercount == 1`, 7, 26}, // the exporter refreshes its metadata at every second scrape
-		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},                                               // 100 s of records, minus up to 5 s that were not yet committed
+		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},                                               // lag builds for 100 s, of which up to 5 s precede the crash (uncommitted)
 		{`expr: kafka_burrow_total_lag > 3000 and on () kminion_kafka_consumer_group_topic_lag > 3000`, 155, 160},
 		{`expr: kafka_consumergroup_members == 0`, 102, 105}, // 45 s consumer session timeout
 		{`expr: 'sum(rate(kafka_topic_partition_current_offset[5m])) < 25'`, math.NaN(), 0},
@@ -182,8 +182,8 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 		{`expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1`, math.NaN(), 0},
 		{`expr: kafka_controller_kafkacontroller_offlinepartitionscount > 0`, math.NaN(), 0},
 		{`expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent < 0.8`, math.NaN(), 0},
-		// The threshold is reached after 5,000 records of 100 B, or fewer because of batch headers.
-		// The second condition keeps the rule from firing without the fault.
+		// The disk usage threshold is reached after 5,000 records of 100 B, or fewer because of
+		// batch headers. The condition on up keeps the rule from firing without the broker crash.
 		{`expr: 'kubelet_volume_stats_used_bytes > 5000 * 100 and on () min_over_time(up{job="kafka"}[10m]) == 0'`, 30, 107},
 	}
 	text := "groups:\n- name: g\n  rules:\n"
@@ -194,8 +194,8 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 		set := simulateIncident(t, model, mustReadRules(t, text).Evaluate)
 		for i, a := range result.MergeAlertsByName(set.Alerts) {
 			c, after := cases[i], a.Times[0]
-			if math.IsNaN(after) != math.IsNaN(c.from) || after < c.from || after > c.to+15 || a.False > 0 || a.Unknown != nil {
-				t.Errorf("%s, %s: fired after %v s and %d times falsely, unknown %v; want from %v to %v s", model, c.rule, after, a.False, a.Unknown, c.from, c.to+15)
+			if math.IsNaN(after) != math.IsNaN(c.minSeconds) || after < c.minSeconds || after > c.maxSeconds+15 || a.False > 0 || a.Unknown != nil {
+				t.Errorf("%s, %s: fired after %v s and %d times falsely, unknown %v; want from %v to %v s", model, c.rule, after, a.False, a.Unknown, c.minSeconds, c.maxSeconds+15)
 			}
 		}
 		plain := simulateIncident(t, model, nil)
@@ -209,8 +209,8 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 
 func TestRulesWithMissingSeriesAreReported(t *testing.T) {
 	t.Parallel()
-	run := scrapeIncident(t)
-	run.WithoutFaults = nil // the rules Counts and EachMinute fire in any run, to show when rules are evaluated
+	run := simulateIncidentScrapes(t)
+	run.SimulateWithoutFaults = nil // skip the fault-free run: the rules Counts and EachMinute fire in any run
 	all, err := mustReadRules(t, `
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -243,7 +243,7 @@ spec:
 	}
 	var got []string
 	for _, a := range result.MergeAlertsByName(all) {
-		got = append(got, fmt.Sprintf("%s %s blind=%v %v caught=%d false=%d due=%v fails=%v", a.Rule, a.Labels["team"], a.Blind, a.Unknown, a.DetectedRuns(), a.False, a.Due[0] > 600, a.Error != ""))
+		got = append(got, fmt.Sprintf("%s %s blind=%v %v caught=%d false=%d due=%v fails=%v", a.Rule, a.Labels["team"], a.Blind, a.Unknown, a.RunsWithFaultDetected(), a.False, a.Due[0] > 600, a.Error != ""))
 		if want := (run.At(9) - time.Minute).Seconds(); (a.Rule == "Counts" || a.Rule == "EachMinute") && a.Times[0] != want {
 			t.Errorf("%s fired after %v s, want %v: at the ninth scrape, which is the third of each minute", a.Rule, a.Times[0], want)
 		}

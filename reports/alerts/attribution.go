@@ -14,134 +14,139 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 )
 
-// An attribution decides which alert firings were caused by a run's faults.
-type attribution struct {
-	faultSpans []scrape.Span
-	// firedInControl holds the identities of the alerts that fired in the control run, which is the
-	// same run without faults.
-	firedInControl map[string]bool
-	dueInControl   map[string]time.Duration // when each alert still pending at the end of the control run would fire
+// A firingClassifier decides which alert firings were caused by a run's injected faults, and which
+// are false alarms.
+type firingClassifier struct {
+	faultPeriods []scrape.TimeRange
+	// firedWithoutFaults holds the identities of the alerts that also fire when the run is repeated
+	// without injected faults.
+	firedWithoutFaults    map[string]bool
+	fireTimeWithoutFaults map[string]time.Duration // by alert identity: when an alert left pending by the fault-free run would fire
 
-	problems         *problemMatcher
-	problemInControl map[string]string // problem that each alert reports in the control run, by alert identity
+	problemMatcher       *problemMatcher
+	problemWithoutFaults map[string]string // by alert identity: the real problem that the alert reports in the fault-free run
 }
 
-// newAttribution evaluates the rules on the control run without faults. It simulates that run only
-// if there is both a fault and an alert to attribute.
-func (e *evaluation) newAttribution(ctx context.Context) (*attribution, error) {
-	t := &attribution{faultSpans: e.exposition.DegradedSpans(), firedInControl: map[string]bool{}, dueInControl: map[string]time.Duration{}}
-	t.problems, t.problemInControl = newProblemMatcher(e), map[string]string{}
+// newFiringClassifier evaluates the rules on a repeat of the run without injected faults. It
+// simulates the repeat only if the original run has both a fault and an active or fired alert.
+func (e *ruleSetEvaluation) newFiringClassifier(ctx context.Context) (*firingClassifier, error) {
+	c := &firingClassifier{faultPeriods: e.exposition.DegradedPeriods(), firedWithoutFaults: map[string]bool{}, fireTimeWithoutFaults: map[string]time.Duration{}}
+	c.problemMatcher, c.problemWithoutFaults = newProblemMatcher(e), map[string]string{}
 	active := map[string]bool{} // keyed by rule name
-	for _, w := range e.evaluators {
-		if len(w.active) > 0 || slices.ContainsFunc(w.streams, func(s *alertStream) bool { return len(s.episodes) > 0 }) {
-			active[w.Alert] = true
+	for _, ev := range e.evaluators {
+		if len(ev.activeAlerts) > 0 || slices.ContainsFunc(ev.alertGroups, func(s *alertGroup) bool { return len(s.firingPeriods) > 0 }) {
+			active[ev.Alert] = true
 		}
 	}
 	if len(active) == 0 {
-		return t, nil
+		return c, nil
 	}
-	if _, faulted := e.exposition.FirstFault(); !faulted {
-		t.problems.problems = findProblems(e.exposition.Run)
-		return t, nil
+	if _, faulted := e.exposition.FirstFaultTime(); !faulted {
+		c.problemMatcher.problems = findProblems(e.exposition.Run)
+		return c, nil
 	}
-	t.problems.problems = findDiskProblems(e.exposition.Run) // a disk stays full after the fault is over
-	if e.exposition.WithoutFaults == nil {
-		return t, nil
+	c.problemMatcher.problems = findDiskProblems(e.exposition.Run) // a disk stays full after the fault is over
+	if e.exposition.SimulateWithoutFaults == nil {
+		return c, nil
 	}
-	run, err := e.exposition.WithoutFaults(ctx)
+	run, err := e.exposition.SimulateWithoutFaults(ctx)
 	if err != nil {
 		return nil, err
 	}
-	t.problems.problems = append(findProblems(run), t.problems.problems...)
-	control := e.newEvaluation(newStore(run, scrape.Epoch, scrape.HistoryLength))
-	control.evaluators = slices.DeleteFunc(control.evaluators, func(w *ruleEvaluator) bool { return !w.hasReaders && !active[w.Alert] })
+	c.problemMatcher.problems = append(findProblems(run), c.problemMatcher.problems...)
+	control := e.newEvaluation(newSeriesStore(run, scrape.RunStartUnixTime, scrape.HistoryBeforeRun))
+	control.evaluators = slices.DeleteFunc(control.evaluators, func(ev *ruleEvaluator) bool { return !ev.isReadByRules && !active[ev.Alert] })
 	if err := control.run(ctx); err != nil {
 		return nil, err
 	}
-	for _, w := range control.evaluators {
-		t.recordControl(w)
+	for _, ev := range control.evaluators {
+		c.addFaultFreeAlerts(ev)
 	}
-	return t, nil
+	return c, nil
 }
 
-// recordControl records a rule's firing and pending alerts in the control run.
-func (t *attribution) recordControl(w *ruleEvaluator) {
-	for _, s := range w.streams {
-		for _, x := range s.episodes {
-			t.firedInControl[x.alert.identity] = true
-			t.recordProblem(w, x.alert, x.pendingSince, x.to)
+// addFaultFreeAlerts stores which alerts of a rule fired or were still pending in the run without
+// injected faults.
+func (c *firingClassifier) addFaultFreeAlerts(ev *ruleEvaluator) {
+	for _, s := range ev.alertGroups {
+		for _, x := range s.firingPeriods {
+			c.firedWithoutFaults[x.alert.crossRunID] = true
+			c.storeReportedProblem(ev, x.alert, x.pendingSinceEval, x.lastEval)
 		}
 	}
-	for _, a := range w.active {
-		due := w.elapsedAt(a.activeSince + w.pendingEvalCount())
-		t.recordProblem(w, a, a.activeSince, a.activeSince+w.pendingEvalCount())
-		if earlier, ok := t.dueInControl[a.identity]; !ok || due < earlier {
-			t.dueInControl[a.identity] = due
+	for _, a := range ev.activeAlerts {
+		due := ev.elapsedAt(a.activeSinceEval + ev.evalsUntilFiring())
+		c.storeReportedProblem(ev, a, a.activeSinceEval, a.activeSinceEval+ev.evalsUntilFiring())
+		if earlier, ok := c.fireTimeWithoutFaults[a.crossRunID]; !ok || due < earlier {
+			c.fireTimeWithoutFaults[a.crossRunID] = due
 		}
 	}
 }
 
-func (t *attribution) recordProblem(w *ruleEvaluator, a *alert, from, to int) {
-	if t.problemInControl[a.identity] == "" {
-		t.problemInControl[a.identity] = t.problems.find(w, a, from, to)
+func (c *firingClassifier) storeReportedProblem(ev *ruleEvaluator, a *alert, from, to int) {
+	if c.problemWithoutFaults[a.crossRunID] == "" {
+		c.problemWithoutFaults[a.crossRunID] = c.problemMatcher.findReportedProblem(ev, a, from, to)
 	}
 }
 
-// classify returns the cause of a firing episode. A firing that the faults did not cause is a false
-// alarm unless it reports another real problem.
-func (t *attribution) classify(w *ruleEvaluator, x firingEpisode) (cause result.AlertCause, trouble string) {
-	if cause = t.cause(w, x.alert, x.pendingSince, x.from); !cause.IsFalseAlarm() {
+// classify returns why an alert fired. A firing that no injected fault caused is a false alarm,
+// unless it reports a real problem such as a full disk. In that case, classify also returns a
+// description of the problem.
+func (c *firingClassifier) classify(ev *ruleEvaluator, x firingPeriod) (cause result.AlertCause, problem string) {
+	if cause = c.alertCause(ev, x.alert, x.pendingSinceEval, x.firstEval); !cause.IsFalseAlarm() {
 		return cause, ""
 	}
-	if trouble = cmp.Or(t.problems.find(w, x.alert, x.pendingSince, x.to), t.problemInControl[x.alert.identity]); trouble != "" {
-		return result.ScenarioTrouble, trouble
+	if problem = cmp.Or(c.problemMatcher.findReportedProblem(ev, x.alert, x.pendingSinceEval, x.lastEval), c.problemWithoutFaults[x.alert.crossRunID]); problem != "" {
+		return result.CausedByOtherProblem, problem
 	}
 	return cause, ""
 }
 
-// cause classifies an alert, given the evaluations at which it became pending and fires. A fault
-// caused it if it became pending between the fault's start and the recovery, however late it fires,
-// and if it does not fire without the faults.
-func (t *attribution) cause(w *ruleEvaluator, a *alert, pending, fires int) result.AlertCause {
-	interval := time.Duration(w.timeBetween(0, 1))
-	// Random variation can delay a firing in the control run by one evaluation, past the end of the
-	// run.
-	if due, ok := t.dueInControl[a.identity]; t.firedInControl[a.identity] || ok && due <= w.elapsedAt(fires)+interval {
+// alertCause classifies an alert, given the indexes of the evaluations at which it became pending
+// and at which it fires. An injected fault caused the alert if two conditions hold: the alert
+// became pending between the fault's start and the recovery, and it does not fire in the run
+// without faults. How late it fires does not matter.
+func (c *firingClassifier) alertCause(ev *ruleEvaluator, a *alert, pending, fires int) result.AlertCause {
+	interval := time.Duration(ev.timeBetween(0, 1))
+	// In the run without faults, random variation can delay a firing by one evaluation, past the
+	// end of the run. An alert that was about to fire there therefore counts as fired.
+	if due, ok := c.fireTimeWithoutFaults[a.crossRunID]; c.firedWithoutFaults[a.crossRunID] || ok && due <= ev.elapsedAt(fires)+interval {
 		return result.FiresWithoutFault
 	}
-	cause, observed := result.NothingBroken, w.elapsedAt(pending)-w.queryOffset
-	for _, b := range t.faultSpans {
+	cause, observed := result.FiredWhileHealthy, ev.elapsedAt(pending)-ev.queryOffset
+	for _, b := range c.faultPeriods {
 		switch {
 		case observed >= b.From && observed <= b.To+interval:
 			return result.CausedByFault
-		case observed < b.From && w.elapsedAt(fires) >= b.From:
+		case observed < b.From && ev.elapsedAt(fires) >= b.From:
 			cause = result.PendingBeforeFault
 		}
 	}
 	return cause
 }
 
-// alertInstance converts an alert to its representation in the result.
-func (w *ruleEvaluator) alertInstance(a *alert, cause result.AlertCause) result.AlertInstance {
+// toAlertInstance converts an alert to its representation in the result.
+func (ev *ruleEvaluator) toAlertInstance(a *alert, cause result.AlertCause) result.AlertInstance {
 	withoutName := labels.NewBuilder(a.labels).Del(model.AlertNameLabel).Labels()
-	return result.AlertInstance{Labels: withoutName.Map(), Name: w.shortName(withoutName), Cause: cause, Runs: 1}
+	return result.AlertInstance{Labels: withoutName.Map(), Name: ev.formatIdentifyingLabels(withoutName), Cause: cause, Runs: 1}
 }
 
-// shortName formats the labels that identify an alert. It keeps only one of the scrape target's
-// labels, or none if the target is an exporter and the series has its own labels.
-func (w *ruleEvaluator) shortName(all labels.Labels) string {
+// formatIdentifyingLabels formats the labels that identify an alert. Of the labels that describe
+// the scrape target (pod, instance, job and so on), it keeps only one. It drops that one too if the
+// target is an exporter and the series has labels of its own.
+func (ev *ruleEvaluator) formatIdentifyingLabels(all labels.Labels) string {
 	targets := []string{"pod", "kubernetes_pod_name", "instance"}
 	target := slices.IndexFunc(targets, all.Has)
 	isTargetLabel := func(name string) bool {
 		common := slices.Contains(targets, name) || name == "job" || name == "namespace" || name == "cluster" || strings.HasPrefix(name, "strimzi_io_")
-		for _, l := range w.exposition.Spec.Scrape.Labels {
+		for _, l := range ev.exposition.Spec.Scrape.Labels {
 			common = common || l.Name == name
 		}
-		return common && w.Labels[name] == "" && !slices.Contains(w.streamLabels, name)
+		return common && ev.Labels[name] == "" && !slices.Contains(ev.groupingLabels, name)
 	}
 	hasSeriesLabels := false
 	all.Range(func(l labels.Label) {
-		hasSeriesLabels = hasSeriesLabels || !isTargetLabel(l.Name) && w.Labels[l.Name] == "" && l.Name != "cluster"
+		hasSeriesLabels = hasSeriesLabels || !isTargetLabel(l.Name) && ev.Labels[l.Name] == "" && l.Name != "cluster"
 	})
 	var parts []string
 	all.Range(func(l labels.Label) {

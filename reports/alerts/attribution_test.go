@@ -41,7 +41,7 @@ func simulateWithRules(tb testing.TB, text, model string, rules *Rules, cache *m
 		tb.Fatal(problems, "\n", text)
 	}
 	set, err := models.Simulate(tb.Context(), spec, models.Options{
-		Plane: model, Workers: 1, Cache: cache, IncidentSamples: 1,
+		Plane: model, Workers: 1, Cache: cache, SamplesPerIncident: 1,
 		EvaluateAlerts: func(ctx context.Context, run *scrape.Run) ([]result.Alert, error) {
 			x.run = run
 			return rules.Evaluate(ctx, run)
@@ -54,7 +54,7 @@ func simulateWithRules(tb testing.TB, text, model string, rules *Rules, cache *m
 	return x
 }
 
-func TestAlertOfAnotherGroupIsAFalseAlarm(t *testing.T) {
+func TestAlertForUnaffectedConsumerGroupIsFalseAlarm(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	text, err := os.ReadFile(filepath.Join("testdata", "alert-of-another-group.yaml"))
@@ -63,7 +63,7 @@ func TestAlertOfAnotherGroupIsAFalseAlarm(t *testing.T) {
 	}
 	x := simulateWithRules(t, string(text), "flow", nil, nil)
 	want := []result.AlertInstance{{Labels: map[string]string{"consumergroup": "big"}, Name: "consumergroup=big", Cause: result.FiresWithoutFault, Runs: 1}}
-	if a := result.MergeAlertsByName(x.set.Alerts)[0]; a.DetectedRuns() != 0 || a.False != 1 || !cmp.Equal(a.Instances, want) {
+	if a := result.MergeAlertsByName(x.set.Alerts)[0]; a.RunsWithFaultDetected() != 0 || a.False != 1 || !cmp.Equal(a.Instances, want) {
 		t.Errorf("got %+v, want one false alarm of the group big", a)
 	}
 	if o := objectives.Evaluate(x.set, x.spec)[0]; o.Verdict != result.Fail {
@@ -71,8 +71,8 @@ func TestAlertOfAnotherGroupIsAFalseAlarm(t *testing.T) {
 	}
 }
 
-// overloadedScenario has one group that falls behind by 10 records/s from the start, and one that
-// keeps up except while it is down from 60 s to 150 s.
+// overloadedScenario has two consumer groups. The group "slow" falls behind by 10 records/s from
+// the start. The group "hit" keeps up, except while it is down from 60 s to 150 s.
 const overloadedScenario = `scenario: overloaded
 duration: 3 min
 drain: 1 s
@@ -87,14 +87,14 @@ faults: [{at: 60 s, kind: consumer_crash, target: members of hit, duration: 90 s
 objectives: ["alert(Merged{owner=slow}) < 5 min", "alert(Merged{owner=hit}) < 5 min", "alert(Merged{owner=slow}) == none"]
 `
 
-func TestFiringsAreAttributedByInstance(t *testing.T) {
+func TestCauseIsDeterminedPerAlertInstance(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const lag = "sum by (consumergroup) (kafka_consumergroup_lag)"
 	const slow, hit = `sum by (consumergroup) (kafka_consumergroup_lag{consumergroup="slow"})`, `sum by (consumergroup) (kafka_consumergroup_lag{consumergroup="hit"})`
 	const owners = `sum by (owner) (label_replace(kafka_consumergroup_lag, "owner", "$1", "consumergroup", "(.*)"))`
-	// The condition of PendingBefore holds for the first 100 s of any run, which is shorter than
-	// its "for" duration, and after that while the group "hit" lags.
+	// The condition of the rule PendingBefore holds in the first 100 s of any run, which is shorter
+	// than its "for" duration. Afterwards it holds only while the consumer group "hit" lags.
 	rules := mustReadRules(t, `groups: [{name: g, rules: [
   {alert: AfterTheFault, expr: '`+lag+` > 1000'},
   {alert: Merged, expr: '`+owners+` > 1000'},
@@ -106,8 +106,8 @@ func TestFiringsAreAttributedByInstance(t *testing.T) {
 		x := simulateWithRules(t, overloadedScenario, model, rules, nil)
 		var got []string
 		for _, a := range result.MergeAlertsByName(x.set.Alerts) {
-			line := fmt.Sprintf("%s caught=%d due=%d", a.Rule, a.DetectedRuns(), len(result.DropNaN(a.Due)))
-			for _, cause := range append(result.FalseAlarmCauses(), result.ScenarioTrouble, result.CausedByFault) {
+			line := fmt.Sprintf("%s caught=%d due=%d", a.Rule, a.RunsWithFaultDetected(), len(result.DropNaN(a.Due)))
+			for _, cause := range append(result.FalseAlarmCauses(), result.CausedByOtherProblem, result.CausedByFault) {
 				for _, name := range a.InstanceNames(cause) {
 					name, _, _ = strings.Cut(name, ",lag=")
 					line += fmt.Sprintf(" %s:%s", name, cause)
@@ -135,8 +135,8 @@ func TestFiringsAreAttributedByInstance(t *testing.T) {
 }
 
 // generateScenarioAndRules returns a random scenario without faults, a YAML line that adds faults,
-// and alert rules. The groups range from idle to overloaded, and the thresholds from always
-// exceeded to never exceeded.
+// and alert rules. The consumer groups range from idle to overloaded. Some alert thresholds are
+// always exceeded, and some never.
 func generateScenarioAndRules(seed uint64) (scenario, faults, rules string) {
 	r := rng.New(seed, "alerts", "trial")
 	pick := func(options ...string) string { return options[r.IntN(len(options))] }
@@ -170,31 +170,30 @@ consumers:
 	return scenario + "objectives: [" + strings.Join(objectives, ", ") + "]\n", "faults: [" + strings.Join(drawn, ", ") + "]\n", rules
 }
 
-// A firing is the start of a firing episode, regardless of its cause.
-type firing struct {
-	labels map[string]string
-	at     float64 // seconds since the start of the run
+// A firingEvent is the moment at which an alert starts firing, regardless of the cause.
+type firingEvent struct {
+	labels    map[string]string
+	atSeconds float64 // seconds since the start of the run
 }
 
-func allFirings(t *testing.T, rules *Rules, run *scrape.Run) (all []firing) {
+func allFirings(t *testing.T, rules *Rules, run *scrape.Run) (all []firingEvent) {
 	t.Helper()
-	e := rules.newEvaluation(newStore(run, scrape.Epoch, scrape.HistoryLength))
+	e := rules.newEvaluation(newSeriesStore(run, scrape.RunStartUnixTime, scrape.HistoryBeforeRun))
 	if err := e.run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	for _, w := range e.evaluators {
-		for _, s := range w.streams {
-			for _, x := range s.episodes {
-				all = append(all, firing{x.alert.labels.Map(), w.elapsedAt(x.from).Seconds()})
+		for _, s := range w.alertGroups {
+			for _, x := range s.firingPeriods {
+				all = append(all, firingEvent{x.alert.labels.Map(), w.elapsedAt(x.firstEval).Seconds()})
 			}
 		}
 	}
 	return all
 }
 
-// TestNoObjectiveIsSatisfiedByAFalseAlarm simulates each scenario again from a file without faults.
-// The firing that satisfies an objective must belong to an alert that does not fire in that second
-// run.
+// TestNoObjectiveIsSatisfiedByAFalseAlarm simulates each scenario twice, with and without injected
+// faults. An alert that satisfies an objective in the first run must not fire in the second.
 func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -204,14 +203,14 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 		model, rules := []string{"batch", "flow"}[seed%2], mustReadRules(t, text)
 		x := simulateWithRules(t, scenarioText+faults, model, rules, cache)
 		with, without := allFirings(t, rules, x.run), allFirings(t, rules, simulateWithRules(t, scenarioText, model, rules, cache).run)
-		isFalse := func(f firing) bool {
-			return slices.ContainsFunc(without, func(g firing) bool { return cmp.Equal(f.labels, g.labels) })
+		isFalse := func(f firingEvent) bool {
+			return slices.ContainsFunc(without, func(g firingEvent) bool { return cmp.Equal(f.labels, g.labels) })
 		}
-		first, _ := x.run.FirstFault()
+		first, _ := x.run.FirstFaultTime()
 		for i, o := range objectives.Evaluate(x.set, x.spec) {
 			selector := x.spec.Objectives[i].Alert
-			candidates := slices.DeleteFunc(slices.Clone(with), func(f firing) bool {
-				return f.labels["alertname"] != selector.Rule || f.at < first.Seconds() ||
+			candidates := slices.DeleteFunc(slices.Clone(with), func(f firingEvent) bool {
+				return f.labels["alertname"] != selector.Rule || f.atSeconds < first.Seconds() ||
 					slices.ContainsFunc(selector.Labels, func(l scenario.Label) bool { return f.labels[l.Name] != l.Value })
 			})
 			if slices.ContainsFunc(candidates, isFalse) {
@@ -222,7 +221,9 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 			}
 			satisfied++
 			// Scrapes are seconds apart, so the tolerance of 1 ms only absorbs rounding.
-			if !slices.ContainsFunc(candidates, func(f firing) bool { return !isFalse(f) && math.Abs(f.at-first.Seconds()-o.Observed) < 1e-3 }) {
+			if !slices.ContainsFunc(candidates, func(f firingEvent) bool {
+				return !isFalse(f) && math.Abs(f.atSeconds-first.Seconds()-o.Observed) < 1e-3
+			}) {
 				t.Errorf("%s: %s is satisfied after %v s by a false alarm\n%s%s%s", model, o.Expression, o.Observed, scenarioText, faults, text)
 			}
 		}

@@ -9,45 +9,45 @@ import (
 	"github.com/prometheus/prometheus/promql/parser"
 )
 
-// A ruleSource is the set of rules whose output (recorded series or ALERTS) a selector may match.
-// Selectors with the same matchers for the metric name and alert name share one ruleSource.
-type ruleSource struct {
-	writers         []*rule
-	lastWriterIndex int // highest rule index among the writers; -1 if there are none
+// upstreamRules lists the rules whose output (recorded series or ALERTS) a PromQL selector may
+// read. Selectors with the same matchers for the metric name and alert name share one value.
+type upstreamRules struct {
+	rules        []*rule
+	maxRuleIndex int // highest index of these rules in Rules.all; -1 if there are none
 }
 
 // A ruleIndex finds rules by the metric or alert name that they write.
 type ruleIndex struct {
-	names []string // in file order
-	rules map[string][]*rule
+	names       []string // metric or alert names, in the order of the rule files
+	rulesByName map[string][]*rule
 }
 
 func (x *ruleIndex) add(name string, r *rule) {
-	if x.rules == nil {
-		x.rules = map[string][]*rule{}
+	if x.rulesByName == nil {
+		x.rulesByName = map[string][]*rule{}
 	}
-	if x.rules[name] == nil {
+	if x.rulesByName[name] == nil {
 		x.names = append(x.names, name)
 	}
-	x.rules[name] = append(x.rules[name], r)
+	x.rulesByName[name] = append(x.rulesByName[name], r)
 }
 
 // find returns the rules whose name satisfies the matchers for the given label.
 func (x *ruleIndex) find(matchers []*labels.Matcher, label string) (found []*rule) {
 	names := x.names
-	if name, ok := requiredValue(matchers, label); ok {
+	if name, ok := equalityMatcherValue(matchers, label); ok {
 		names = []string{name}
 	}
 	for _, name := range names {
 		if acceptsLabelValue(matchers, label, name) {
-			found = append(found, x.rules[name]...)
+			found = append(found, x.rulesByName[name]...)
 		}
 	}
 	return found
 }
 
-// requiredValue returns the value of an equality matcher for a label.
-func requiredValue(matchers []*labels.Matcher, label string) (string, bool) {
+// equalityMatcherValue returns the value of an equality matcher for a label.
+func equalityMatcherValue(matchers []*labels.Matcher, label string) (string, bool) {
 	for _, m := range matchers {
 		if m.Name == label && m.Type == labels.MatchEqual {
 			return m.Value, true
@@ -56,18 +56,18 @@ func requiredValue(matchers []*labels.Matcher, label string) (string, bool) {
 	return "", false
 }
 
-// linkSelectors assigns every selector its ruleSource.
-func (r *Rules) linkSelectors() {
+// resolveUpstreamRules finds, for every PromQL selector, the rules whose output it may read.
+func (r *Rules) resolveUpstreamRules() {
 	var alerting ruleIndex
 	for _, x := range r.all {
 		if x.Record != "" {
-			r.recording.add(x.Record, x)
+			r.recordingRules.add(x.Record, x)
 		} else {
 			alerting.add(x.Alert, x)
 		}
 	}
-	r.sources = map[*parser.VectorSelector]*ruleSource{}
-	shared := map[string]*ruleSource{}
+	r.upstreamBySelector = map[*parser.VectorSelector]*upstreamRules{}
+	shared := map[string]*upstreamRules{}
 	for _, x := range r.all {
 		for _, s := range x.selectors {
 			matchers := slices.DeleteFunc(slices.Clone(s.LabelMatchers), func(m *labels.Matcher) bool {
@@ -75,12 +75,12 @@ func (r *Rules) linkSelectors() {
 			})
 			key := fmt.Sprint(matchers)
 			if shared[key] == nil {
-				shared[key] = &ruleSource{writers: r.recording.find(matchers, model.MetricNameLabel), lastWriterIndex: -1}
+				shared[key] = &upstreamRules{rules: r.recordingRules.find(matchers, model.MetricNameLabel), maxRuleIndex: -1}
 				if acceptsLabelValue(matchers, model.MetricNameLabel, alertsMetricName) {
-					shared[key].writers = append(shared[key].writers, alerting.find(matchers, model.AlertNameLabel)...)
+					shared[key].rules = append(shared[key].rules, alerting.find(matchers, model.AlertNameLabel)...)
 				}
 			}
-			r.sources[s] = shared[key]
+			r.upstreamBySelector[s] = shared[key]
 		}
 	}
 }
@@ -88,49 +88,49 @@ func (r *Rules) linkSelectors() {
 // sortByDependency places each rule group after the groups whose series it reads. Prometheus itself
 // evaluates groups concurrently, in no defined order.
 func (r *Rules) sortByDependency() {
-	r.linkSelectors()
-	waiting := map[int][]*rule{} // keyed by rule group
+	r.resolveUpstreamRules()
+	waiting := map[int][]*rule{} // rules not yet placed, keyed by rule group number
 	for _, x := range r.all {
-		waiting[x.group] = append(waiting[x.group], x)
+		waiting[x.ruleGroupNumber] = append(waiting[x.ruleGroupNumber], x)
 	}
 	var ordered []*rule
-	var sources []*ruleSource
-	visited := map[*ruleSource]int{} // number of writers visited so far
+	var sources []*upstreamRules
+	visited := map[*upstreamRules]int{} // for each selector's upstream rules, how many have been visited
 	var add func(group int)
 	add = func(group int) {
 		groupRules := waiting[group]
 		delete(waiting, group)
 		for _, x := range groupRules {
 			for _, s := range x.selectors {
-				for f := r.sources[s]; visited[f] < len(f.writers); {
+				for f := r.upstreamBySelector[s]; visited[f] < len(f.rules); {
 					if visited[f]++; visited[f] == 1 {
 						sources = append(sources, f)
 					}
-					add(f.writers[visited[f]-1].group)
+					add(f.rules[visited[f]-1].ruleGroupNumber)
 				}
 			}
 		}
 		ordered = append(ordered, groupRules...)
 	}
 	for _, x := range r.all {
-		add(x.group)
+		add(x.ruleGroupNumber)
 	}
 	r.all = ordered
 	r.markDependencies(sources)
 }
 
-// markDependencies records which rules' output is read, and whether any rule reads its own output
-// or that of a later rule.
-func (r *Rules) markDependencies(sources []*ruleSource) {
+// markDependencies marks the rules whose output another rule reads. It also determines whether any
+// rule reads its own output or the output of a later rule.
+func (r *Rules) markDependencies(sources []*upstreamRules) {
 	for i, x := range r.all {
 		x.index = i
 	}
 	for _, f := range sources {
-		for _, w := range f.writers {
-			w.hasReaders, f.lastWriterIndex = true, max(f.lastWriterIndex, w.index)
+		for _, w := range f.rules {
+			w.isReadByRules, f.maxRuleIndex = true, max(f.maxRuleIndex, w.index)
 		}
 	}
-	r.needsLockstep = slices.ContainsFunc(r.all, func(x *rule) bool {
-		return slices.ContainsFunc(x.selectors, func(s *parser.VectorSelector) bool { return r.sources[s].lastWriterIndex >= x.index })
+	r.needsLockstepEvaluation = slices.ContainsFunc(r.all, func(x *rule) bool {
+		return slices.ContainsFunc(x.selectors, func(s *parser.VectorSelector) bool { return r.upstreamBySelector[s].maxRuleIndex >= x.index })
 	})
 }

@@ -16,49 +16,51 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 )
 
-// Evaluate reports what the alerting rules did in a run and which firings the run's faults caused.
-// It returns an error only if ctx is canceled or the control run without faults fails. The error of
-// a rule that cannot be evaluated is stored in its Alert.
+// Evaluate evaluates the rules on a run's scrapes. It returns the alerts, and which of their
+// firings were caused by injected faults. It returns an error only if ctx is canceled or the
+// comparison run without faults fails. If a rule cannot be evaluated, its error is stored in its
+// result.Alert.
 func (r *Rules) Evaluate(ctx context.Context, run *scrape.Run) ([]result.Alert, error) {
-	e := r.newEvaluation(newStore(run, scrape.Epoch, scrape.HistoryLength))
+	e := r.newEvaluation(newSeriesStore(run, scrape.RunStartUnixTime, scrape.HistoryBeforeRun))
 	if err := e.run(ctx); err != nil {
 		return nil, err
 	}
-	t, err := e.newAttribution(ctx)
+	t, err := e.newFiringClassifier(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return e.buildAlerts(ctx, t), nil
 }
 
-// An evaluation holds the state of all rules during one run.
-type evaluation struct {
+// A ruleSetEvaluation holds the state of all Prometheus rules while they are evaluated on one
+// simulated run.
+type ruleSetEvaluation struct {
 	*Rules
 	*queryEngine
 	evaluators []*ruleEvaluator // in the same order as Rules.all
 
-	sourceVisibility map[*ruleSource]*sourceVisibility
-	similarSeries    map[string][]string // suggestions, keyed by the text of a selector that matches no series
+	upstreamInputChecks     map[*upstreamRules]*upstreamInputCheck
+	similarSeriesBySelector map[string][]string // suggestions, keyed by the text of a selector that matches no series
 }
 
 // A ruleEvaluator evaluates one rule over a run.
 type ruleEvaluator struct {
 	*rule
 	*queryEngine
-	evalTimes timeGrid // query timestamps; the first corresponds to the first scrape of the load
-	nextEval  int
-	writer    *seriesWriter // nil if no rule reads this rule's output
-	errorText string
-	// streamLabels are the labels that split the rule's alerts into streams. They include the
-	// labels that objectives refer to.
-	streamLabels []string
+	evalTimes     timeGrid // query timestamps, starting at the first scrape after the load starts
+	nextEvalIndex int
+	writer        *seriesWriter // nil if no rule reads this rule's output
+	errorText     string
+	// groupingLabels are the labels by which the rule's alerts are grouped, like group_by in
+	// Alertmanager. They include the labels that the scenario's objectives refer to.
+	groupingLabels []string
 	alertingState
 }
 
-func (r *Rules) newEvaluation(s *store) *evaluation {
-	e := &evaluation{Rules: r, queryEngine: newQueryEngine(s), sourceVisibility: map[*ruleSource]*sourceVisibility{}, similarSeries: map[string][]string{}}
-	s.recorded = r.recording.rules
-	defaultLabels, objectiveLabels := scrape.StreamLabels(s.exposition.Spec), map[string][]string{}
+func (r *Rules) newEvaluation(s *seriesStore) *ruleSetEvaluation {
+	e := &ruleSetEvaluation{Rules: r, queryEngine: newQueryEngine(s), upstreamInputChecks: map[*upstreamRules]*upstreamInputCheck{}, similarSeriesBySelector: map[string][]string{}}
+	s.recordingRulesByMetric = r.recordingRules.rulesByName
+	defaultLabels, objectiveLabels := scrape.ResourceLabelNames(s.exposition.Spec), map[string][]string{}
 	for _, o := range s.exposition.Spec.Objectives {
 		for i := 0; o.Alert != nil && i < len(o.Alert.Labels); i++ {
 			if name := o.Alert.Labels[i].Name; !slices.Contains(defaultLabels, name) && !slices.Contains(objectiveLabels[o.Alert.Rule], name) {
@@ -67,34 +69,35 @@ func (r *Rules) newEvaluation(s *store) *evaluation {
 		}
 	}
 	for _, x := range r.all {
-		w := &ruleEvaluator{rule: x, queryEngine: e.queryEngine, evalTimes: timeGrid{s.scrapes.timeAt(1) - x.queryOffset.Milliseconds(), s.scrapes.step}}
-		w.streamLabels = append(slices.Clip(defaultLabels), objectiveLabels[x.Alert]...)
+		ev := &ruleEvaluator{rule: x, queryEngine: e.queryEngine, evalTimes: timeGrid{s.scrapeTimes.timeAt(1) - x.queryOffset.Milliseconds(), s.scrapeTimes.stepMillis}}
+		ev.groupingLabels = append(slices.Clip(defaultLabels), objectiveLabels[x.Alert]...)
 		if x.interval > 0 {
-			w.evalTimes.step = x.interval.Milliseconds()
+			ev.evalTimes.stepMillis = x.interval.Milliseconds()
 		}
-		if x.hasReaders {
-			w.writer = &seriesWriter{store: s, timeGrid: w.evalTimes, byLabels: map[string]*series{}}
+		if x.isReadByRules {
+			ev.writer = &seriesWriter{store: s, timeGrid: ev.evalTimes, seriesByLabels: map[string]*series{}}
 		}
-		e.evaluators = append(e.evaluators, w)
+		e.evaluators = append(e.evaluators, ev)
 	}
 	return e
 }
 
-// run advances the rules in turn, one window at a time, until the load ends.
-func (e *evaluation) run(ctx context.Context) error {
-	stride := evalsPerQuery * e.scrapes.step
-	for i := 0; e.needsLockstep && i < len(e.evaluators); i++ {
-		stride = min(stride, e.evaluators[i].evalTimes.step)
+// run evaluates all rules until the load ends. It splits the time into windows, and evaluates every
+// rule over one window before it moves to the next.
+func (e *ruleSetEvaluation) run(ctx context.Context) error {
+	stride := evalsPerRangeQuery * e.scrapeTimes.stepMillis
+	for i := 0; e.needsLockstepEvaluation && i < len(e.evaluators); i++ {
+		stride = min(stride, e.evaluators[i].evalTimes.stepMillis)
 	}
-	first := e.scrapes.timeAt(1)
-	end := e.scrapes.zero + (e.exposition.Spec.Duration - e.exposition.Start).Milliseconds()
+	first := e.scrapeTimes.timeAt(1)
+	end := e.scrapeTimes.startMillis + (e.exposition.Spec.Duration - e.exposition.Start).Milliseconds()
 	for until := first; until < end; {
 		until = min(until+stride, end)
-		for _, w := range e.evaluators {
-			if w.Alert != "" || w.hasReaders {
-				w.advanceTo(ctx, w.evalTimes.indexAtOrAfter(until-w.queryOffset.Milliseconds()))
+		for _, ev := range e.evaluators {
+			if ev.Alert != "" || ev.isReadByRules {
+				ev.advanceTo(ctx, ev.evalTimes.indexAtOrAfter(until-ev.queryOffset.Milliseconds()))
 			}
-			if e.needsLockstep || e.cachedSamples > maxCachedSamples {
+			if e.needsLockstepEvaluation || e.cachedSamples > maxCachedSamples {
 				e.clearCache()
 			}
 		}
@@ -106,85 +109,86 @@ func (e *evaluation) run(ctx context.Context) error {
 	return nil
 }
 
-// advanceTo runs the evaluations before index to. As in Prometheus, a failed evaluation does not
-// affect the others. A rule that exceeds a sample limit is not evaluated again.
-func (w *ruleEvaluator) advanceTo(ctx context.Context, to int) {
-	if w.nextEval < to-1 && !w.usesStartOrEnd && (w.trySkipTo(ctx, to) || w.evaluate(ctx, to) == nil) {
+// advanceTo evaluates the rule at each remaining evaluation time up to, but excluding, index to. As
+// in Prometheus, a failed evaluation does not affect later ones. A rule that exceeds a sample limit
+// is not evaluated again.
+func (ev *ruleEvaluator) advanceTo(ctx context.Context, to int) {
+	if ev.nextEvalIndex < to-1 && !ev.usesStartOrEndModifier && (ev.trySkipTo(ctx, to) || ev.evaluate(ctx, to) == nil) {
 		return
 	}
-	for w.nextEval < to && ctx.Err() == nil {
-		if err := w.evaluate(ctx, w.nextEval+1); err != nil {
-			w.recordError(err)
-			if w.nextEval++; errors.Is(err, errSampleLimit) {
-				w.nextEval, w.active, w.errorText = math.MaxInt, nil, err.Error()
+	for ev.nextEvalIndex < to && ctx.Err() == nil {
+		if err := ev.evaluate(ctx, ev.nextEvalIndex+1); err != nil {
+			ev.recordError(err)
+			if ev.nextEvalIndex++; errors.Is(err, errSampleLimit) {
+				ev.nextEvalIndex, ev.activeAlerts, ev.errorText = math.MaxInt, nil, err.Error()
 			}
 		}
-		w.clearCache()
+		ev.clearCache()
 	}
 }
 
 // trySkipTo skips the evaluations before index to if no alert can fire in them, and reports whether
-// it did. An alert fires only after matching for its whole "for" duration, so probing once per such
-// run of evaluations is enough to detect it.
-func (w *ruleEvaluator) trySkipTo(ctx context.Context, to int) bool {
-	runLength := w.pendingEvalCount() + 1
-	if runLength < 3 || w.hasReaders || len(w.active) > 0 {
+// it did. An alert fires only after its expression has matched for the whole "for" duration, so one
+// probe query per "for" duration is enough to rule out a firing.
+func (ev *ruleEvaluator) trySkipTo(ctx context.Context, to int) bool {
+	runLength := ev.evalsUntilFiring() + 1
+	if runLength < 3 || ev.isReadByRules || len(ev.activeAlerts) > 0 {
 		return false
 	}
-	probes := (to - w.nextEval + runLength - 1) / runLength
-	sparse := timeGrid{w.evalTimes.timeAt(to - 1 - (probes-1)*runLength), int64(runLength) * w.evalTimes.step}
-	a, err := w.queryRange(ctx, w.query, sparse, 0, probes)
+	probes := (to - ev.nextEvalIndex + runLength - 1) / runLength
+	sparse := timeGrid{ev.evalTimes.timeAt(to - 1 - (probes-1)*runLength), int64(runLength) * ev.evalTimes.stepMillis}
+	a, err := ev.queryRange(ctx, ev.query, sparse, 0, probes)
 	noMatches := err == nil
 	a.forEachEval(sparse, 0, probes, func(_ int, present []int, _ []float64) { noMatches = noMatches && len(present) == 0 })
 	if noMatches {
-		w.nextEval = to
+		ev.nextEvalIndex = to
 	}
 	return noMatches
 }
 
-// pendingEvalCount returns how many further evaluations an alert must stay pending before it fires.
-func (w *ruleEvaluator) pendingEvalCount() int {
-	return int((time.Duration(w.For).Milliseconds() + w.evalTimes.step - 1) / w.evalTimes.step)
+// evalsUntilFiring returns how many further evaluations an alert must stay pending before it fires.
+func (ev *ruleEvaluator) evalsUntilFiring() int {
+	return int((time.Duration(ev.For).Milliseconds() + ev.evalTimes.stepMillis - 1) / ev.evalTimes.stepMillis)
 }
 
-func (w *ruleEvaluator) recordError(err error) {
-	if w.errorText == "" {
-		w.errorText = err.Error()
+func (ev *ruleEvaluator) recordError(err error) {
+	if ev.errorText == "" {
+		ev.errorText = err.Error()
 	}
 }
 
-func (w *ruleEvaluator) evaluate(ctx context.Context, to int) error {
-	if err := w.checkWriteLimit(); err != nil && w.writer != nil {
+func (ev *ruleEvaluator) evaluate(ctx context.Context, to int) error {
+	if err := ev.checkWriteLimit(); err != nil && ev.writer != nil {
 		return err
 	}
-	a, err := w.queryRange(ctx, w.query, w.evalTimes, w.nextEval, to)
+	a, err := ev.queryRange(ctx, ev.query, ev.evalTimes, ev.nextEvalIndex, to)
 	if err != nil {
 		return err
 	}
 	known := make([]*alert, len(a.Matrix))
-	a.forEachEval(w.evalTimes, w.nextEval, to, func(k int, present []int, values []float64) {
+	a.forEachEval(ev.evalTimes, ev.nextEvalIndex, to, func(k int, present []int, values []float64) {
 		var err error
-		if w.Record != "" {
-			err = w.record(k, a.Matrix, present, values)
+		if ev.Record != "" {
+			err = ev.writeRecordedSeries(k, a.Matrix, present, values)
 		} else {
-			err = w.updateAlerts(ctx, k, a.Matrix, known, present, values)
+			err = ev.updateAlerts(ctx, k, a.Matrix, known, present, values)
 		}
 		if err != nil {
-			w.recordError(err)
-		} else if w.writer != nil {
-			w.writer.finishEval(k)
+			ev.recordError(err)
+		} else if ev.writer != nil {
+			ev.writer.finishEval(k)
 		}
 	})
-	w.nextEval = to
+	ev.nextEvalIndex = to
 	return nil
 }
 
-// record writes the result of a recording rule at evaluation k.
-func (w *ruleEvaluator) record(k int, m promql.Matrix, present []int, values []float64) error {
+// writeRecordedSeries stores the result of a recording rule at evaluation index k.
+func (ev *ruleEvaluator) writeRecordedSeries(k int, m promql.Matrix, present []int, values []float64) error {
 	found := make(promql.Vector, len(present))
 	for i, s := range present {
-		b := labels.NewBuilder(m[s].Metric).Set(model.MetricNameLabel, w.Record)
-		for name, v := range w.Labels {
+		b := labels.NewBuilder(m[s].Metric).Set(model.MetricNameLabel, ev.Record)
+		for name, v := range ev.Labels {
 			b.Set(name, v)
 		}
 		found[i] = promql.Sample{Metric: b.Labels(), F: values[i]}
@@ -192,37 +196,37 @@ func (w *ruleEvaluator) record(k int, m promql.Matrix, present []int, values []f
 	switch {
 	case found.ContainsSameLabelset():
 		return errDuplicateLabels
-	case w.limit > 0 && len(found) > w.limit:
-		return fmt.Errorf("%d series are more than the group's limit of %d", len(found), w.limit)
+	case ev.maxSeriesOrAlerts > 0 && len(found) > ev.maxSeriesOrAlerts:
+		return fmt.Errorf("%d series are more than the group's limit of %d", len(found), ev.maxSeriesOrAlerts)
 	}
 	for i := range found {
-		w.writer.write(found[i].Metric, k, found[i].F)
+		ev.writer.write(found[i].Metric, k, found[i].F)
 	}
 	return nil
 }
 
 // elapsedAt returns the time from the start of the run to evaluation k.
-func (w *ruleEvaluator) elapsedAt(k int) time.Duration {
-	return time.Duration(w.evalTimes.timeAt(k)-w.scrapes.zero)*time.Millisecond + w.exposition.Start + w.queryOffset
+func (ev *ruleEvaluator) elapsedAt(k int) time.Duration {
+	return time.Duration(ev.evalTimes.timeAt(k)-ev.scrapeTimes.startMillis)*time.Millisecond + ev.exposition.Start + ev.queryOffset
 }
 
-// MaxValues returns the highest value of each expression at each scrape during a run's load, or NaN
+// MaxValuePerScrape returns the highest value of each expression at each scrape during a run's load, or NaN
 // where the expression has no result.
-func MaxValues(ctx context.Context, run *scrape.Run, expressions []string) ([][]float64, error) {
-	p := newQueryEngine(newStore(run, scrape.Epoch, scrape.HistoryLength))
+func MaxValuePerScrape(ctx context.Context, run *scrape.Run, expressions []string) ([][]float64, error) {
+	qe := newQueryEngine(newSeriesStore(run, scrape.RunStartUnixTime, scrape.HistoryBeforeRun))
 	all := make([][]float64, len(expressions))
-	for from := 1; from < run.Count; from += evalsPerQuery {
-		to := min(from+evalsPerQuery, run.Count)
+	for from := 1; from < run.Count; from += evalsPerRangeQuery {
+		to := min(from+evalsPerRangeQuery, run.Count)
 		for i, text := range expressions {
 			q, err := newQuery(text)
 			var a queryResult
 			if err == nil {
-				a, err = p.queryRange(ctx, q, p.scrapes, from, to)
+				a, err = qe.queryRange(ctx, q, qe.scrapeTimes, from, to)
 			}
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", text, err)
 			}
-			a.forEachEval(p.scrapes, from, to, func(_ int, _ []int, values []float64) {
+			a.forEachEval(qe.scrapeTimes, from, to, func(_ int, _ []int, values []float64) {
 				highest := math.NaN()
 				if len(values) > 0 {
 					highest = slices.Max(values)
@@ -230,7 +234,7 @@ func MaxValues(ctx context.Context, run *scrape.Run, expressions []string) ([][]
 				all[i] = append(all[i], highest)
 			})
 		}
-		p.clearCache()
+		qe.clearCache()
 	}
 	return all, nil
 }

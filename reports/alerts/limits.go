@@ -18,23 +18,23 @@ import (
 // Limits on rule evaluation. They are lower than Prometheus' --query.max-samples of 50 million
 // because several runs are evaluated concurrently.
 const (
-	maxSamples = 20_000_000 // samples that one query holds in memory, at 16 bytes each
+	maxQuerySamples = 20_000_000 // limit on the samples that one query holds in memory, at 16 bytes each
 	// maxSubquerySamples limits the samples of one series in a subquery. The engine copies these
 	// samples several times but counts them only once.
-	maxSubquerySamples = 5_000_000
-	maxNestedReads     = 1_000_000_000 // samples of one series that nested subqueries read in one evaluation
-	maxCachedSamples   = 5_000_000     // samples in the query results cached for later rules
-	maxWrittenSamples  = 1 << 27       // samples that all rules write in one run (1 GiB)
+	maxSubquerySamples     = 5_000_000
+	maxNestedSubqueryReads = 1_000_000_000 // limit on the samples per series that nested subqueries read per evaluation
+	maxCachedSamples       = 5_000_000     // limit on the samples in query results that are cached for later rules
+	maxWrittenSamples      = 1 << 27       // limit on the samples that all rules write in one run (1 GiB)
 )
 
 var errSampleLimit = errors.New("too many samples")
 
-// unknownStep is a placeholder for the scrape interval when rule files are read without a scenario.
-const unknownStep = time.Duration(math.MaxInt64)
+// unknownScrapeInterval is a placeholder for the scrape interval when rule files are read without a scenario.
+const unknownScrapeInterval = time.Duration(math.MaxInt64)
 
-// checkSubqueries returns errSampleLimit if a subquery is too large to evaluate over span, which is
+// checkSubquerySizes returns errSampleLimit if a subquery is too large to evaluate over span, which is
 // 0 for a single evaluation. Subqueries without a step use defaultStep.
-func checkSubqueries(expr parser.Expr, span, defaultStep time.Duration) (err error) {
+func checkSubquerySizes(expr parser.Expr, span, defaultStep time.Duration) (err error) {
 	step := func(s *parser.SubqueryExpr) float64 { return cmp.Or(s.Step, defaultStep).Seconds() }
 	parser.Inspect(expr, func(node parser.Node, path []parser.Node) error {
 		s, ok := node.(*parser.SubqueryExpr)
@@ -51,9 +51,9 @@ func checkSubqueries(expr parser.Expr, span, defaultStep time.Duration) (err err
 		if samples := math.Ceil(seconds / step(s)); samples > maxSubquerySamples {
 			err = fmt.Errorf("%w: the subquery over %s needs %s per series, and the limit is %s; %s",
 				errSampleLimit, model.Duration(s.Range), result.FormatNumber(samples), result.FormatNumber(maxSubquerySamples), advice)
-		} else if reads > maxNestedReads {
+		} else if reads > maxNestedSubqueryReads {
 			err = fmt.Errorf("%w: the nested subqueries read %s per series, and the limit is %s; %s",
-				errSampleLimit, result.FormatNumber(reads), result.FormatNumber(maxNestedReads), advice)
+				errSampleLimit, result.FormatNumber(reads), result.FormatNumber(maxNestedSubqueryReads), advice)
 		}
 		return err
 	})
@@ -61,22 +61,22 @@ func checkSubqueries(expr parser.Expr, span, defaultStep time.Duration) (err err
 }
 
 // execute runs a query and enforces the sample limits.
-func (p *queryEngine) execute(ctx context.Context, q promql.Query) *promql.Result {
+func (qe *queryEngine) execute(ctx context.Context, q promql.Query) *promql.Result {
 	if s, ok := q.Statement().(*parser.EvalStmt); ok {
-		if err := checkSubqueries(s.Expr, s.End.Sub(s.Start), p.exposition.Step); err != nil {
+		if err := checkSubquerySizes(s.Expr, s.End.Sub(s.Start), qe.exposition.Step); err != nil {
 			return &promql.Result{Err: err}
 		}
 	}
 	r := q.Exec(ctx)
 	if _, ok := errors.AsType[promql.ErrTooManySamples](r.Err); ok {
 		r.Err = fmt.Errorf("%w: one evaluation loads more than the limit of %s; select fewer series, shorten the range or use a larger step",
-			errSampleLimit, result.FormatNumber(maxSamples))
+			errSampleLimit, result.FormatNumber(maxQuerySamples))
 	}
 	return r
 }
 
 // checkWriteLimit returns errSampleLimit once the rules have written more than maxWrittenSamples.
-func (s *store) checkWriteLimit() error {
+func (s *seriesStore) checkWriteLimit() error {
 	if s.writtenSamples <= maxWrittenSamples {
 		return nil
 	}

@@ -23,20 +23,21 @@ func TestErrorsNameTheRejectedRule(t *testing.T) {
 	}
 }
 
-// TestSampleLimitStopsOnlyItsRule uses a subquery without a step, whose size is known only once the
-// scrape interval is known.
+// TestSampleLimitStopsOnlyItsRule checks that a rule that exceeds the sample limit does not affect
+// other rules. Its subquery has no step, so the excess can be detected only at evaluation time,
+// when the scrape interval is known.
 func TestSampleLimitStopsOnlyItsRule(t *testing.T) {
 	t.Parallel()
 	all, err := mustReadRules(t, `groups: [{name: g, rules: [
   {alert: Long, expr: 'max_over_time(vector(1)[20y:]) > 5'},
-  {alert: Down, expr: 'up{job="kafka"} == 0', annotations: {summary: '{{ query "max_over_time(vector(1)[365d:1s])" }}'}}]}]`).Evaluate(t.Context(), scrapeIncident(t))
+  {alert: Down, expr: 'up{job="kafka"} == 0', annotations: {summary: '{{ query "max_over_time(vector(1)[365d:1s])" }}'}}]}]`).Evaluate(t.Context(), simulateIncidentScrapes(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(all[0].Error, "too many samples") {
 		t.Errorf("got %+v, want the sample limit", all[0])
 	}
-	if a := all[1]; a.DetectedRuns() != 1 || !strings.Contains(a.Annotations["summary"], "too many samples") {
+	if a := all[1]; a.RunsWithFaultDetected() != 1 || !strings.Contains(a.Annotations["summary"], "too many samples") {
 		t.Errorf("got %+v, want a firing whose template reports the sample limit", a)
 	}
 }

@@ -9,19 +9,21 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// CheckSupported returns an error if a scenario has alert rules and its model cannot evaluate them.
-func CheckSupported(spec *scenario.Spec, asked string) error {
-	if plane, err := models.ChooseModel(spec, asked); len(spec.Alerts) == 0 || err != nil || plane != "years" {
+// CheckSupported returns an error if a scenario has alert rules but would run in the yearly model,
+// which cannot evaluate them.
+func CheckSupported(spec *scenario.Spec, requestedModel string) error {
+	if modelName, err := models.ChooseModel(spec, requestedModel); len(spec.Alerts) == 0 || err != nil || modelName != "years" {
 		return nil //nolint:nilerr // the simulation reports that no model runs the scenario
 	}
 	return fmt.Errorf("scenario %s: the yearly model cannot evaluate alert rules; leave them out, "+
 		"or see how often they fire without a cause with `kafkasim alerts --judge`", spec.Name)
 }
 
-// Load reads a scenario's rules and returns their evaluator, or the reason why they cannot be
-// evaluated in its runs. It is a [models.AlertLoader].
-func Load(spec *scenario.Spec, plane string) (models.AlertEvaluator, error) {
-	if err := cmp.Or(CheckSupported(spec, plane), scrape.CheckMemoryLimit(spec)); err != nil {
+// Load parses a scenario's Prometheus rules and returns a function that evaluates them on a run. It
+// returns an error if the rules are invalid or cannot be evaluated for this scenario. Load is a
+// [models.AlertLoader].
+func Load(spec *scenario.Spec, modelName string) (models.AlertEvaluator, error) {
+	if err := cmp.Or(CheckSupported(spec, modelName), scrape.CheckMemoryLimit(spec)); err != nil {
 		return nil, err
 	}
 	rules, problems := Read(spec.Alerts)

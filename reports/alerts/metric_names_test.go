@@ -17,7 +17,7 @@ func TestMetricAliasesHaveTheSameValues(t *testing.T) {
 	t.Parallel()
 	const underReplicated, messages = "sum(kafka_server_replicamanager_underreplicatedpartitions)", `sum(kafka_server_brokertopicmetrics_messagesin_total{topic="events"})`
 	const mskLag = `kafka_consumer_group_ConsumerLagMetrics_Value{groupId="billing",topic="events",name=`
-	run := scrapeIncident(t)
+	run := simulateIncidentScrapes(t)
 	for _, pair := range [][2]string{
 		{"sum(kafka_server_ReplicaManager_UnderReplicatedPartitions)", underReplicated},
 		{`sum(kafka_server_ReplicaManager_Value{name="UnderReplicatedPartitions"})`, underReplicated},
@@ -32,7 +32,7 @@ func TestMetricAliasesHaveTheSameValues(t *testing.T) {
 		{mskLag + `"MaxOffsetLag"}`, "max(kafka_burrow_partition_lag)"},
 		{"sum(" + mskLag + `"OffsetLag"})`, "kafka_burrow_total_lag"},
 	} {
-		values, err := MaxValues(t.Context(), run, pair[:])
+		values, err := MaxValuePerScrape(t.Context(), run, pair[:])
 		if err != nil || !cmp.Equal(values[0], values[1]) { // a missing value is NaN, which never compares equal
 			t.Errorf("%s differs from %s: %v, %v", pair[0], pair[1], values, err)
 		}
@@ -42,7 +42,7 @@ func TestMetricAliasesHaveTheSameValues(t *testing.T) {
 func TestJMXMetersExposeRates(t *testing.T) {
 	t.Parallel()
 	const rate = `sum(kafka_server_BrokerTopicMetrics_OneMinuteRate{name="MessagesInPerSec",topic="events"})`
-	values, err := MaxValues(t.Context(), scrapeIncident(t), []string{
+	values, err := MaxValuePerScrape(t.Context(), simulateIncidentScrapes(t), []string{
 		rate,
 		"min(rate(kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total[1m])) / 1e9",
 		`min(kafka_server_KafkaRequestHandlerPool_OneMinuteRate{name="RequestHandlerAvgIdlePercent"})`,
@@ -50,9 +50,9 @@ func TestJMXMetersExposeRates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The producer sends 30 records/s to mostly idle brokers. The last scrape is more than three
-	// time constants of the moving average after the broker's return, so less than 5% of the
-	// outage's effect remains.
+	// The producer sends 30 records/s to mostly idle brokers. OneMinuteRate is an exponential
+	// moving average. The last scrape comes more than three of its time constants after the
+	// broker's restart, so less than 5% of the outage's effect remains.
 	for i, want := range []float64{30, 1, 1} {
 		for _, k := range []int{1, len(values[i]) - 1} {
 			if got := values[i][k]; !(math.Abs(got-want) < 0.05*want) {
@@ -62,12 +62,12 @@ func TestJMXMetersExposeRates(t *testing.T) {
 	}
 }
 
-func TestRuleWithAMixedCaseNameFires(t *testing.T) {
+func TestRuleWithMixedCaseMetricNameFires(t *testing.T) {
 	t.Parallel()
 	all, err := mustReadRules(t, `groups: [{name: bus, rules: [
   {alert: CopiesBehind, expr: 'max(kafka_server_ReplicaManager_UnderReplicatedPartitions) > 0', for: 1m},
   {record: kafka_server_ReplicaManager_LeaderCount, expr: kafka_server_replicamanager_leadercount},
-  {alert: RecordedOnce, expr: 'count(kafka_server_ReplicaManager_LeaderCount) > 3'}]}]`).Evaluate(t.Context(), scrapeIncident(t))
+  {alert: RecordedOnce, expr: 'count(kafka_server_ReplicaManager_LeaderCount) > 3'}]}]`).Evaluate(t.Context(), simulateIncidentScrapes(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func TestPodNamesFollowStrimziManifest(t *testing.T) {
 	x := simulateWithRules(t, strings.Replace(incidentScenario, "{brokers: 3}", "{from: strimzi.kafka.yaml}", 1), "batch", rules, nil)
 	for _, a := range x.set.Alerts {
 		if a.Blind {
-			t.Errorf("%s matches no series: %s", a.Rule, a.DescribeUnknown())
+			t.Errorf("%s matches no series: %s", a.Rule, a.DescribeUnmatchedSelectors())
 		}
 	}
 	if got := x.set.Alerts[0].InstanceNames(result.CausedByFault); !cmp.Equal(got, []string{"pod=prod-brokers-1"}) {
@@ -98,7 +98,7 @@ func TestPodNamesFollowStrimziManifest(t *testing.T) {
 	}
 }
 
-func TestNearestSeries(t *testing.T) {
+func TestSimilarSeriesAreSuggestedForUnmatchedSelector(t *testing.T) {
 	t.Parallel()
 	cases := [][2]string{
 		{"kafka_consumergroup_lagg", "kafka_consumergroup_lag"},
@@ -116,14 +116,14 @@ func TestNearestSeries(t *testing.T) {
 	for i, c := range cases {
 		text += fmt.Sprintf("  - {alert: Case%d, expr: '%s < 0'}\n", i, c[0])
 	}
-	all, err := mustReadRules(t, text).Evaluate(t.Context(), scrapeIncident(t))
+	all, err := mustReadRules(t, text).Evaluate(t.Context(), simulateIncidentScrapes(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i, c := range cases {
 		a := all[i+1]
 		if first := append(a.Nearest[c[0]], "")[0]; !a.Blind || first != c[1] {
-			t.Errorf("got %q, want %s first", a.DescribeUnknown(), c[1])
+			t.Errorf("got %q, want %s first", a.DescribeUnmatchedSelectors(), c[1])
 		}
 	}
 }

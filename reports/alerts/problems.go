@@ -14,20 +14,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// These thresholds define which conditions an operator would want an alert for. docs/alerts.md
-// lists them.
+// Above these thresholds, consumer lag and disk usage count as real problems, so an alert about
+// them is not a false alarm. docs/alerts.md lists the thresholds.
 const (
-	maxLag              = 30 * time.Second
-	maxLagInMaintenance = 10 * time.Minute // longer than deploying a consumer group takes
-	maxDiskUse          = 0.8
+	maxLag               = 30 * time.Second
+	maxLagInMaintenance  = 10 * time.Minute // exceeds the time needed to redeploy a consumer group
+	maxDiskUsageFraction = 0.8
 )
 
 // A clusterProblem is a real problem that occurs without an injected fault, such as a full disk.
 type clusterProblem struct {
-	scrape.Span
-	kind        problemKind
-	group       int    // index into Spec.Groups; used only for groupLagging
-	description string // a clause for reports; identical in all runs
+	scrape.TimeRange
+	kind               problemKind
+	consumerGroupIndex int    // index into Spec.Groups; set only for consumer lag problems
+	description        string // wording for reports, such as "a disk was filling up"; the same in all runs
 }
 
 type problemKind int
@@ -35,30 +35,31 @@ type problemKind int
 const (
 	diskFull problemKind = iota
 	diskFilling
-	groupLagging
-	overload
+	consumerGroupLagging
+	clusterOverloaded
 )
 
-// findProblems returns the problems of a run without faults, most specific first.
+// findProblems returns the real problems, such as full disks or lagging consumers, in a run without
+// injected faults. The most specific problems come first.
 func findProblems(run *scrape.Run) []clusterProblem {
 	all := findDiskProblems(run)
 	for g := range run.Groups {
-		limit, text := lagLimit(run, g), "the group "+run.Spec.Groups[g].Name+" fell behind"
+		limit, text := maxAcceptableLagSeconds(run, g), "the group "+run.Spec.Groups[g].Name+" fell behind"
 		for k := 1; k < run.Count; k++ {
 			from := k
 			for k < run.Count && run.Groups[g].LagSeconds.At(k) > limit {
 				k++
 			}
 			if k > from {
-				all = append(all, clusterProblem{Span: scrape.Span{From: run.At(from), To: run.At(k)}, kind: groupLagging, group: g, description: text})
+				all = append(all, clusterProblem{TimeRange: scrape.TimeRange{From: run.At(from), To: run.At(k)}, kind: consumerGroupLagging, consumerGroupIndex: g, description: text})
 			}
 		}
 	}
-	switch whole := (scrape.Span{To: scenario.Forever}); {
+	switch whole := (scrape.TimeRange{To: scenario.Forever}); {
 	case run.Overloaded:
-		all = append(all, clusterProblem{Span: whole, kind: overload, description: "brokers were overloaded"})
+		all = append(all, clusterProblem{TimeRange: whole, kind: clusterOverloaded, description: "brokers were overloaded"})
 	case run.HasDroppedRecords && run.DiskFullAt == 0 && !run.HasMaintenance:
-		all = append(all, clusterProblem{Span: whole, kind: overload, description: "producers could not deliver all records"})
+		all = append(all, clusterProblem{TimeRange: whole, kind: clusterOverloaded, description: "producers could not deliver all records"})
 	}
 	return all
 }
@@ -66,7 +67,7 @@ func findProblems(run *scrape.Run) []clusterProblem {
 func findDiskProblems(run *scrape.Run) []clusterProblem {
 	switch {
 	case run.DiskFullAt > 0:
-		return []clusterProblem{{Span: scrape.Span{From: run.DiskFullAt, To: scenario.Forever}, kind: diskFull, description: "a disk filled up and stopped its broker"}}
+		return []clusterProblem{{TimeRange: scrape.TimeRange{From: run.DiskFullAt, To: scenario.Forever}, kind: diskFull, description: "a disk filled up and stopped its broker"}}
 	case isDiskFilling(run):
 		return []clusterProblem{{kind: diskFilling, description: "a disk was filling up"}}
 	}
@@ -82,7 +83,7 @@ func isDiskFilling(run *scrape.Run) bool {
 	retainedBytes := make([]float64, len(run.Nodes))
 	for i := range run.Partitions {
 		p := &run.Partitions[i]
-		rate := scrape.MeanRecordBytes(run.Spec, p.Topic) * meanRate(run, p)
+		rate := scrape.MeanRecordBytes(run.Spec, p.Topic) * meanRecordsPerSecond(run, p)
 		for _, c := range p.ReplicaLogs {
 			if !math.IsNaN(c.Bytes.At(last)) {
 				retainedBytes[c.Node] += run.Spec.RetainedBytes(p.Topic, rate, scenario.Year, 1)
@@ -91,7 +92,7 @@ func isDiskFilling(run *scrape.Run) bool {
 	}
 	for i := range run.Nodes {
 		if n := &run.Nodes[i]; n.IsBroker {
-			if size := float64(run.Spec.Clusters[n.Cluster].Brokers[n.ID-1].Hardware.Disk); size > 0 && retainedBytes[i] > maxDiskUse*size {
+			if size := float64(run.Spec.Clusters[n.Cluster].Brokers[n.ID-1].Hardware.Disk); size > 0 && retainedBytes[i] > maxDiskUsageFraction*size {
 				return true
 			}
 		}
@@ -99,24 +100,24 @@ func isDiskFilling(run *scrape.Run) bool {
 	return false
 }
 
-// meanRate returns the records per second that a partition received in a run.
-func meanRate(run *scrape.Run, p *scrape.Partition) float64 {
+// meanRecordsPerSecond returns the records per second that a partition received in a run.
+func meanRecordsPerSecond(run *scrape.Run, p *scrape.Partition) float64 {
 	last := run.Count - 1
 	if rate := (p.HighWatermark.At(last) - p.HighWatermark.At(0)) / max(run.At(last).Seconds(), 1); rate > 0 {
 		return rate
 	}
-	return 0 // also covers a partition that did not exist for the whole run
+	return 0 // the rate is NaN if the partition did not exist for the whole run
 }
 
-// lagLimit returns the lag, in seconds, above which a group's lag is a real problem.
-func lagLimit(run *scrape.Run, g int) float64 {
+// maxAcceptableLagSeconds returns the lag, in seconds, above which a group's lag is a real problem.
+func maxAcceptableLagSeconds(run *scrape.Run, g int) float64 {
 	if run.HasMaintenance {
 		return maxLagInMaintenance.Seconds()
 	}
 	limit := maxLag.Seconds()
 	for i := range run.Spec.Objectives {
 		o := &run.Spec.Objectives[i]
-		metric, selector := result.SplitName(o.Metric)
+		metric, selector := result.SplitMetricName(o.Metric)
 		if o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual || o.Aggregate == scenario.AggregateProbability ||
 			selector != "" && selector != "{group="+run.Spec.Groups[g].Name+"}" {
 			continue
@@ -127,7 +128,7 @@ func lagLimit(run *scrape.Run, g int) float64 {
 		case "lag.records":
 			rate := 0.0
 			for _, read := range run.Groups[g].Offsets {
-				rate += meanRate(run, &run.Partitions[read.Partition])
+				rate += meanRecordsPerSecond(run, &run.Partitions[read.Partition])
 			}
 			if rate > 0 {
 				limit = min(limit, o.Value/rate)
@@ -137,41 +138,41 @@ func lagLimit(run *scrape.Run, g int) float64 {
 	return limit
 }
 
-// A ruleSubject records what a rule's series describe: disks, consumer groups or the rest of the
-// cluster.
-type ruleSubject struct {
-	disks   bool
-	cluster bool         // any series that is not about disks or consumer groups
-	groups  map[int]bool // keyed by index into Spec.Groups
+// monitoredComponents describes what a Prometheus rule monitors, judging by the series that it
+// reads: disks, consumer groups or the rest of the cluster.
+type monitoredComponents struct {
+	includesDisks               bool
+	includesOtherClusterMetrics bool         // the rule reads series about neither disks nor consumer groups
+	consumerGroups              map[int]bool // keyed by index into Spec.Groups
 }
 
-// A problemMatcher matches alerts with the real problems that they report.
+// A problemMatcher finds the real cluster problem, such as a full disk, that an alert reports.
 type problemMatcher struct {
-	evaluation *evaluation
-	problems   []clusterProblem
-	subjects   map[*rule]*ruleSubject
+	evaluation       *ruleSetEvaluation
+	problems         []clusterProblem
+	componentsByRule map[*rule]*monitoredComponents
 }
 
-func newProblemMatcher(e *evaluation) *problemMatcher {
-	return &problemMatcher{evaluation: e, subjects: map[*rule]*ruleSubject{}}
+func newProblemMatcher(e *ruleSetEvaluation) *problemMatcher {
+	return &problemMatcher{evaluation: e, componentsByRule: map[*rule]*monitoredComponents{}}
 }
 
-// find returns the description of a problem that an alert reports, or "" if there is none. The
+// findReportedProblem returns the description of a problem that an alert reports, or "" if there is none. The
 // alert was pending or firing during the evaluations from..to.
-func (f *problemMatcher) find(w *ruleEvaluator, a *alert, from, to int) string {
-	for _, t := range f.problems {
-		s, reports := f.subjectOf(w.rule), false
+func (m *problemMatcher) findReportedProblem(ev *ruleEvaluator, a *alert, from, to int) string {
+	for _, t := range m.problems {
+		s, reports := m.componentsMonitoredBy(ev.rule), false
 		switch t.kind {
-		case diskFull: // disk rules warn in advance; all other rules see only the consequences
-			reports = s.disks || (s.cluster || len(s.groups) > 0) && w.elapsedAt(from) >= t.From
+		case diskFull: // disk alerts may fire before the disk is full; other alerts only after
+			reports = s.includesDisks || (s.includesOtherClusterMetrics || len(s.consumerGroups) > 0) && ev.elapsedAt(from) >= t.From
 		case diskFilling:
-			reports = s.disks
-		case groupLagging:
-			name := w.exposition.Spec.Groups[t.group].Name
+			reports = s.includesDisks
+		case consumerGroupLagging:
+			name := ev.exposition.Spec.Groups[t.consumerGroupIndex].Name
 			namesOtherGroup := func(label string) bool { return a.sample.Metric.Has(label) && a.sample.Metric.Get(label) != name }
-			reports = s.groups[t.group] && w.elapsedAt(from)-w.queryOffset <= t.To && w.elapsedAt(to) >= t.From && !slices.ContainsFunc(scrape.GroupLabels(), namesOtherGroup)
-		case overload:
-			reports = s.cluster
+			reports = s.consumerGroups[t.consumerGroupIndex] && ev.elapsedAt(from)-ev.queryOffset <= t.To && ev.elapsedAt(to) >= t.From && !slices.ContainsFunc(scrape.ConsumerGroupLabelNames(), namesOtherGroup)
+		case clusterOverloaded:
+			reports = s.includesOtherClusterMetrics
 		}
 		if reports {
 			return t.description
@@ -180,50 +181,51 @@ func (f *problemMatcher) find(w *ruleEvaluator, a *alert, from, to int) string {
 	return ""
 }
 
-// subjectOf returns a rule's subject, based on its selectors and those of the rules whose output it
-// reads.
-func (f *problemMatcher) subjectOf(r *rule) *ruleSubject {
-	if known := f.subjects[r]; known != nil {
+// componentsMonitoredBy returns the components that a rule monitors. It examines the rule's
+// selectors, and the selectors of the rules whose output it reads.
+func (m *problemMatcher) componentsMonitoredBy(r *rule) *monitoredComponents {
+	if known := m.componentsByRule[r]; known != nil {
 		return known
 	}
-	s := &ruleSubject{groups: map[int]bool{}}
-	f.subjects[r] = s // stored before recursing, for rules that read their own output
+	s := &monitoredComponents{consumerGroups: map[int]bool{}}
+	m.componentsByRule[r] = s // stored before recursing, for rules that read their own output
 	parser.Inspect(r.expr, func(node parser.Node, _ []parser.Node) error {
 		if v, ok := node.(*parser.VectorSelector); ok {
-			f.addSelector(s, v)
+			m.addSelectorComponents(s, v)
 		}
 		return nil
 	})
 	return s
 }
 
-func (f *problemMatcher) addSelector(s *ruleSubject, v *parser.VectorSelector) {
-	e, name := f.evaluation, strings.ToLower(v.Name)
-	switch writers := e.sources[v].writers; {
+func (m *problemMatcher) addSelectorComponents(s *monitoredComponents, v *parser.VectorSelector) {
+	e, name := m.evaluation, strings.ToLower(v.Name)
+	switch writers := e.upstreamBySelector[v].rules; {
 	case len(writers) > 0:
 		for _, r := range writers {
-			source := f.subjectOf(r)
-			s.disks, s.cluster = s.disks || source.disks, s.cluster || source.cluster
-			s.addGroups(e.exposition.Spec, v, func(g int) bool { return source.groups[g] })
+			source := m.componentsMonitoredBy(r)
+			s.includesDisks, s.includesOtherClusterMetrics = s.includesDisks || source.includesDisks, s.includesOtherClusterMetrics || source.includesOtherClusterMetrics
+			s.addConsumerGroups(e.exposition.Spec, v, func(g int) bool { return source.consumerGroups[g] })
 		}
 	case len(e.find(v.LabelMatchers)) == 0:
 	case strings.HasPrefix(name, "kubelet_volume_"), strings.HasPrefix(name, "kafka_log_log_"), strings.Contains(name, "log_dir_size"):
-		s.disks = true
-	case slices.ContainsFunc(e.familiesNamed(v.Name), func(x *scrape.Family) bool { return x.Groups }):
-		s.addGroups(e.exposition.Spec, v, func(int) bool { return true })
+		s.includesDisks = true
+	case slices.ContainsFunc(e.familiesNamed(v.Name), func(x *scrape.Family) bool { return x.HasConsumerGroupLabel }):
+		s.addConsumerGroups(e.exposition.Spec, v, func(int) bool { return true })
 	default:
-		s.cluster = true
+		s.includesOtherClusterMetrics = true
 	}
 }
 
-// addGroups adds the consumer groups that have series and that a selector does not exclude.
-func (s *ruleSubject) addGroups(spec *scenario.Spec, v *parser.VectorSelector, hasSeries func(g int) bool) {
+// addConsumerGroups marks as monitored each consumer group for which hasSeries is true, unless a
+// label matcher of selector v excludes it.
+func (s *monitoredComponents) addConsumerGroups(spec *scenario.Spec, v *parser.VectorSelector, hasSeries func(g int) bool) {
 	for g := range spec.Groups {
 		excludes := func(m *labels.Matcher) bool {
-			return slices.Contains(scrape.GroupLabels(), m.Name) && !m.Matches(spec.Groups[g].Name)
+			return slices.Contains(scrape.ConsumerGroupLabelNames(), m.Name) && !m.Matches(spec.Groups[g].Name)
 		}
 		if hasSeries(g) && !slices.ContainsFunc(v.LabelMatchers, excludes) {
-			s.groups[g] = true
+			s.consumerGroups[g] = true
 		}
 	}
 }

@@ -32,7 +32,7 @@ objectives: ["alert(Down) < 1 h", "alert(Disk) < 1 h", "alert(Lag) < 1 h"]
 	const crash = "faults: [{at: 10 s, kind: consumer_crash, target: members of g, duration: 5 s}]\n"
 	for name, c := range map[string]struct {
 		text string
-		want map[string]string // expected problem by rule; no other rule except Watchdog may fire
+		want map[string]string // expected problem description by rule name; only these rules and Watchdog may fire
 	}{
 		"healthy":          {fmt.Sprintf(scenario, "100 GB", 60000, "1 MB/s", "1 ms"), map[string]string{}},
 		"full disk":        {fmt.Sprintf(scenario, "400 MB", week, "1 MB/s", "1 ms"), map[string]string{"Down": full, "Disk": full}},
@@ -43,10 +43,10 @@ objectives: ["alert(Down) < 1 h", "alert(Disk) < 1 h", "alert(Lag) < 1 h"]
 		x := simulateWithRules(t, c.text, "flow", rules, nil)
 		got := map[string]string{}
 		for _, a := range result.MergeAlertsByName(x.set.Alerts) {
-			if (a.False > 0) != (a.Rule == "Watchdog") || a.DetectedRuns() > 0 {
+			if (a.False > 0) != (a.Rule == "Watchdog") || a.RunsWithFaultDetected() > 0 {
 				t.Errorf("%s: got %+v, want Watchdog as the only false alarm, and no detection", name, a)
 			}
-			if _, trouble, found := strings.Cut(a.DescribeTrouble(), " where "); found {
+			if _, trouble, found := strings.Cut(a.DescribeProblemsWithoutFault(), " where "); found {
 				got[a.Rule] = trouble
 			}
 		}
@@ -71,7 +71,7 @@ objectives: ["alert(Down) < 1 h", "alert(Disk) < 1 h", "alert(Lag) < 1 h"]
 
 func TestAlertOnOverloadedBrokersIsNotFalseAlarm(t *testing.T) {
 	t.Parallel()
-	run := scrapeIncident(t)
+	run := simulateIncidentScrapes(t)
 	spec := *run.Spec
 	spec.Faults = nil
 	run.Spec, run.Overloaded = &spec, true
@@ -79,7 +79,7 @@ func TestAlertOnOverloadedBrokersIsNotFalseAlarm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a := &all[0]; a.False > 0 || !strings.HasSuffix(a.DescribeTrouble(), "brokers were overloaded") {
+	if a := &all[0]; a.False > 0 || !strings.HasSuffix(a.DescribeProblemsWithoutFault(), "brokers were overloaded") {
 		t.Errorf("got %+v, want a report of the overload", a)
 	}
 }

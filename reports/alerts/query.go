@@ -12,13 +12,13 @@ import (
 
 // A query is a parsed PromQL expression with the properties found by static analysis.
 type query struct {
-	text            string               // expression sent to the engine
-	filter          func(v float64) bool // threshold comparison applied to the results; nil keeps all
-	expr            parser.Expr
-	selectors       []*parser.VectorSelector
-	maxLookback     time.Duration // upper bound on how far back the query reads
-	isTimeDependent bool          // the result can change even if the input series do not
-	usesStartOrEnd  bool          // uses @ start() or @ end(), which for a rule mean each evaluation's own time
+	text                   string               // expression sent to the engine
+	passesThreshold        func(v float64) bool // threshold comparison applied to the results; nil keeps all
+	expr                   parser.Expr
+	selectors              []*parser.VectorSelector
+	maxLookback            time.Duration // upper bound on how far back the query reads
+	isTimeDependent        bool          // the result can change even if the input series do not
+	usesStartOrEndModifier bool          // the query uses @ start() or @ end(), so it cannot run as a range query
 }
 
 // lookbackDelta is the default of Prometheus' --query.lookback-delta.
@@ -32,7 +32,7 @@ func newQuery(text string) (*query, error) {
 	if t := expr.Type(); t != parser.ValueTypeVector && t != parser.ValueTypeScalar {
 		return nil, fmt.Errorf("the expression gives a %s; a rule needs an instant vector", parser.DocumentedType(t))
 	}
-	if err := checkSubqueries(expr, 0, unknownStep); err != nil {
+	if err := checkSubquerySizes(expr, 0, unknownScrapeInterval); err != nil {
 		return nil, err
 	}
 	q := &query{text: text, expr: expr, maxLookback: lookbackDelta}
@@ -42,11 +42,11 @@ func newQuery(text string) (*query, error) {
 		switch n := node.(type) {
 		case *parser.VectorSelector:
 			q.selectors, q.maxLookback = append(q.selectors, n), q.maxLookback+n.OriginalOffset
-			q.isTimeDependent, q.usesStartOrEnd = q.isTimeDependent || n.OriginalOffset < 0 || n.Timestamp != nil, q.usesStartOrEnd || n.StartOrEnd != 0
+			q.isTimeDependent, q.usesStartOrEndModifier = q.isTimeDependent || n.OriginalOffset < 0 || n.Timestamp != nil, q.usesStartOrEndModifier || n.StartOrEnd != 0
 		case *parser.MatrixSelector:
 			q.maxLookback += n.Range
 		case *parser.SubqueryExpr:
-			q.isTimeDependent, q.usesStartOrEnd = true, q.usesStartOrEnd || n.StartOrEnd != 0
+			q.isTimeDependent, q.usesStartOrEndModifier = true, q.usesStartOrEndModifier || n.StartOrEnd != 0
 		case *parser.Call:
 			q.isTimeDependent = q.isTimeDependent || slices.Contains(timeFuncs, n.Func.Name)
 		}
@@ -55,29 +55,30 @@ func newQuery(text string) (*query, error) {
 	return q, nil
 }
 
-// extractThreshold moves a trailing comparison with a number from the expression into q.filter. The
-// engine takes ten times longer for the comparison than for reading the series, and rules that
-// differ only in their threshold can then share one result.
+// extractThreshold moves a trailing comparison with a number, such as "> 100", from the expression
+// into q.passesThreshold. The PromQL engine takes ten times longer for the comparison than for
+// reading the series. Also, rules that differ only in their threshold can then share one query
+// result.
 func (q *query) extractThreshold() {
 	b, ok := q.expr.(*parser.BinaryExpr)
 	if !ok || b.ReturnBool {
 		return
 	}
 	if n, ok := b.RHS.(*parser.NumberLiteral); ok {
-		q.filter = map[parser.ItemType]func(float64) bool{
+		q.passesThreshold = map[parser.ItemType]func(float64) bool{
 			parser.GTR: func(v float64) bool { return v > n.Val }, parser.GTE: func(v float64) bool { return v >= n.Val },
 			parser.LSS: func(v float64) bool { return v < n.Val }, parser.LTE: func(v float64) bool { return v <= n.Val },
 			parser.EQLC: func(v float64) bool { return v == n.Val }, parser.NEQ: func(v float64) bool { return v != n.Val },
 		}[b.Op]
 	}
-	if q.filter != nil {
+	if q.passesThreshold != nil {
 		q.text = b.LHS.String()
 	}
 }
 
 // A queryEngine is the PromQL engine together with the store of one run and a result cache.
 type queryEngine struct {
-	*store
+	*seriesStore
 	engine        *promql.Engine
 	resultCache   map[queryKey]promql.Matrix
 	openQueries   []promql.Query // queries that own the memory of the cached results
@@ -91,77 +92,78 @@ type queryKey struct {
 }
 
 // clearCache releases all cached query results.
-func (p *queryEngine) clearCache() {
-	for _, q := range p.openQueries {
+func (qe *queryEngine) clearCache() {
+	for _, q := range qe.openQueries {
 		q.Close()
 	}
-	p.openQueries, p.cachedSamples = p.openQueries[:0], 0
-	if len(p.resultCache) > 0 {
-		p.resultCache = map[queryKey]promql.Matrix{} // clear would take time proportional to the map's peak size
+	qe.openQueries, qe.cachedSamples = qe.openQueries[:0], 0
+	if len(qe.resultCache) > 0 {
+		qe.resultCache = map[queryKey]promql.Matrix{} // a new map is faster than clear, whose cost grows with the map's peak size
 	}
 }
 
-func newQueryEngine(s *store) *queryEngine {
-	return &queryEngine{store: s, resultCache: map[queryKey]promql.Matrix{}, engine: promql.NewEngine(promql.EngineOpts{
-		MaxSamples: maxSamples, LookbackDelta: lookbackDelta, EnableAtModifier: true, EnableNegativeOffset: true, Parser: newPromQLParser(),
+func newQueryEngine(s *seriesStore) *queryEngine {
+	return &queryEngine{seriesStore: s, resultCache: map[queryKey]promql.Matrix{}, engine: promql.NewEngine(promql.EngineOpts{
+		MaxSamples: maxQuerySamples, LookbackDelta: lookbackDelta, EnableAtModifier: true, EnableNegativeOffset: true, Parser: newPromQLParser(),
 		Timeout:                  24 * time.Hour, // results must not depend on the machine's speed
-		NoStepSubqueryIntervalFn: func(int64) int64 { return s.scrapes.step },
+		NoStepSubqueryIntervalFn: func(int64) int64 { return s.scrapeTimes.stepMillis },
 	})}
 }
 
-// evalsPerQuery is the number of evaluations in one range query. It is small enough for the result
+// evalsPerRangeQuery is the number of evaluations in one range query. It is small enough for the result
 // to fit in the CPU caches.
-const evalsPerQuery = 240
+const evalsPerRangeQuery = 240
 
-// A queryResult holds, for each series, the evaluations at which an expression returned it.
+// A queryResult holds the series that a PromQL range query returned, with their values at each
+// evaluation time.
 type queryResult struct {
 	promql.Matrix
-	isConstant bool // only the first evaluation is stored; all others are equal to it
-	filter     func(v float64) bool
+	isConstant      bool // all evaluations have the same result, so only the first is stored
+	passesThreshold func(v float64) bool
 }
 
-// queryRange evaluates a query at the points from..to−1 of a grid. At each step, a range query
-// returns what an instant query would.
-func (p *queryEngine) queryRange(ctx context.Context, q *query, g timeGrid, from, to int) (queryResult, error) {
-	a := queryResult{isConstant: p.hasConstantInputs(q, g, from, to), filter: q.filter}
+// queryRange evaluates a PromQL query at the timestamps of g with indexes from to to−1. The result
+// at each timestamp equals that of an instant query.
+func (qe *queryEngine) queryRange(ctx context.Context, q *query, g timeGrid, from, to int) (queryResult, error) {
+	a := queryResult{isConstant: qe.hasConstantInputs(q, g, from, to), passesThreshold: q.passesThreshold}
 	if a.isConstant {
 		to = from + 1
 	}
 	var cached bool
-	if a.Matrix, cached = p.resultCache[queryKey{q.text, g, from, to}]; cached {
+	if a.Matrix, cached = qe.resultCache[queryKey{q.text, g, from, to}]; cached {
 		return a, nil
 	}
-	engineQuery, err := p.engine.NewRangeQuery(ctx, p.queryable(), nil, q.text, time.UnixMilli(g.timeAt(from)), time.UnixMilli(g.timeAt(to-1)), time.Duration(g.step)*time.Millisecond)
+	engineQuery, err := qe.engine.NewRangeQuery(ctx, qe.queryable(), nil, q.text, time.UnixMilli(g.timeAt(from)), time.UnixMilli(g.timeAt(to-1)), time.Duration(g.stepMillis)*time.Millisecond)
 	if err != nil {
 		return a, err
 	}
-	p.openQueries = append(p.openQueries, engineQuery)
-	if a.Matrix, err = p.execute(ctx, engineQuery).Matrix(); err == nil {
-		p.resultCache[queryKey{q.text, g, from, to}], p.cachedSamples = a.Matrix, p.cachedSamples+a.TotalSamples()
+	qe.openQueries = append(qe.openQueries, engineQuery)
+	if a.Matrix, err = qe.execute(ctx, engineQuery).Matrix(); err == nil {
+		qe.resultCache[queryKey{q.text, g, from, to}], qe.cachedSamples = a.Matrix, qe.cachedSamples+a.TotalSamples()
 	}
 	return a, err
 }
 
 // hasConstantInputs reports whether all series that a query reads are constant during the
 // evaluations from..to−1.
-func (p *queryEngine) hasConstantInputs(q *query, g timeGrid, from, to int) bool {
-	first, last := p.scrapes.indexAtOrAfter(g.timeAt(from)-q.maxLookback.Milliseconds())-1, p.scrapes.indexAtOrAfter(g.timeAt(to-1))
-	if q.isTimeDependent || g.step%p.scrapes.step != 0 || first < p.firstScrape {
+func (qe *queryEngine) hasConstantInputs(q *query, g timeGrid, from, to int) bool {
+	first, last := qe.scrapeTimes.indexAtOrAfter(g.timeAt(from)-q.maxLookback.Milliseconds())-1, qe.scrapeTimes.indexAtOrAfter(g.timeAt(to-1))
+	if q.isTimeDependent || g.stepMillis%qe.scrapeTimes.stepMillis != 0 || first < qe.firstScrapeIndex {
 		return false
 	}
 	return !slices.ContainsFunc(q.selectors, func(v *parser.VectorSelector) bool {
-		return slices.ContainsFunc(p.find(v.LabelMatchers), func(s *series) bool { return s.written != nil || !s.scraped.IsConstant(first, last) })
+		return slices.ContainsFunc(qe.find(v.LabelMatchers), func(s *series) bool { return s.ruleOutputValues != nil || !s.scrapedValues.IsConstant(first, last) })
 	})
 }
 
-// queryInstant runs an instant query on behalf of a template.
-func (p *queryEngine) queryInstant(ctx context.Context, text string, at time.Time) (promql.Vector, error) {
-	engineQuery, err := p.engine.NewInstantQuery(ctx, p.queryable(), nil, text, at)
+// queryInstant runs an instant query for the query function of a label or annotation template.
+func (qe *queryEngine) queryInstant(ctx context.Context, text string, at time.Time) (promql.Vector, error) {
+	engineQuery, err := qe.engine.NewInstantQuery(ctx, qe.queryable(), nil, text, at)
 	if err != nil {
 		return nil, err
 	}
 	defer engineQuery.Close()
-	r := p.execute(ctx, engineQuery)
+	r := qe.execute(ctx, engineQuery)
 	if s, ok := r.Value.(promql.Scalar); ok {
 		return promql.Vector{{T: s.T, F: s.V}}, nil
 	}
@@ -169,8 +171,8 @@ func (p *queryEngine) queryInstant(ctx context.Context, text string, at time.Tim
 	return slices.Clone(v), err
 }
 
-// forEachEval calls do for each evaluation from..to−1 of a grid, with the indexes of the series
-// present at that evaluation and their values.
+// forEachEval calls do for each timestamp of g with an index from from to to−1. It passes the
+// indexes of the series that have a value at that time, and those values.
 func (a queryResult) forEachEval(g timeGrid, from, to int, do func(k int, present []int, values []float64)) {
 	next := make([]int, len(a.Matrix))
 	var present []int
@@ -180,7 +182,7 @@ func (a queryResult) forEachEval(g timeGrid, from, to int, do func(k int, presen
 			present, values = present[:0], values[:0]
 			for i := range a.Matrix {
 				if points := a.Matrix[i].Floats; next[i] < len(points) && points[next[i]].T == g.timeAt(k) {
-					if v := points[next[i]].F; a.filter == nil || a.filter(v) {
+					if v := points[next[i]].F; a.passesThreshold == nil || a.passesThreshold(v) {
 						present, values = append(present, i), append(values, v)
 					}
 					next[i]++

@@ -17,34 +17,35 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 )
 
-// buildAlerts returns one entry without a stream for each alerting rule, plus one for each stream
-// that fired or was about to fire.
-func (e *evaluation) buildAlerts(ctx context.Context, t *attribution) (all []result.Alert) {
-	_, faulted := e.exposition.FirstFault()
-	for _, w := range e.evaluators {
-		if w.Alert == "" {
+// buildAlerts returns one result for each alerting rule as a whole. It adds one result for each of
+// the rule's alert groups (alerts about one cluster, topic or consumer group) that fired or was
+// about to fire.
+func (e *ruleSetEvaluation) buildAlerts(ctx context.Context, t *firingClassifier) (all []result.Alert) {
+	_, hasFault := e.exposition.FirstFaultTime()
+	for _, ev := range e.evaluators {
+		if ev.Alert == "" {
 			continue
 		}
-		s := visibility{evaluation: e, errorText: w.errorText}
-		blind := s.lacksSeries(w.expr)
+		s := ruleInputCheck{ruleSetEvaluation: e, errorText: ev.errorText}
+		isMissingSeries := s.lacksSeries(ev.expr)
 		rule := result.Alert{
-			Rule: w.Alert, Number: w.number, Labels: maps.Clone(w.Labels), Runs: 1, Faulted: int(scrape.BoolToFloat(faulted)), For: result.Figure(time.Duration(w.For).Seconds()),
-			Unknown: s.unknownSelectors, Nearest: s.suggestions(), Blind: blind, Groups: s.readsGroupMetrics, Error: s.errorText, Times: []float64{math.NaN()}, Due: []float64{math.NaN()},
+			Rule: ev.Alert, Number: ev.alertingRuleNumber, Labels: maps.Clone(ev.Labels), Runs: 1, Faulted: int(scrape.BoolToFloat(hasFault)), For: result.Figure(time.Duration(ev.For).Seconds()),
+			Unknown: s.unmatchedSelectors, Nearest: s.suggestionsBySelector(), Blind: isMissingSeries, Groups: s.readsConsumerGroupMetrics, Error: s.errorText, Times: []float64{math.NaN()}, Due: []float64{math.NaN()},
 		}
 		maps.DeleteFunc(rule.Labels, func(_, v string) bool { return strings.Contains(v, "{{") })
 		ruleIndex := len(all)
 		all = append(all, rule)
-		pending := map[*alertStream][]*alert{}
-		for _, x := range w.active {
+		pending := map[*alertGroup][]*alert{}
+		for _, x := range ev.activeAlerts {
 			if !x.firing {
-				pending[x.stream] = append(pending[x.stream], x)
+				pending[x.alertGroup] = append(pending[x.alertGroup], x)
 			}
 		}
-		for _, x := range w.streams {
+		for _, x := range ev.alertGroups {
 			a := rule
 			a.Stream, a.Times, a.Due = x.name, []float64{math.NaN()}, []float64{math.NaN()}
-			w.reportFirings(ctx, &a, x, t)
-			w.reportPending(&a, pending[x], t)
+			ev.reportFirings(ctx, &a, x, t)
+			ev.reportPendingAlert(&a, pending[x], t)
 			a.Labels = maps.Clone(a.Labels)
 			delete(a.Labels, model.AlertNameLabel)
 			switch {
@@ -58,44 +59,46 @@ func (e *evaluation) buildAlerts(ctx context.Context, t *attribution) (all []res
 	return all
 }
 
-// reportFirings records a stream's first firing caused by a fault, and its false alarms.
-// Overlapping false alarms count as one, because Alertmanager would send them together.
-func (w *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *alertStream, t *attribution) {
-	if len(s.episodes) == 0 {
+// reportFirings stores in a when the alert group s first fired because of an injected fault, and
+// its false alarms. Overlapping false alarms count as one, because Alertmanager would send them
+// together.
+func (ev *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *alertGroup, t *firingClassifier) {
+	if len(s.firingPeriods) == 0 {
 		return
 	}
-	first, _ := w.exposition.FirstFault()
-	shown, falseUntil := s.episodes[0], -2 // falseUntil is the last evaluation covered by a false alarm so far
-	for _, x := range s.episodes {
-		cause, trouble := t.classify(w, x)
+	first, _ := ev.exposition.FirstFaultTime()
+	shown, falseUntil := s.firingPeriods[0], -2 // falseUntil is the last evaluation covered by a false alarm so far
+	for _, x := range s.firingPeriods {
+		cause, problem := t.classify(ev, x)
 		if !slices.ContainsFunc(a.Instances, func(i result.AlertInstance) bool { return i.Cause == cause }) {
-			instance := w.alertInstance(x.alert, cause)
-			instance.Trouble = trouble
+			instance := ev.toAlertInstance(x.alert, cause)
+			instance.Trouble = problem
 			a.Instances = append(a.Instances, instance)
 		}
 		switch {
 		case cause.IsFalseAlarm():
-			if x.from > falseUntil+1 {
+			if x.firstEval > falseUntil+1 {
 				a.False++
 			}
-			if x.to > falseUntil {
-				a.FalseTime += result.Figure(time.Duration(w.timeBetween(max(x.from, falseUntil+1), x.to+1)).Seconds())
-				falseUntil = x.to
+			if x.lastEval > falseUntil {
+				a.FalseTime += result.Figure(time.Duration(ev.timeBetween(max(x.firstEval, falseUntil+1), x.lastEval+1)).Seconds())
+				falseUntil = x.lastEval
 			}
 		case cause == result.CausedByFault && math.IsNaN(a.Times[0]):
-			a.Times[0], shown = (w.elapsedAt(x.from) - first).Seconds(), x
+			a.Times[0], shown = (ev.elapsedAt(x.firstEval) - first).Seconds(), x
 		}
 	}
-	a.Fired, a.Labels = 1, s.labels
-	a.Annotations = w.expandAnnotations(ctx, promql.Sample{Metric: shown.alert.sample.Metric, T: w.evalTimes.timeAt(shown.from), F: shown.value})
+	a.Fired, a.Labels = 1, s.commonLabels
+	a.Annotations = ev.expandAnnotations(ctx, promql.Sample{Metric: shown.alert.sample.Metric, T: ev.evalTimes.timeAt(shown.firstEval), F: shown.value})
 }
 
-// reportPending records a stream's first alert that a fault had made pending when the load ended.
-func (w *ruleEvaluator) reportPending(a *result.Alert, pending []*alert, t *attribution) {
-	first, _ := w.exposition.FirstFault()
+// reportPendingAlert stores in a when the first pending alert would have fired had the run
+// continued. It considers only alerts that an injected fault caused.
+func (ev *ruleEvaluator) reportPendingAlert(a *result.Alert, pending []*alert, t *firingClassifier) {
+	first, _ := ev.exposition.FirstFaultTime()
 	for _, x := range pending { // in the order in which the alerts became pending
-		if due := x.activeSince + w.pendingEvalCount(); t.cause(w, x, x.activeSince, due) == result.CausedByFault {
-			a.Due[0], a.Instances = (w.elapsedAt(due) - first).Seconds(), append(a.Instances, w.alertInstance(x, result.PendingAfterFault))
+		if due := x.activeSinceEval + ev.evalsUntilFiring(); t.alertCause(ev, x, x.activeSinceEval, due) == result.CausedByFault {
+			a.Due[0], a.Instances = (ev.elapsedAt(due) - first).Seconds(), append(a.Instances, ev.toAlertInstance(x, result.PendingAfterFault))
 			if a.Fired == 0 {
 				a.Labels = x.labels.Map()
 			}
@@ -104,26 +107,26 @@ func (w *ruleEvaluator) reportPending(a *result.Alert, pending []*alert, t *attr
 	}
 }
 
-// A visibility records which of a rule's input series exist in a run, including the inputs of the
-// recording rules that it reads.
-type visibility struct {
-	*evaluation
-	unknownSelectors  []string
-	readsGroupMetrics bool
-	errorText         string
-	inRateCall        bool // the current selector is the argument of rate, irate or increase
+// A ruleInputCheck determines whether the time series that a rule needs exist in a run. It also
+// covers the inputs of the recording rules that the rule reads.
+type ruleInputCheck struct {
+	*ruleSetEvaluation
+	unmatchedSelectors        []string
+	readsConsumerGroupMetrics bool
+	errorText                 string
+	inRateCall                bool // the current selector is the argument of rate, irate or increase
 }
 
-// A sourceVisibility is the combined visibility of the rules in a ruleSource.
-type sourceVisibility struct {
-	visibility
-	hasInput  bool // at least one of the rules has the series that it needs
-	hasOutput bool // at least one of the rules has recorded a series
+// An upstreamInputCheck is the combined input check of all rules whose output one selector reads.
+type upstreamInputCheck struct {
+	ruleInputCheck
+	hasRequiredSeries bool // at least one upstream rule has the input series that it needs
+	hasRecordedSeries bool // at least one upstream rule has recorded a series
 }
 
 // lacksSeries reports whether an expression cannot reflect the cluster's state because series that
 // it needs do not exist.
-func (s *visibility) lacksSeries(node parser.Node) bool {
+func (s *ruleInputCheck) lacksSeries(node parser.Node) bool {
 	switch n := node.(type) {
 	case *parser.VectorSelector:
 		return s.selectorLacksSeries(n)
@@ -131,81 +134,83 @@ func (s *visibility) lacksSeries(node parser.Node) bool {
 		s.inRateCall = slices.Contains([]string{"rate", "irate", "increase"}, n.Func.Name)
 		defer func() { s.inRateCall = false }()
 	}
-	var blind []bool
+	var isMissingSeries []bool
 	for _, child := range parser.Children(node) {
-		blind = append(blind, s.lacksSeries(child))
+		isMissingSeries = append(isMissingSeries, s.lacksSeries(child))
 	}
 	if b, ok := node.(*parser.BinaryExpr); ok && b.Op == parser.LOR {
-		return blind[0] && (blind[1] || len(parser.ExtractSelectors(b.RHS)) == 0) // a constant fallback, as in x or vector(0), does not count as data
+		return isMissingSeries[0] && (isMissingSeries[1] || len(parser.ExtractSelectors(b.RHS)) == 0) // a constant fallback, as in x or vector(0), does not count as data
 	} else if ok && b.Op == parser.LUNLESS {
-		return blind[0]
+		return isMissingSeries[0]
 	}
-	return slices.Contains(blind, true)
+	return slices.Contains(isMissingSeries, true)
 }
 
-func (s *visibility) selectorLacksSeries(v *parser.VectorSelector) bool {
-	s.readsGroupMetrics = s.readsGroupMetrics || slices.ContainsFunc(s.familiesNamed(v.Name), func(f *scrape.Family) bool { return f.Groups })
-	if f := s.sources[v]; len(f.writers) > 0 {
-		source := s.visibilityOf(f)
-		s.readsGroupMetrics, s.errorText = s.readsGroupMetrics || source.readsGroupMetrics, cmp.Or(s.errorText, source.errorText)
-		s.addUnknown(source.unknownSelectors...)
-		if !source.hasInput || !source.hasOutput {
-			return !source.hasInput // the recording rules' missing inputs are already listed
+func (s *ruleInputCheck) selectorLacksSeries(v *parser.VectorSelector) bool {
+	s.readsConsumerGroupMetrics = s.readsConsumerGroupMetrics || slices.ContainsFunc(s.familiesNamed(v.Name), func(f *scrape.Family) bool { return f.HasConsumerGroupLabel })
+	if f := s.upstreamBySelector[v]; len(f.rules) > 0 {
+		source := s.checkUpstreamInputs(f)
+		s.readsConsumerGroupMetrics, s.errorText = s.readsConsumerGroupMetrics || source.readsConsumerGroupMetrics, cmp.Or(s.errorText, source.errorText)
+		s.addUnmatchedSelectors(source.unmatchedSelectors...)
+		if !source.hasRequiredSeries || !source.hasRecordedSeries {
+			return !source.hasRequiredSeries // the recording rules' missing inputs are already listed
 		}
 	}
-	// A rule that compares this counter with a threshold was written for the idle ratio of the same
-	// name.
-	isMisread := strings.EqualFold(v.Name, scrape.IdleTimeCounter) && !s.inRateCall && len(s.sources[v].writers) == 0
+	// The request handler's idle time counter has nearly the same name as the idle ratio. A rule
+	// that reads the counter outside rate() was written for the ratio, so treat the series as
+	// missing.
+	isMisread := strings.EqualFold(v.Name, scrape.HandlerIdleTimeMetricName) && !s.inRateCall && len(s.upstreamBySelector[v].rules) == 0
 	if !isMisread && len(s.find(v.LabelMatchers)) > 0 {
 		return false
 	}
 	text := (&parser.VectorSelector{Name: v.Name, LabelMatchers: v.LabelMatchers}).String()
-	if _, known := s.similarSeries[text]; isMisread {
-		s.similarSeries[text] = []string{"kafka_server_KafkaRequestHandlerPool_RequestHandlerAvgIdlePercent_OneMinuteRate"}
-	} else if !known && len(s.similarSeries) < maxSelectorsSuggested {
-		s.similarSeries[text] = s.nearestSeries(v.LabelMatchers)
+	if _, known := s.similarSeriesBySelector[text]; isMisread {
+		s.similarSeriesBySelector[text] = []string{"kafka_server_KafkaRequestHandlerPool_RequestHandlerAvgIdlePercent_OneMinuteRate"}
+	} else if !known && len(s.similarSeriesBySelector) < maxSelectorsWithSuggestions {
+		s.similarSeriesBySelector[text] = s.suggestSimilarSeries(v.LabelMatchers)
 	}
-	s.addUnknown(text)
+	s.addUnmatchedSelectors(text)
 	return true
 }
 
-// visibilityOf returns the visibility of a ruleSource. The result is cached for all rules that read
-// the source.
-func (e *evaluation) visibilityOf(f *ruleSource) *sourceVisibility {
-	if known := e.sourceVisibility[f]; known != nil {
+// checkUpstreamInputs checks whether the rules in f have the input series that they need. The
+// result is cached, because many rules may read the output of the same rules.
+func (e *ruleSetEvaluation) checkUpstreamInputs(f *upstreamRules) *upstreamInputCheck {
+	if known := e.upstreamInputChecks[f]; known != nil {
 		return known
 	}
-	e.sourceVisibility[f] = &sourceVisibility{hasInput: true} // ends the recursion for rules that read their own output
-	source := &sourceVisibility{visibility: visibility{evaluation: e}}
-	for _, x := range f.writers {
-		w := e.evaluators[x.index]
-		if w.Alert != "" {
-			source.hasInput = true
+	e.upstreamInputChecks[f] = &upstreamInputCheck{hasRequiredSeries: true} // ends the recursion for rules that read their own output
+	source := &upstreamInputCheck{ruleInputCheck: ruleInputCheck{ruleSetEvaluation: e}}
+	for _, x := range f.rules {
+		ev := e.evaluators[x.index]
+		if ev.Alert != "" {
+			source.hasRequiredSeries = true
 			continue
 		}
-		source.errorText, source.hasOutput = cmp.Or(source.errorText, w.errorText), source.hasOutput || len(w.writer.all) > 0
-		source.hasInput = !source.lacksSeries(w.expr) || source.hasInput
+		source.errorText, source.hasRecordedSeries = cmp.Or(source.errorText, ev.errorText), source.hasRecordedSeries || len(ev.writer.allSeries) > 0
+		source.hasRequiredSeries = !source.lacksSeries(ev.expr) || source.hasRequiredSeries
 	}
-	e.sourceVisibility[f] = source
+	e.upstreamInputChecks[f] = source
 	return source
 }
 
-func (s *visibility) addUnknown(selectors ...string) {
+func (s *ruleInputCheck) addUnmatchedSelectors(selectors ...string) {
 	for _, text := range selectors {
-		if !slices.Contains(s.unknownSelectors, text) {
-			s.unknownSelectors = append(s.unknownSelectors, text)
+		if !slices.Contains(s.unmatchedSelectors, text) {
+			s.unmatchedSelectors = append(s.unmatchedSelectors, text)
 		}
 	}
 }
 
-// suggestions returns similar existing series for each unknown selector that has any.
-func (s *visibility) suggestions() (all map[string][]string) {
-	for _, text := range s.unknownSelectors {
-		if len(s.similarSeries[text]) > 0 {
+// suggestionsBySelector returns the existing series that resemble each selector that matched
+// nothing. Selectors without similar series are omitted.
+func (s *ruleInputCheck) suggestionsBySelector() (all map[string][]string) {
+	for _, text := range s.unmatchedSelectors {
+		if len(s.similarSeriesBySelector[text]) > 0 {
 			if all == nil {
 				all = map[string][]string{}
 			}
-			all[text] = s.similarSeries[text]
+			all[text] = s.similarSeriesBySelector[text]
 		}
 	}
 	return all

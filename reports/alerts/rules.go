@@ -27,26 +27,26 @@ import (
 // Rules holds the rules parsed from a set of files. It is immutable, so several runs may evaluate
 // it concurrently.
 type Rules struct {
-	all           []*rule // in evaluation order
-	alertingCount int     // number of alerting rules
-	// needsLockstep is true if a rule reads its own earlier output or that of a later rule, so that
+	all               []*rule // recording and alerting rules, in evaluation order
+	alertingRuleCount int     // number of alerting rules
+	// needsLockstepEvaluation is true if a rule reads its own earlier output or that of a later rule, so that
 	// all rules must advance one evaluation at a time.
-	needsLockstep bool
-	recording     ruleIndex
-	sources       map[*parser.VectorSelector]*ruleSource
+	needsLockstepEvaluation bool
+	recordingRules          ruleIndex
+	upstreamBySelector      map[*parser.VectorSelector]*upstreamRules
 }
 
 // A rule is a recording rule or an alerting rule.
 type rule struct {
 	rulefmt.Rule
 	*query
-	index       int // index into Rules.all
-	number      int // position among the alerting rules, starting at 1
-	group       int
-	interval    time.Duration // evaluation interval; 0 means the scrape interval
-	queryOffset time.Duration // the group's query_offset
-	limit       int
-	hasReaders  bool // some rule reads this rule's output
+	index              int // index into Rules.all
+	alertingRuleNumber int // position among the alerting rules, starting at 1
+	ruleGroupNumber    int
+	interval           time.Duration // evaluation interval; 0 means the scrape interval
+	queryOffset        time.Duration // query_offset of the Prometheus rule group
+	maxSeriesOrAlerts  int
+	isReadByRules      bool // some rule reads this rule's output
 }
 
 // A ruleParser accumulates rules and problems while rule files are parsed.
@@ -72,7 +72,7 @@ func Read(files []scenario.RuleFile) (*Rules, []scenario.Problem) {
 }
 
 // AlertingRuleCount returns the number of alerting rules.
-func (r *Rules) AlertingRuleCount() int { return r.alertingCount }
+func (r *Rules) AlertingRuleCount() int { return r.alertingRuleCount }
 
 func (r *ruleParser) addProblem(at *yaml.Node, format string, args ...any) {
 	r.problems = append(r.problems, scenario.Problem{File: r.file, Line: at.Line, Column: at.Column, Message: fmt.Sprintf(format, args...)})
@@ -176,7 +176,7 @@ func (r *ruleParser) parseGroup(n *yaml.Node) {
 	}
 	r.groupCount++
 	for i := range g.Rules {
-		parsed := &rule{group: r.groupCount, interval: time.Duration(g.Interval), queryOffset: time.Duration(g.Delay), limit: g.Limit}
+		parsed := &rule{ruleGroupNumber: r.groupCount, interval: time.Duration(g.Interval), queryOffset: time.Duration(g.Delay), maxSeriesOrAlerts: g.Limit}
 		if !r.parseRule(resolveAlias(&g.Rules[i]), parsed) {
 			continue
 		}
@@ -185,8 +185,8 @@ func (r *ruleParser) parseGroup(n *yaml.Node) {
 		maps.Copy(parsed.Labels, g.Labels)
 		maps.Copy(parsed.Labels, ruleLabels)
 		if parsed.Alert != "" {
-			r.rules.alertingCount++
-			parsed.number = r.rules.alertingCount
+			r.rules.alertingRuleCount++
+			parsed.alertingRuleNumber = r.rules.alertingRuleCount
 		}
 		r.rules.all = append(r.rules.all, parsed)
 	}

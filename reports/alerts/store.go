@@ -19,56 +19,56 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A timeGrid is a sequence of evenly spaced Prometheus timestamps in milliseconds: zero + k·step.
-type timeGrid struct{ zero, step int64 }
+// A timeGrid is a sequence of evenly spaced Prometheus timestamps: startMillis + k·stepMillis.
+type timeGrid struct{ startMillis, stepMillis int64 }
 
-func (g timeGrid) timeAt(k int) int64 { return g.zero + int64(k)*g.step }
+func (g timeGrid) timeAt(k int) int64 { return g.startMillis + int64(k)*g.stepMillis }
 
 // indexAtOrAfter returns the index of the first grid point at or after time t.
 func (g timeGrid) indexAtOrAfter(t int64) int {
-	return int(math.Ceil(float64(t-g.zero) / float64(g.step)))
+	return int(math.Ceil(float64(t-g.startMillis) / float64(g.stepMillis)))
 }
 
 // A series has a value or a Prometheus staleness marker at each point of a time grid.
 type series struct {
 	labels labels.Labels
 	timeGrid
-	first, end int
-	scraped    scrape.Line
-	written    []float64   // values written by a rule; nil for a scraped series
-	cache      *valueCache // recently read scraped values; nil if they are cheap to look up
+	firstIndex, endIndex int
+	scrapedValues        scrape.TimeSeries
+	ruleOutputValues     []float64   // values written by a rule; nil for a scraped series
+	cache                *valueCache // recently read scraped values; nil if they are cheap to look up
 }
 
 // A valueCache is a ring buffer of the most recently read values of a scraped series. Consecutive
 // rules tend to read the same values.
 type valueCache struct {
 	from, to int
-	values   [2 * 256]float64 // room for evalsPerQuery values plus the rules' lookback
+	values   [2 * 256]float64 // room for the values of one range query plus its lookback
 }
 
-func (r *valueCache) at(l *scrape.Line, k int) float64 {
-	v := &r.values[uint(k)%uint(len(r.values))]
+func (c *valueCache) at(l *scrape.TimeSeries, k int) float64 {
+	v := &c.values[uint(k)%uint(len(c.values))]
 	switch {
-	case k >= r.from && k < r.to:
+	case k >= c.from && k < c.to:
 		return *v
-	case k == r.to:
-		r.from, r.to = max(r.from, k+1-len(r.values)), k+1
+	case k == c.to:
+		c.from, c.to = max(c.from, k+1-len(c.values)), k+1
 	default:
-		r.from, r.to = k, k+1
+		c.from, c.to = k, k+1
 	}
 	*v = l.At(k)
 	return *v
 }
 
 func (s *series) value(k int) float64 {
-	if s.written != nil {
-		return s.written[k-s.first]
+	if s.ruleOutputValues != nil {
+		return s.ruleOutputValues[k-s.firstIndex]
 	}
 	var v float64
 	if s.cache != nil {
-		v = s.cache.at(&s.scraped, k)
+		v = s.cache.at(&s.scrapedValues, k)
 	} else {
-		v = s.scraped.At(k)
+		v = s.scrapedValues.At(k)
 	}
 	if math.IsNaN(v) {
 		return math.Float64frombits(value.StaleNaN)
@@ -80,11 +80,11 @@ func (s *series) value(k int) float64 {
 func (s *series) Labels() labels.Labels { return s.labels }
 
 // Iterator implements storage.Series.
-func (p *seriesView) Iterator(chunkenc.Iterator) chunkenc.Iterator {
-	if p.cache == nil && p.written == nil && !p.scraped.IsConstant(p.first, p.end) {
-		p.cache = &valueCache{}
+func (v *seriesView) Iterator(chunkenc.Iterator) chunkenc.Iterator {
+	if v.cache == nil && v.ruleOutputValues == nil && !v.scrapedValues.IsConstant(v.firstIndex, v.endIndex) {
+		v.cache = &valueCache{}
 	}
-	return &sampleIterator{Iterator: chunkenc.NewNopIterator(), series: p.series, index: max(p.first, p.indexAtOrAfter(p.minTime)) - 1}
+	return &sampleIterator{Iterator: chunkenc.NewNopIterator(), series: v.series, index: max(v.firstIndex, v.indexAtOrAfter(v.minTime)) - 1}
 }
 
 // A seriesView is the part of a series from minTime onwards.
@@ -101,46 +101,47 @@ type sampleIterator struct {
 	index  int
 }
 
-func (c *sampleIterator) Next() chunkenc.ValueType { return c.moveTo(c.index + 1) }
+func (it *sampleIterator) Next() chunkenc.ValueType { return it.moveTo(it.index + 1) }
 
 //nolint:govet // the signature is Prometheus'
-func (c *sampleIterator) Seek(t int64) chunkenc.ValueType {
-	return c.moveTo(max(c.index, c.series.first, c.series.indexAtOrAfter(t)))
+func (it *sampleIterator) Seek(t int64) chunkenc.ValueType {
+	return it.moveTo(max(it.index, it.series.firstIndex, it.series.indexAtOrAfter(t)))
 }
 
-func (c *sampleIterator) moveTo(k int) chunkenc.ValueType {
-	if c.index = k; k >= c.series.end {
+func (it *sampleIterator) moveTo(k int) chunkenc.ValueType {
+	if it.index = k; k >= it.series.endIndex {
 		return chunkenc.ValNone
 	}
 	return chunkenc.ValFloat
 }
 
-func (c *sampleIterator) At() (int64, float64) { return c.AtT(), c.series.value(c.index) }
-func (c *sampleIterator) AtT() int64           { return c.series.timeAt(c.index) }
+func (it *sampleIterator) At() (int64, float64) { return it.AtT(), it.series.value(it.index) }
+func (it *sampleIterator) AtT() int64           { return it.series.timeAt(it.index) }
 
-// A store is the Prometheus storage for one run. It holds the scraped series and the series written
+// A seriesStore is the Prometheus storage for one run. It holds the scraped series and the series written
 // by rules.
-type store struct {
-	storage.Querier // no-op implementation of the methods that rules never call
-	exposition      *scrape.Exposition
-	scrapes         timeGrid
-	firstScrape     int // index of the earliest scrape
-	families        []scrape.Family
-	aliases         []scrape.Family
-	recorded        map[string][]*rule   // recording rules, keyed by the metric name that they write
-	scraped         map[string][]*series // keyed by metric name; filled when a rule first selects the metric
-	selectorCache   map[string][]*series // scraped series that match each selector
-	written         []*series
-	postings        map[labels.Label][]*series // written series, indexed by label
-	writtenSamples  int
+type seriesStore struct {
+	storage.Querier        // no-op implementation of the methods that rules never call
+	exposition             *scrape.Exposition
+	scrapeTimes            timeGrid
+	firstScrapeIndex       int // index of the earliest scrape
+	metricFamilies         []scrape.Family
+	aliasFamilies          []scrape.Family
+	recordingRulesByMetric map[string][]*rule   // recording rules, keyed by the metric name that they write
+	scrapedSeriesByMetric  map[string][]*series // keyed by metric name; filled when a rule first selects the metric
+	selectorCache          map[string][]*series // scraped series that match each selector
+	ruleOutputSeries       []*series
+	postings               map[labels.Label][]*series // written series, indexed by label
+	writtenSamples         int
 }
 
-// newStore returns the store for a run that starts at epoch, preceded by history of length past.
-func newStore(run *scrape.Run, epoch, past time.Duration) *store {
-	return &store{
-		Querier: storage.NoopQuerier(), exposition: scrape.NewExposition(run), families: scrape.Families(), aliases: scrape.Aliases(),
-		scrapes: timeGrid{(epoch + run.Start).Milliseconds(), run.Step.Milliseconds()}, firstScrape: 1 - int(past/run.Step),
-		scraped: map[string][]*series{}, selectorCache: map[string][]*series{}, postings: map[labels.Label][]*series{},
+// newSeriesStore returns the Prometheus storage for a run. epoch is the Unix time at which the run
+// starts, and past is how much scrape history precedes the run.
+func newSeriesStore(run *scrape.Run, epoch, past time.Duration) *seriesStore {
+	return &seriesStore{
+		Querier: storage.NoopQuerier(), exposition: scrape.NewExposition(run), metricFamilies: scrape.Families(), aliasFamilies: scrape.AliasFamilies(),
+		scrapeTimes: timeGrid{(epoch + run.Start).Milliseconds(), run.Step.Milliseconds()}, firstScrapeIndex: 1 - int(past/run.Step),
+		scrapedSeriesByMetric: map[string][]*series{}, selectorCache: map[string][]*series{}, postings: map[labels.Label][]*series{},
 	}
 }
 
@@ -159,16 +160,16 @@ func filterSeries(all []*series, matchers []*labels.Matcher) (found []*series) {
 }
 
 // find returns the scraped and written series that match a selector.
-func (s *store) find(matchers []*labels.Matcher) []*series {
+func (s *seriesStore) find(matchers []*labels.Matcher) []*series {
 	key := fmt.Sprint(matchers)
 	found, ok := s.selectorCache[key]
 	if !ok {
-		for _, name := range s.namesMatching(matchers) {
+		for _, name := range s.metricNamesMatching(matchers) {
 			found = append(found, filterSeries(s.scrapedSeries(name), matchers)...)
 		}
 		s.selectorCache[key] = found
 	}
-	written := s.written
+	written := s.ruleOutputSeries
 	for _, m := range matchers {
 		if posting := s.postings[labels.Label{Name: m.Name, Value: m.Value}]; m.Type == labels.MatchEqual && m.Value != "" && len(posting) < len(written) {
 			written = posting
@@ -177,13 +178,14 @@ func (s *store) find(matchers []*labels.Matcher) []*series {
 	return append(slices.Clip(found), filterSeries(written, matchers)...)
 }
 
-// namesMatching returns the metric names that a selector may match. A regular expression matches
-// aliases only if it matches no primary name, so that no series is counted twice.
-func (s *store) namesMatching(matchers []*labels.Matcher) (names []string) {
-	if name, ok := requiredValue(matchers, model.MetricNameLabel); ok {
+// metricNamesMatching returns the metric names that a selector may match. A regular expression is
+// matched against alternative metric names (aliases) only if it matches no primary name, so that no
+// series is counted twice.
+func (s *seriesStore) metricNamesMatching(matchers []*labels.Matcher) (names []string) {
+	if name, ok := equalityMatcherValue(matchers, model.MetricNameLabel); ok {
 		return []string{name}
 	}
-	for _, families := range [][]scrape.Family{s.families, s.aliases} {
+	for _, families := range [][]scrape.Family{s.metricFamilies, s.aliasFamilies} {
 		for i := range families {
 			if name := families[i].Name; acceptsLabelValue(matchers, model.MetricNameLabel, name) && !slices.Contains(names, name) {
 				names = append(names, name)
@@ -198,25 +200,26 @@ func (s *store) namesMatching(matchers []*labels.Matcher) (names []string) {
 
 // familiesNamed returns the metric families with the given name. JMX names and aliases match
 // case-insensitively, unless a recording rule writes that name.
-func (s *store) familiesNamed(name string) (found []*scrape.Family) {
-	for i := range s.families {
-		f := &s.families[i]
+func (s *seriesStore) familiesNamed(name string) (found []*scrape.Family) {
+	for i := range s.metricFamilies {
+		f := &s.metricFamilies[i]
 		isJMX := f.Job == scenario.JobKafka || f.Job == scenario.JobClients
-		if f.Name == name || isJMX && strings.EqualFold(f.Name, name) && s.recorded[name] == nil {
+		if f.Name == name || isJMX && strings.EqualFold(f.Name, name) && s.recordingRulesByMetric[name] == nil {
 			return []*scrape.Family{f}
 		}
 	}
-	for i := range s.aliases {
-		if f := &s.aliases[i]; strings.EqualFold(f.Name, name) && s.recorded[name] == nil {
+	for i := range s.aliasFamilies {
+		if f := &s.aliasFamilies[i]; strings.EqualFold(f.Name, name) && s.recordingRulesByMetric[name] == nil {
 			found = append(found, f)
 		}
 	}
 	return found
 }
 
-// scrapedSeries returns all scraped series of a metric, named with the spelling that the rule uses.
-func (s *store) scrapedSeries(name string) []*series {
-	all, ok := s.scraped[name]
+// scrapedSeries returns all scraped series of a metric. Their __name__ label is name, exactly as
+// the rule spells it.
+func (s *seriesStore) scrapedSeries(name string) []*series {
+	all, ok := s.scrapedSeriesByMetric[name]
 	if ok {
 		return all
 	}
@@ -228,19 +231,19 @@ func (s *store) scrapedSeries(name string) []*series {
 				b.Set(l.Name, l.Value)
 			}
 			b.Set(model.MetricNameLabel, name)
-			all = append(all, &series{labels: b.Labels(), timeGrid: s.scrapes, first: s.firstScrape, end: s.exposition.Count, scraped: x.Line})
+			all = append(all, &series{labels: b.Labels(), timeGrid: s.scrapeTimes, firstIndex: s.firstScrapeIndex, endIndex: s.exposition.Count, scrapedValues: x.Values})
 		}
 	}
-	s.scraped[name] = all
+	s.scrapedSeriesByMetric[name] = all
 	return all
 }
 
 // Select implements storage.Querier. The engine does not require sorted series.
-func (s *store) Select(_ context.Context, _ bool, hints *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
+func (s *seriesStore) Select(_ context.Context, _ bool, hints *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
 	return &seriesSet{remaining: s.find(matchers), minTime: hints.Start}
 }
 
-func (s *store) queryable() storage.Queryable {
+func (s *seriesStore) queryable() storage.Queryable {
 	return storage.QueryableFunc(func(int64, int64) (storage.Querier, error) { return s, nil })
 }
 
@@ -264,30 +267,30 @@ func (*seriesSet) Warnings() annotations.Annotations { return nil }
 
 // A seriesWriter writes the output series of one rule to the store.
 type seriesWriter struct {
-	store *store
+	store *seriesStore
 	timeGrid
-	byLabels map[string]*series
-	all      []*series
+	seriesByLabels map[string]*series
+	allSeries      []*series
 }
 
 // write appends a series' value for the current evaluation k.
-func (p *seriesWriter) write(l labels.Labels, k int, v float64) {
+func (w *seriesWriter) write(l labels.Labels, k int, v float64) {
 	key := string(l.Bytes(nil))
-	s := p.byLabels[key]
+	s := w.seriesByLabels[key]
 	if s == nil {
-		s = &series{labels: l, timeGrid: p.timeGrid, first: k, end: k}
-		p.byLabels[key], p.all, p.store.written = s, append(p.all, s), append(p.store.written, s)
-		l.Range(func(x labels.Label) { p.store.postings[x] = append(p.store.postings[x], s) })
+		s = &series{labels: l, timeGrid: w.timeGrid, firstIndex: k, endIndex: k}
+		w.seriesByLabels[key], w.allSeries, w.store.ruleOutputSeries = s, append(w.allSeries, s), append(w.store.ruleOutputSeries, s)
+		l.Range(func(x labels.Label) { w.store.postings[x] = append(w.store.postings[x], s) })
 	}
-	s.written, s.end = append(s.written, v), k+1
+	s.ruleOutputValues, s.endIndex = append(s.ruleOutputValues, v), k+1
 }
 
 // finishEval ends evaluation k and marks the series that it did not write as stale.
-func (p *seriesWriter) finishEval(k int) {
-	p.store.writtenSamples += len(p.all)
-	for _, s := range p.all {
-		for ; s.end <= k; s.end++ {
-			s.written = append(s.written, math.Float64frombits(value.StaleNaN))
+func (w *seriesWriter) finishEval(k int) {
+	w.store.writtenSamples += len(w.allSeries)
+	for _, s := range w.allSeries {
+		for ; s.endIndex <= k; s.endIndex++ {
+			s.ruleOutputValues = append(s.ruleOutputValues, math.Float64frombits(value.StaleNaN))
 		}
 	}
 }

@@ -11,61 +11,61 @@ import (
 )
 
 const (
-	maxSuggestions        = 3   // per selector
-	maxSelectorsSuggested = 200 // per run; keeps the time linear in the number of rules
+	maxSuggestionsPerSelector   = 3   // similar series to suggest for a selector that matches nothing
+	maxSelectorsWithSuggestions = 200 // limit per run; keeps the run time linear in the number of rules
 )
 
 // A suggestion is a series or a metric name with its similarity to a selector.
 type suggestion struct {
-	text  string
-	score float64
+	text       string
+	similarity float64
 }
 
-// nearestSeries suggests alternatives for a selector that matches no series: series of the same
+// suggestSimilarSeries suggests alternatives for a selector that matches no series: series of the same
 // metric with other labels, or else metrics with a similar name.
-func (e *evaluation) nearestSeries(matchers []*labels.Matcher) []string {
+func (e *ruleSetEvaluation) suggestSimilarSeries(matchers []*labels.Matcher) []string {
 	byName := slices.DeleteFunc(slices.Clone(matchers), func(m *labels.Matcher) bool { return m.Name != model.MetricNameLabel })
 	if len(byName) == 0 {
 		return nil
 	}
 	if all := e.find(byName); len(all) > 0 {
-		return nearestLabels(all, matchers)
+		return seriesWithSimilarLabels(all, matchers)
 	}
-	return e.nearestNames(byName[0].Value)
+	return e.similarMetricNames(byName[0].Value)
 }
 
-// nearestNames returns the names of existing metrics that resemble name.
-func (e *evaluation) nearestNames(name string) (found []string) {
-	// These thresholds accept a typo, a missing word or a different suffix, but not just a shared
-	// unit.
+// similarMetricNames returns the names of existing metrics that resemble name.
+func (e *ruleSetEvaluation) similarMetricNames(name string) (found []string) {
+	// With these similarity thresholds, a metric name is suggested despite a typo, a missing word
+	// or a different suffix. Sharing only a unit, such as _bytes, is not enough.
 	const minScore, margin = 0.5, 0.1
 	trim := func(name string) string { return strings.TrimPrefix(strings.ToLower(name), "kafka_") }
-	names := slices.Clone(e.recording.names)
-	for _, f := range slices.Concat(e.families, e.aliases) {
+	names := slices.Clone(e.recordingRules.names)
+	for _, f := range slices.Concat(e.metricFamilies, e.aliasFamilies) {
 		names = append(names, f.Name)
 	}
 	var all []suggestion
 	wanted, seen := trigrams(trim(name)), map[string]bool{}
 	for _, other := range names {
 		if key := trim(other); !seen[key] {
-			seen[key], all = true, append(all, suggestion{other, similarity(wanted, trigrams(key))})
+			seen[key], all = true, append(all, suggestion{other, trigramSimilarity(wanted, trigrams(key))})
 		}
 	}
 	threshold := minScore
 	for _, s := range sortByScore(all) {
-		if s.score < threshold || len(found) == maxSuggestions {
+		if s.similarity < threshold || len(found) == maxSuggestionsPerSelector {
 			break
 		}
 		if len(e.find([]*labels.Matcher{labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, s.text)})) > 0 {
-			found, threshold = append(found, s.text), max(threshold, s.score-margin)
+			found, threshold = append(found, s.text), max(threshold, s.similarity-margin)
 		}
 	}
 	return found
 }
 
-// nearestLabels returns the series that fail the fewest matchers, formatted with the labels that
+// seriesWithSimilarLabels returns the series that fail the fewest matchers, formatted with the labels that
 // the matchers use.
-func nearestLabels(all []*series, matchers []*labels.Matcher) (found []string) {
+func seriesWithSimilarLabels(all []*series, matchers []*labels.Matcher) (found []string) {
 	var candidates []suggestion
 	fewest, seen := len(matchers), map[string]bool{}
 	for _, s := range all {
@@ -79,20 +79,20 @@ func nearestLabels(all []*series, matchers []*labels.Matcher) (found []string) {
 		if text := describeSeries(s.labels, matchers); !seen[text] {
 			score := 0.0
 			for _, m := range failed {
-				score += similarity(trigrams(m.Value), trigrams(s.labels.Get(actualLabel(s.labels, m))))
+				score += trigramSimilarity(trigrams(m.Value), trigrams(s.labels.Get(closestLabelName(s.labels, m))))
 			}
 			seen[text], candidates = true, append(candidates, suggestion{text, score})
 		}
 	}
-	for _, s := range sortByScore(candidates)[:min(len(candidates), maxSuggestions)] {
+	for _, s := range sortByScore(candidates)[:min(len(candidates), maxSuggestionsPerSelector)] {
 		found = append(found, s.text)
 	}
 	return found
 }
 
-// actualLabel returns the matcher's label name or, if the series lacks that label, another label
+// closestLabelName returns the matcher's label name or, if the series lacks that label, another label
 // with the wanted value. For example, it returns consumergroup for group="billing".
-func actualLabel(l labels.Labels, m *labels.Matcher) string {
+func closestLabelName(l labels.Labels, m *labels.Matcher) string {
 	name := m.Name
 	if !m.Matches("") {
 		l.Range(func(other labels.Label) {
@@ -108,7 +108,7 @@ func actualLabel(l labels.Labels, m *labels.Matcher) string {
 func describeSeries(l labels.Labels, matchers []*labels.Matcher) string {
 	var parts []string
 	for _, m := range matchers {
-		name := actualLabel(l, m)
+		name := closestLabelName(l, m)
 		part := name + "=" + strconv.Quote(l.Get(name))
 		if name != model.MetricNameLabel && (l.Has(name) || !m.Matches("")) && !slices.Contains(parts, part) {
 			parts = append(parts, part)
@@ -121,7 +121,7 @@ func describeSeries(l labels.Labels, matchers []*labels.Matcher) string {
 }
 
 func sortByScore(all []suggestion) []suggestion {
-	slices.SortStableFunc(all, func(a, b suggestion) int { return cmp.Compare(b.score, a.score) })
+	slices.SortStableFunc(all, func(a, b suggestion) int { return cmp.Compare(b.similarity, a.similarity) })
 	return all
 }
 
@@ -135,9 +135,9 @@ func trigrams(text string) (all []string) {
 	return slices.Compact(all)
 }
 
-// similarity returns a score between 0 and 1 for two sets of trigrams: the mean of their Dice
+// trigramSimilarity returns a score between 0 and 1 for two sets of trigrams: the mean of their Dice
 // coefficient and the fraction of wanted that other contains.
-func similarity(wanted, other []string) float64 {
+func trigramSimilarity(wanted, other []string) float64 {
 	shared := 0.0
 	for _, t := range wanted {
 		if _, ok := slices.BinarySearch(other, t); ok {

@@ -1,4 +1,5 @@
-// Package bounds reports the upper bounds that follow from a scenario without simulating it.
+// Package bounds reports upper bounds on a scenario's metrics, such as lost records. The bounds are
+// calculated from the scenario without simulating it.
 package bounds
 
 import (
@@ -15,21 +16,21 @@ import (
 
 // A Report holds the bounds of one scenario. Its JSON is the output of `kafkasim bounds --json`.
 type Report struct {
-	Scenario       string                   `json:"scenario"`
-	SHA256         string                   `json:"spec_sha256"`
-	InputWarnings  []string                 `json:"doubts,omitempty"` // ways in which the scenario's files may have been misinterpreted
-	Assumptions    []string                 `json:"assumptions"`
-	FaultGroups    []guarantee.FaultEpisode `json:"parts,omitempty"` // faults whose bounds are computed separately
-	Bounds         []guarantee.Bound        `json:"bounds"`
-	BrokerVolumes  []guarantee.Bound        `json:"volumes"` // traffic and storage of an average broker under steady load
-	LagDrainBounds []guarantee.Bound        `json:"drains"`  // bounds on lag.drain, one per consumer group
+	Scenario                string                   `json:"scenario"`
+	SpecSHA256              string                   `json:"spec_sha256"`
+	InputWarnings           []string                 `json:"doubts,omitempty"` // ways in which the scenario's files may have been misinterpreted
+	Assumptions             []string                 `json:"assumptions"`
+	FaultEpisodes           []guarantee.FaultEpisode `json:"parts,omitempty"` // groups of overlapping injected faults; each group is bounded separately
+	UpperBounds             []guarantee.Bound        `json:"bounds"`
+	BrokerTrafficAndStorage []guarantee.Bound        `json:"volumes"` // traffic and storage of an average broker under steady load
+	LagDrainBounds          []guarantee.Bound        `json:"drains"`  // upper bounds on the catch-up time (lag.drain), one per consumer group
 }
 
-// Compute returns the upper bounds of spec.
+// Compute returns the report of upper bounds on the metrics of the scenario spec.
 func Compute(spec *scenario.Spec) Report {
 	r := Report{
-		Scenario: spec.Name, SHA256: spec.SHA256, InputWarnings: spec.AmbiguityWarnings(), Assumptions: guarantee.Assumptions(),
-		FaultGroups: guarantee.FaultEpisodes(spec), Bounds: guarantee.Bounds(spec), BrokerVolumes: plan.TrafficBounds(spec), LagDrainBounds: []guarantee.Bound{},
+		Scenario: spec.Name, SpecSHA256: spec.SHA256, InputWarnings: spec.AmbiguityWarnings(), Assumptions: guarantee.Assumptions(),
+		FaultEpisodes: guarantee.FaultEpisodes(spec), UpperBounds: guarantee.Bounds(spec), BrokerTrafficAndStorage: plan.TrafficBounds(spec), LagDrainBounds: []guarantee.Bound{},
 	}
 	if note := spec.CompressionNote(); note != "" {
 		r.Assumptions = append(r.Assumptions, note)
@@ -40,8 +41,8 @@ func Compute(spec *scenario.Spec) Report {
 	return r
 }
 
-// Text formats the report. Each bound is followed by its terms, and each term by its formula and
-// input values.
+// Text formats the report as text. Each upper bound is followed by the terms from which it is
+// calculated, and each term by its formula and input values.
 func (r *Report) Text(width int) []byte {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "%s: upper bounds\n", r.Scenario)
@@ -54,8 +55,8 @@ func (r *Report) Text(width int) []byte {
 			writeBound(&out, &bounds[i], width)
 		}
 	}
-	writeSection("IN ANY RUN, AT MOST", r.Bounds)
-	writeSection("MOVED AND KEPT BY A BROKER AT THE PEAK, ON AVERAGE", r.BrokerVolumes)
+	writeSection("IN ANY RUN, AT MOST", r.UpperBounds)
+	writeSection("MOVED AND KEPT BY A BROKER AT THE PEAK, ON AVERAGE", r.BrokerTrafficAndStorage)
 	out.WriteString("\nTHIS HOLDS AS LONG AS\n")
 	for _, a := range r.Assumptions {
 		render.WriteHangingIndent(&out, "  - ", a, width)
@@ -63,26 +64,27 @@ func (r *Report) Text(width int) []byte {
 	return out.Bytes()
 }
 
-// writeBound writes one bound and its terms.
+// writeBound writes the upper bound on one metric, followed by the terms from which it is
+// calculated.
 func writeBound(out *bytes.Buffer, b *guarantee.Bound, width int) {
 	prefix := fmt.Sprintf("%-28s ", b.Metric)
 	switch {
 	case !b.Known:
 		render.WriteHangingIndent(out, prefix, "no bound: "+b.None, width)
 	case b.Why != "":
-		render.WriteHangingIndent(out, prefix, formatAmount(b.Value, b.Unit)+": "+b.Why, width)
+		render.WriteHangingIndent(out, prefix, formatValueWithUnit(b.Value, b.Unit)+": "+b.Why, width)
 	default:
-		render.WriteHangingIndent(out, prefix, formatAmount(b.Value, b.Unit), width)
+		render.WriteHangingIndent(out, prefix, formatValueWithUnit(b.Value, b.Unit), width)
 	}
 	for i := range b.Terms {
 		if t := &b.Terms[i]; t.None == "" || t.None != b.None {
-			writeTerm(out, t, b.Unit, width)
+			writeBoundTerm(out, t, b.Unit, width)
 		}
 	}
 }
 
-// writeTerm writes the name, value, formula and inputs of one term of a bound.
-func writeTerm(out *bytes.Buffer, t *guarantee.Term, unit string, width int) {
+// writeBoundTerm writes the name, value, formula and inputs of one term of a bound.
+func writeBoundTerm(out *bytes.Buffer, t *guarantee.Term, unit string, width int) {
 	name := t.Name
 	if t.Of != "" {
 		name += ", " + t.Of
@@ -90,7 +92,7 @@ func writeTerm(out *bytes.Buffer, t *guarantee.Term, unit string, width int) {
 	if t.Fault != nil {
 		name += fmt.Sprintf(", %s at %s", t.Fault.Kind, result.FormatQuantity(t.Fault.At, "s"))
 	}
-	value := formatAmount(t.Result, unit)
+	value := formatValueWithUnit(t.Result, unit)
 	if t.None != "" {
 		value = "no bound: " + t.None
 	}
@@ -102,15 +104,15 @@ func writeTerm(out *bytes.Buffer, t *guarantee.Term, unit string, width int) {
 	numbers := make([]string, 0, len(t.Inputs))
 	for _, in := range t.Inputs {
 		// Use non-breaking spaces between a number and its unit.
-		numbers = append(numbers, in.Name+" "+strings.ReplaceAll(formatAmount(in.Value, in.Unit), " ", "\u00a0"))
+		numbers = append(numbers, in.Name+" "+strings.ReplaceAll(formatValueWithUnit(in.Value, in.Unit), " ", "\u00a0"))
 	}
 	if len(numbers) > 0 {
 		render.WriteHangingIndent(out, "        ", strings.Join(numbers, "; "), width)
 	}
 }
 
-// formatAmount formats a value with its unit.
-func formatAmount(value float64, unit string) string {
+// formatValueWithUnit formats a value with its unit.
+func formatValueWithUnit(value float64, unit string) string {
 	switch unit {
 	case "records":
 		if value == 1 {

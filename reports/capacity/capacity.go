@@ -18,48 +18,51 @@ type Planner struct {
 	Request        *plan.Request
 	Recommendation plan.Recommendation
 
-	// The load comes from Spec, or from Load and Objectives if Spec is nil.
-	Spec       *scenario.Spec
-	Source     []byte // source text of Spec
-	Load       plan.DailyLoad
-	Objectives []string
+	// Spec is the scenario whose load is planned for. If it is nil, the fields Load and Objectives
+	// describe the load instead.
+	Spec           *scenario.Spec
+	ScenarioSource []byte // YAML text from which Spec was parsed
+	Load           plan.DailyLoad
+	Objectives     []string
 
-	// Parse parses the scenario of a planned cluster and reads the files that it references.
-	Parse func(source []byte) (*scenario.Spec, error)
+	// ParseScenario parses the scenario of a planned cluster and reads the files that it references.
+	ParseScenario func(source []byte) (*scenario.Spec, error)
 
-	OutputPath     string // file to which the best plan is written as a scenario, or PlaceholderPath
-	LoadAssumption string // what was assumed about the load of Spec, if anything
-	ReplicasReason string // why the replication factor was chosen; empty if it was given
+	OutputPath              string // file to which the best plan is written as a scenario, or PlaceholderOutputPath
+	LoadAssumption          string // assumption made in deriving the load from Spec; empty if there is none
+	ReplicationFactorReason string // why this replication factor was chosen; empty if the user specified it
 
-	Proofs             []proof.Verification     // simulation outcomes, in the order of Recommendation.Plans
-	NotSimulatedReason string                   // which plans were not simulated, and why; empty if all were
-	YearObjectives     []scenario.Objective     // durability objectives, which need the yearly model
-	YearVerdicts       []result.ObjectiveResult // verdicts of YearObjectives for the best plan
+	SimulationOutcomes   []proof.PlanVerification // simulation outcomes, in the order of Recommendation.Plans
+	NotSimulatedReason   string                   // which candidate clusters were not simulated, and why; empty if all were
+	DurabilityObjectives []scenario.Objective     // durability objectives, which need the yearly model
+	DurabilityVerdicts   []result.ObjectiveResult // yearly model's verdicts on DurabilityObjectives for the best cluster
 
-	initialPrice float64 // monthly price of the best plan before simulation
+	monthlyPriceBeforeSimulation float64 // monthly price of the best plan before simulation
 }
 
-// PlaceholderPath is the value of Planner.OutputPath if the plan is not written to a file.
-const PlaceholderPath = "FILE"
+// PlaceholderOutputPath is the value of Planner.OutputPath if the plan is not written to a file.
+const PlaceholderOutputPath = "FILE"
 
-// Scenario returns the text of a scenario that runs the load on the planned cluster.
-func (p *Planner) Scenario(best *plan.Plan) string {
+// ScenarioYAML returns the text of a scenario that runs the requested load on the planned cluster.
+func (p *Planner) ScenarioYAML(best *plan.Plan) string {
 	d := p.peakDemand()
 	if p.Spec == nil {
 		l := p.Load
-		l.Peak *= unit.ByteRate(p.Request.HighFactor)
+		l.Peak *= unit.ByteRate(p.Request.HighLoadFactor)
 		return best.ScenarioYAML(&d, &l, p.Objectives)
 	}
-	return best.ApplyToScenario(string(p.Source), p.Spec, &d)
+	return best.ApplyToScenario(string(p.ScenarioSource), p.Spec, &d)
 }
 
-// peakDemand returns the demand at the top of the requested load range, which a plan must sustain.
-func (p *Planner) peakDemand() plan.Demand { return p.Request.Demand.Scaled(p.Request.HighFactor) }
+// peakDemand returns the demand at the top of the requested load range. Every planned cluster must
+// sustain this demand.
+func (p *Planner) peakDemand() plan.Demand { return p.Request.Demand.Scaled(p.Request.HighLoadFactor) }
 
-// Text returns the calculated plans as text, in lines of at most width columns.
+// Text returns the recommended clusters as a text report, in lines of at most width columns.
 func (p *Planner) Text(width int) []byte { return formatReport(p.headline(), p.sections(), width) }
 
-// SimulationText returns the section that compares the plans with their simulations.
+// SimulationText returns the report section that compares the calculated values of each planned
+// cluster with its simulation.
 func (p *Planner) SimulationText(width int) []byte {
 	return formatReport("", []reportSection{p.simulationSection()}, width)
 }

@@ -14,74 +14,75 @@ import (
 
 // A Cluster is the existing cluster of a scenario, with the load on it.
 type Cluster struct {
-	Spec           *scenario.Spec
-	Request        *plan.Request        // the load that Spec puts on the cluster
-	Broker         *plan.BrokerCapacity // the capacity of each broker
-	Source         []byte               // source text of Spec
-	LoadAssumption string               // what was assumed about the load, if anything
+	Spec            *scenario.Spec
+	PlanningRequest *plan.Request        // the load that Spec puts on the cluster
+	BrokerCapacity  *plan.BrokerCapacity // the capacity of each broker
+	ScenarioSource  []byte               // YAML text from which Spec was parsed
+	LoadAssumption  string               // what was assumed about the load, if anything
 }
 
 // A ClusterReport describes the capacity of a Cluster.
 type ClusterReport struct {
-	headline string
-	sections []reportSection
-	source   []byte
-	json     any
+	headline       string
+	sections       []reportSection
+	scenarioSource []byte
+	jsonValue      any
 }
 
-// Report describes how much load the cluster can sustain, which resource runs out first, and how
+// CapacityReport describes how much load the cluster can sustain, which resource runs out first, and how
 // much additional brokers help.
-func (c *Cluster) Report() *ClusterReport {
-	headline, sections := describeClusterCapacity(c.Request, c.Broker, &c.Spec.Clusters[0])
+func (c *Cluster) CapacityReport() *ClusterReport {
+	headline, sections := describeClusterCapacity(c.PlanningRequest, c.BrokerCapacity, &c.Spec.Clusters[0])
 	sections = slices.Concat(inputWarningSections(c.Spec, c.LoadAssumption), []reportSection{compressionSection(c.Spec)}, sections)
-	return &ClusterReport{headline: headline, sections: sections, source: c.Source, json: newClusterJSON(c.Spec, c.Request, c.Broker)}
+	return &ClusterReport{headline: headline, sections: sections, scenarioSource: c.ScenarioSource, jsonValue: newClusterJSON(c.Spec, c.PlanningRequest, c.BrokerCapacity)}
 }
 
 // Text returns the report in lines of at most width columns.
 func (r *ClusterReport) Text(width int) []byte { return formatReport(r.headline, r.sections, width) }
 
-// JSON returns the report as a [ClusterJSON] or, if it is about added load, as a [FitJSON].
-func (r *ClusterReport) JSON() any { return r.json }
+// JSON returns the report as a [ClusterJSON] or, if the report is about added load, as an
+// [AddedLoadJSON].
+func (r *ClusterReport) JSON() any { return r.jsonValue }
 
-// WriteHTML writes the report as one page.
+// WriteHTML writes the capacity report as a single HTML page.
 func (r *ClusterReport) WriteHTML(w io.Writer, version string) error {
-	page := render.PlanPage{Headline: r.headline, Metadata: []string{"kafkasim " + version}, Sections: toHTMLSections(r.sections), Scenario: string(r.source)}
-	return render.WritePlanHTML(w, &page)
+	page := render.CapacityPlanPage{Headline: r.headline, Metadata: []string{"kafkasim " + version}, Sections: toHTMLSections(r.sections), ScenarioYAML: string(r.scenarioSource)}
+	return render.WriteCapacityPlanHTML(w, &page)
 }
 
 // describeClusterCapacity returns a headline and sections on how much load a cluster can sustain,
 // which resource runs out first, and what would help.
 func describeClusterCapacity(q *plan.Request, b *plan.BrokerCapacity, c *scenario.Cluster) (headline string, sections []reportSection) {
 	d, n, machine := &q.Demand, len(c.Brokers), c.Brokers[0].Hardware
-	uses := d.Usages(b, n)
-	bottleneck := plan.FirstToExceedTarget(uses)
+	usages := d.Usages(b, n)
+	bottleneck := plan.FirstToExceedMaxUtilization(usages)
 	rateAt := func(factor float64) string { return result.FormatQuantity(float64(d.PeakIngress)*factor, "bytes/s") }
 	headline = fmt.Sprintf("%d %s carry %s%s; the limit is %s. The load is %s: %s.", n, machine.Name, rateAt(bottleneck.SafeGrowthFactor()),
-		strings.TrimSuffix(failureClause(d.ToleratedFailure), ","), describeBottleneck(&bottleneck), rateAt(1), describeGrowthRunway(bottleneck.SafeGrowthFactor(), q.MonthlyGrowth))
+		strings.TrimSuffix(toleratedFailureClause(d.ToleratedFailure), ","), describeBottleneck(&bottleneck), rateAt(1), describeMonthsUntilCapacity(bottleneck.SafeGrowthFactor(), q.MonthlyGrowth))
 	brokers := reportSection{title: "more brokers"}
 	disks := reportSection{title: "disks"}
 	switch {
-	case bottleneck.Strain() > 1 && bottleneck.Resource == plan.DiskSpace:
+	case bottleneck.FractionOfAllowedLoad() > 1 && bottleneck.Resource == plan.DiskSpace:
 		disks.addLinef("they are too small: each broker needs %s and has %s; or keep %.2g %% of what is kept now", plan.FormatDiskSize(d.RequiredDiskSize(n)), plan.FormatDiskSize(bottleneck.Capacity), 100*bottleneck.SafeGrowthFactor())
-	case bottleneck.Strain() > 1:
+	case bottleneck.FractionOfAllowedLoad() > 1:
 		brokers.addLinef("%d more are needed: %s is at %s, and may be at %s", plan.MissingBrokers(bottleneck.Load*float64(n), bottleneck.Capacity, bottleneck.MaxUtilization, n),
 			describeBottleneck(&bottleneck), formatWholePercent(bottleneck.Utilization()), formatWholePercent(bottleneck.MaxUtilization))
 	}
 	for _, added := range slices.Compact([]int{1, max(1, d.Zones)}) {
-		after := plan.FirstToExceedTarget(d.Usages(b, n+added))
+		after := plan.FirstToExceedMaxUtilization(d.Usages(b, n+added))
 		rebalanceText := "the peak leaves nothing to copy their data with"
 		if reassignment := d.EstimateScaleOut(b, n, added); reassignment.Duration != scenario.Forever {
 			rebalanceText = "their data is there " + describeReassignment(reassignment)
 		}
 		gain := ""
-		if bottleneck.SafeGrowthFactor() > 0 { // capacity is 0 if the disks cannot even hold the active segments
+		if bottleneck.SafeGrowthFactor() > 0 { // the growth factor is 0 if the disks cannot even hold the active segments
 			gain = fmt.Sprintf(", %+.0f %%", 100*(after.SafeGrowthFactor()/bottleneck.SafeGrowthFactor()-1))
 		}
-		brokers.addLinef("%d more: %s%s; %s; %s", added, rateAt(after.SafeGrowthFactor()), gain, describeGrowthRunway(after.SafeGrowthFactor(), q.MonthlyGrowth), rebalanceText)
+		brokers.addLinef("%d more: %s%s; %s; %s", added, rateAt(after.SafeGrowthFactor()), gain, describeMonthsUntilCapacity(after.SafeGrowthFactor(), q.MonthlyGrowth), rebalanceText)
 	}
-	saturated := plan.FirstToSaturate(uses)
-	brokers.addLinef("without them %s runs out at %s", describeBottleneck(&saturated), rateAt(saturated.SaturationFactor()))
-	brokers.addReplacementTime(d.EstimateReplacement(b, n), d)
+	saturated := plan.FirstToSaturate(usages)
+	brokers.addLinef("without them %s runs out at %s", describeBottleneck(&saturated), rateAt(saturated.LoadFactorAtSaturation()))
+	brokers.addReplacementTime(d.EstimateBrokerReplacement(b, n), d)
 	bursts := reportSection{title: "bursts"}
 	for _, x := range d.BurstLimits(machine, n) {
 		if x.BurstDuration == 0 {
@@ -95,10 +96,10 @@ func describeClusterCapacity(q *plan.Request, b *plan.BrokerCapacity, c *scenari
 	if b.DiskSize == 0 {
 		disks.addLinef("how large they are is not known, so they are not counted; --disk says it%s", localDiskHint(machine.Name))
 	}
-	if bottleneck.Strain() > 1 && bottleneck.Resource == plan.DiskSpace { // list disks first: adding brokers is the most expensive way to get disk space
+	if bottleneck.FractionOfAllowedLoad() > 1 && bottleneck.Resource == plan.DiskSpace { // list disks first: adding brokers is the most expensive way to get disk space
 		brokers, disks = disks, brokers
 	}
-	return headline, []reportSection{utilizationSection(uses), bursts, brokers, disks}
+	return headline, []reportSection{utilizationSection(usages), bursts, brokers, disks}
 }
 
 // localDiskHint returns a remark with the local disk size of an instance type, or "" if the
@@ -112,9 +113,9 @@ func localDiskHint(name string) string {
 	return fmt.Sprintf(" (%s comes with %s)", name, plan.FormatDiskSize(float64(machines[i].LocalDiskSize)))
 }
 
-func describeGrowthRunway(factor, growth float64) string {
+func describeMonthsUntilCapacity(factor, monthlyGrowth float64) string {
 	if factor <= 1 {
 		return "it is too small already"
 	}
-	return fmt.Sprintf("at %s a month it lasts %.0f months", result.FormatPercent(growth), plan.MonthsUntilFactor(factor, growth))
+	return fmt.Sprintf("at %s a month it lasts %.0f months", result.FormatPercent(monthlyGrowth), plan.MonthsToGrowByFactor(factor, monthlyGrowth))
 }

@@ -13,21 +13,22 @@ import (
 )
 
 const (
-	// MaxEnlargements is the number of times that brokers are added to a failing plan before the
-	// plan is abandoned.
-	MaxEnlargements = 2
-	// maxEventsPerPlan is the approximate limit on batch model events for all runs of one plan, and
-	// maxTotalEvents is the limit for all plans together. That is at most about a minute of CPU
-	// time.
-	maxEventsPerPlan, maxTotalEvents = 20e6, 30e6
+	// MaxClusterEnlargements is the number of times that brokers are added to a planned cluster
+	// that fails its simulation, before that plan is abandoned.
+	MaxClusterEnlargements = 2
+	// maxSimulationEventsPerPlan is the approximate limit on the events that the batch model
+	// processes in all runs of one planned cluster. maxTotalSimulationEvents is the limit for all
+	// planned clusters together, and corresponds to at most about a minute of CPU time.
+	maxSimulationEventsPerPlan, maxTotalSimulationEvents = 20e6, 30e6
 )
 
-// errEventBudgetExceeded stops the simulation of further plans. The budget counts events instead of
-// time, so the outcome is the same on every machine.
+// errEventBudgetExceeded stops the simulation of further planned clusters. The budget counts
+// simulation events instead of elapsed time, so the outcome is the same on every machine.
 var errEventBudgetExceeded = errors.New("the other plans take too long")
 
-// WhyNotSimulable returns the reason why no model can run the best plan, or "" if one can.
-func (p *Planner) WhyNotSimulable() string {
+// ReasonCannotSimulate returns the reason why no simulation model can run the best planned cluster,
+// or "" if some model can.
+func (p *Planner) ReasonCannotSimulate() string {
 	spec, err := p.SpecForPlan(&p.Recommendation.Plans[0])
 	if err == nil {
 		_, err = models.ChooseModel(spec, "auto")
@@ -38,14 +39,14 @@ func (p *Planner) WhyNotSimulable() string {
 	return ""
 }
 
-// An Evaluator simulates a planned scenario and evaluates its objectives.
-type Evaluator func(*scenario.Spec) (*result.Set, error)
+// A ScenarioEvaluator simulates the scenario of a planned cluster and evaluates its objectives.
+type ScenarioEvaluator func(*scenario.Spec) (*result.Set, error)
 
-// SimulatePlans simulates the plans in order until the event budget is used up, and adds brokers to
-// those that fail. If evaluate fails, SimulatePlans returns its error along with the outcomes that
-// are complete.
-func (p *Planner) SimulatePlans(evaluate Evaluator) (proofs []proof.Verification, err error) {
-	enlargements, peak, simulate := MaxEnlargements, p.peakDemand(), p.newBudgetedSimulator(evaluate)
+// SimulatePlans simulates the planned clusters in order, until the budget of simulation events is
+// used up. It adds brokers to a cluster that fails its objectives and tries again. If evaluate
+// returns an error, SimulatePlans returns that error along with the outcomes so far.
+func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.PlanVerification, err error) {
+	enlargements, peak, simulate := MaxClusterEnlargements, p.peakDemand(), p.newBudgetedSimulator(evaluate)
 	enlarge := func(planned *plan.Plan) plan.Plan { return p.Catalogue.NextLargerPlan(planned, &peak) }
 	for i := range p.Recommendation.Plans {
 		outcome, err := proof.FindPassingPlan(p.Recommendation.Plans[i], enlargements, simulate, enlarge)
@@ -53,25 +54,25 @@ func (p *Planner) SimulatePlans(evaluate Evaluator) (proofs []proof.Verification
 			if err != nil {
 				outcome.FailureReason += "; no larger one was simulated"
 			}
-			proofs = append(proofs, outcome)
+			outcomes = append(outcomes, outcome)
 		}
 		switch {
 		case errors.Is(err, errEventBudgetExceeded):
-			return proofs, nil
+			return outcomes, nil
 		case err != nil:
-			return proofs, err
-		case outcome.FailureReason == "" && p.hasDurabilityObjectives(): // running the yearly model on this plan takes priority
-			return proofs, nil
+			return outcomes, err
+		case outcome.FailureReason == "" && p.hasDurabilityObjectives(): // skip the other plans to leave time for this plan's durability simulation
+			return outcomes, nil
 		case outcome.ScalingDoesNotHelp:
 			enlargements = 0 // more brokers will not help on other instance types either
 		}
 	}
-	return proofs, nil
+	return outcomes, nil
 }
 
 // newBudgetedSimulator returns a function that simulates one plan per call. The function returns
-// errEventBudgetExceeded once the plans together would exceed maxTotalEvents.
-func (p *Planner) newBudgetedSimulator(evaluate Evaluator) func(*plan.Plan) (*result.Set, error) {
+// errEventBudgetExceeded once the plans together would exceed maxTotalSimulationEvents.
+func (p *Planner) newBudgetedSimulator(evaluate ScenarioEvaluator) func(*plan.Plan) (*result.Set, error) {
 	events := 0.0
 	return func(planned *plan.Plan) (*result.Set, error) {
 		spec, err := p.SpecForPlan(planned)
@@ -80,7 +81,7 @@ func (p *Planner) newBudgetedSimulator(evaluate Evaluator) func(*plan.Plan) (*re
 		}
 		if model, _ := models.ChooseModel(spec, "auto"); model == "batch" {
 			before := events
-			if events += batch.EstimateEvents(spec) * float64(spec.Replications); before > 0 && events > maxTotalEvents {
+			if events += batch.EstimateEvents(spec) * float64(spec.Replications); before > 0 && events > maxTotalSimulationEvents {
 				return nil, errEventBudgetExceeded
 			}
 		}
@@ -89,28 +90,28 @@ func (p *Planner) newBudgetedSimulator(evaluate Evaluator) func(*plan.Plan) (*re
 	}
 }
 
-// ApplySimulations stores the simulation outcomes, of which there must be at least one, and moves
-// the best plan to the front.
-func (p *Planner) ApplySimulations(proofs []proof.Verification) {
+// ApplySimulationOutcomes stores the outcomes of simulating the planned clusters, and moves the
+// best cluster to the front of the recommendation. There must be at least one outcome.
+func (p *Planner) ApplySimulationOutcomes(outcomes []proof.PlanVerification) {
 	plans := p.Recommendation.Plans
-	p.initialPrice = plans[0].Cost.Total()
-	best := proof.BestIndex(proofs)
-	p.Proofs = slices.Concat(proofs[best:best+1], proofs[:best], proofs[best+1:])
-	for i := range p.Proofs {
-		plans[i] = p.Proofs[i].Plan
+	p.monthlyPriceBeforeSimulation = plans[0].Cost.Total()
+	best := proof.BestPassingPlanIndex(outcomes)
+	p.SimulationOutcomes = slices.Concat(outcomes[best:best+1], outcomes[:best], outcomes[best+1:])
+	for i := range p.SimulationOutcomes {
+		plans[i] = p.SimulationOutcomes[i].Plan
 	}
-	p.Catalogue.FillDetails(&p.Recommendation, p.Request)
+	p.Catalogue.AnalyzeBestPlan(&p.Recommendation, p.Request)
 }
 
-// SpecForPlan returns the scenario that verifies a plan. For the batch model it has only as many
-// runs as fit in the event budget.
+// SpecForPlan returns the scenario that verifies a planned cluster. If the batch model will
+// simulate it, the number of runs is reduced to stay within maxSimulationEventsPerPlan.
 func (p *Planner) SpecForPlan(best *plan.Plan) (*scenario.Spec, error) {
-	spec, err := p.Parse([]byte(p.Scenario(best)))
+	spec, err := p.ParseScenario([]byte(p.ScenarioYAML(best)))
 	if err != nil {
 		return nil, err
 	}
 	if model, err := models.ChooseModel(spec, "auto"); err == nil && model == "batch" {
-		spec.Replications = min(spec.Replications, max(1, int(maxEventsPerPlan/batch.EstimateEvents(spec))))
+		spec.Replications = min(spec.Replications, max(1, int(maxSimulationEventsPerPlan/batch.EstimateEvents(spec))))
 	}
 	return spec, nil
 }
@@ -127,10 +128,10 @@ func (p *Planner) hasDurabilityObjectives() bool {
 	return err == nil && len(DurabilityObjectives(spec)) > 0
 }
 
-// YearlySpec returns the one-year scenario that verifies the durability objectives of the best
-// plan, whose scenario is spec.
-func (p *Planner) YearlySpec(spec *scenario.Spec) *scenario.Spec {
-	year := spec.OverYears(1)
+// OneYearDurabilitySpec returns a one-year version of spec that keeps only the durability
+// objectives. The argument spec is the scenario of the best planned cluster.
+func (p *Planner) OneYearDurabilitySpec(spec *scenario.Spec) *scenario.Spec {
+	year := spec.ExtendedToYears(1)
 	year.Objectives = DurabilityObjectives(spec)
 	year.Name = "a year of " + describeCluster(&p.Recommendation.Plans[0])
 	return year

@@ -13,116 +13,117 @@ import (
 
 // simulationSection returns the section that compares planned values with simulated ones.
 func (p *Planner) simulationSection() reportSection {
-	part := reportSection{title: "in a simulated day"}
+	section := reportSection{title: "in a simulated day"}
 	if p.Spec != nil && p.Spec.Duration != 24*time.Hour {
-		part.title = "in a simulation"
+		section.title = "in a simulation"
 	}
-	if len(p.Proofs) > 0 {
-		p.addSimulationTable(&part)
+	if len(p.SimulationOutcomes) > 0 {
+		p.addSimulationTable(&section)
 	}
 	if p.NotSimulatedReason != "" {
-		part.addLinef("%s", p.NotSimulatedReason)
+		section.addLinef("%s", p.NotSimulatedReason)
 	}
-	return part
+	return section
 }
 
-// addSimulationTable adds a table with one column per simulated plan, and explains why the failing
-// plans fail.
-func (p *Planner) addSimulationTable(part *reportSection) {
-	part.rows = [][]string{{""}}
-	addRow := func(name string, cellOf func(*proof.Verification) string) {
+// addSimulationTable adds a table with one column per simulated cluster plan, and explains why each
+// failing plan fails.
+func (p *Planner) addSimulationTable(section *reportSection) {
+	section.tableRows = [][]string{{""}}
+	addRow := func(name string, cellOf func(*proof.PlanVerification) string) {
 		cells := []string{name}
-		for i := range p.Proofs {
-			cells = append(cells, cellOf(&p.Proofs[i]))
+		for i := range p.SimulationOutcomes {
+			cells = append(cells, cellOf(&p.SimulationOutcomes[i]))
 		}
-		part.rows = append(part.rows, cells)
+		section.tableRows = append(section.tableRows, cells)
 	}
-	for i := range p.Proofs {
-		x := &p.Proofs[i]
+	for i := range p.SimulationOutcomes {
+		x := &p.SimulationOutcomes[i]
 		name := proof.PlanName(&x.Plan)
-		part.rows[0] = append(part.rows[0], name)
+		section.tableRows[0] = append(section.tableRows[0], name)
 		for _, why := range x.EarlierFailures {
-			part.addLinef("%s; so there are more", why)
+			section.addLinef("%s; so there are more", why)
 		}
-		if x.FailureReason != "" && (i == 0 || !p.Proofs[0].ScalingDoesNotHelp) { // if more brokers do not help, all instance types fail for the same reason
-			part.addLinef("%s: %s", name, x.FailureReason)
+		if x.FailureReason != "" && (i == 0 || !p.SimulationOutcomes[0].ScalingDoesNotHelp) { // give the reason only once if more brokers do not help: all plans share it
+			section.addLinef("%s: %s", name, x.FailureReason)
 		}
 	}
 	p.addMetricRows(addRow)
-	p.addObjectiveRows(part, addRow)
-	addRow("the plan", func(x *proof.Verification) string {
+	p.addObjectiveRows(section, addRow)
+	addRow("the plan", func(x *proof.PlanVerification) string {
 		if x.FailureReason == "" {
 			return "holds"
 		}
 		return "fails"
 	})
-	switch best := &p.Proofs[0]; {
-	case best.FailureReason == "" && best.Plan.Cost.Total() != p.initialPrice:
-		part.addLinef("so it is %s, for %s a month", describeCluster(&best.Plan), p.formatPrice(best.Plan.Cost.Total()))
+	switch best := &p.SimulationOutcomes[0]; {
+	case best.FailureReason == "" && best.Plan.Cost.Total() != p.monthlyPriceBeforeSimulation:
+		section.addLinef("so it is %s, for %s a month", describeCluster(&best.Plan), p.formatPrice(best.Plan.Cost.Total()))
 	case best.FailureReason != "":
-		part.addRootCause(best.Results.Cause)
+		section.addRootCause(best.Results.Cause)
 		if p.NotSimulatedReason == "" {
-			part.addLinef("so none of the plans above holds") // corrects the headline, which states that the plan sustains the load
+			section.addLinef("so none of the plans above holds") // corrects the report's headline, which claims that the best plan sustains the load
 		}
 	}
 }
 
 // addMetricRows adds table rows with the planned and simulated metrics of each plan.
-func (p *Planner) addMetricRows(addRow func(string, func(*proof.Verification) string)) {
+func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification) string)) {
 	d := p.peakDemand()
 	if p.Spec == nil && d.ToleratedFailure != plan.Healthy {
-		addRow("network out, "+d.ToleratedFailure.String(), func(x *proof.Verification) string { return formatWholePercent(x.PlannedEgressUtilization(&d)) })
-		addRow("  simulated", func(x *proof.Verification) string { return formatWholePercent(x.SimulatedEgressUtilization(&d)) })
-		addRow("replicas in sync again after", func(x *proof.Verification) string {
+		addRow("network out, "+d.ToleratedFailure.String(), func(x *proof.PlanVerification) string { return formatWholePercent(x.PlannedEgressUtilization(&d)) })
+		addRow("  simulated", func(x *proof.PlanVerification) string { return formatWholePercent(x.SimulatedEgressUtilization(&d)) })
+		addRow("replicas in sync again after", func(x *proof.PlanVerification) string {
 			b := x.Plan.BrokerCapacity()
 			return result.FormatQuantity(d.ResyncTime(&b, x.Plan.Brokers, d.ToleratedFailure, plan.ZoneOutageDuration).Seconds(), "s")
 		})
-		addRow("  simulated", func(x *proof.Verification) string { return result.FormatQuantity(x.ResyncSeconds(&d), "s") })
+		addRow("  simulated", func(x *proof.PlanVerification) string { return result.FormatQuantity(x.ResyncSeconds(&d), "s") })
 	}
-	if p.Spec == nil && d.Groups > 0 {
-		addRow("consumers caught up within", func(*proof.Verification) string { return result.FormatQuantity(d.CatchUpTime.Seconds(), "s") })
-		addRow("  simulated", func(x *proof.Verification) string { return formatWorstValue(x, "lag.drain", "value") })
+	if p.Spec == nil && d.ConsumerGroupsPerByte > 0 {
+		addRow("consumers caught up within", func(*proof.PlanVerification) string { return result.FormatQuantity(d.MaxCatchUpTime.Seconds(), "s") })
+		addRow("  simulated", func(x *proof.PlanVerification) string { return formatWorstValue(x, "lag.drain", "value") })
 	}
-	if d.Groups > 0 {
+	if d.ConsumerGroupsPerByte > 0 {
 		length := 24 * time.Hour
 		if p.Spec != nil {
 			length = p.Spec.Duration
 		}
-		addRow("consumers, a month", func(x *proof.Verification) string { return p.formatPrice(x.Plan.Cost.PriceOf(plan.CostConsumers)) })
-		addRow("  simulated", func(x *proof.Verification) string {
+		addRow("consumers, a month", func(x *proof.PlanVerification) string { return p.formatPrice(x.Plan.Cost.PriceOf(plan.CostConsumers)) })
+		addRow("  simulated", func(x *proof.PlanVerification) string {
 			return p.formatPrice(x.MonthlyConsumerCost(p.Catalogue.ConsumerHourlyPrice(), length))
 		})
 	}
-	addRow("writes stalled for", func(x *proof.Verification) string { return formatWorstValue(x, "produce.stall", "value") })
-	addRow("acknowledged records lost", func(x *proof.Verification) string { return formatWorstValue(x, "records.lost.acked", "value") })
+	addRow("writes stalled for", func(x *proof.PlanVerification) string { return formatWorstValue(x, "produce.stall", "value") })
+	addRow("acknowledged records lost", func(x *proof.PlanVerification) string { return formatWorstValue(x, "records.lost.acked", "value") })
 }
 
-// addRootCause adds lines with the reason why the best plan fails and the first fix for it.
-func (part *reportSection) addRootCause(c *result.Cause) {
+// addRootCause adds lines with the reason why the best planned cluster fails its simulation, and
+// the first suggested fix.
+func (section *reportSection) addRootCause(c *result.Cause) {
 	if c == nil {
 		return
 	}
 	if c.Why != "" {
-		part.addLinef("why: %s", c.Why)
+		section.addLinef("why: %s", c.Why)
 	}
 	if len(c.Cures) == 0 {
 		return
 	}
 	fix := &c.Cures[0]
 	text := fix.Headline()
-	if fix.Gain != "" {
-		text += ": " + fix.Gain
+	if fix.Improvement != "" {
+		text += ": " + fix.Improvement
 	}
 	if len(fix.Overrides) > 0 {
-		text += "; " + strings.Join(fix.Flags(), " ") + " plans with it"
+		text += "; " + strings.Join(fix.OverrideFlags(), " ") + " plans with it"
 	}
-	part.addLinef("what helps: %s", text)
+	section.addLinef("what helps: %s", text)
 }
 
 // addObjectiveRows adds a table row with the verdicts of each user-specified objective. Durability
 // objectives appear in durabilitySection instead.
-func (p *Planner) addObjectiveRows(part *reportSection, addRow func(string, func(*proof.Verification) string)) {
-	all := p.Proofs[0].Results.Objectives
+func (p *Planner) addObjectiveRows(section *reportSection, addRow func(string, func(*proof.PlanVerification) string)) {
+	all := p.SimulationOutcomes[0].Results.Objectives
 	first := 0
 	if p.Spec == nil {
 		first = max(0, len(all)-len(p.Objectives))
@@ -131,7 +132,7 @@ func (p *Planner) addObjectiveRows(part *reportSection, addRow func(string, func
 		if plan.IsDurabilityMetric(all[i].Metric) {
 			continue
 		}
-		addRow(all[i].Expression, func(x *proof.Verification) string {
+		addRow(all[i].Expression, func(x *proof.PlanVerification) string {
 			switch x.Results.Objectives[i].Verdict {
 			case result.Pass:
 				return "holds"
@@ -142,18 +143,18 @@ func (p *Planner) addObjectiveRows(part *reportSection, addRow func(string, func
 			return "not proven"
 		})
 		if all[i].Verdict == result.Inconclusive {
-			part.addLinef("%s: %s do not settle it; `kafkasim check %s` adds runs until they do", all[i].Expression, result.Plural(p.Proofs[0].Results.Replications, "run"), result.ShellQuote(p.OutputPath))
+			section.addLinef("%s: %s do not settle it; `kafkasim check %s` adds runs until they do", all[i].Expression, result.FormatCount(p.SimulationOutcomes[0].Results.Replications, "run"), result.ShellQuote(p.OutputPath))
 		}
 	}
 }
 
 // formatWorstValue formats the highest value of a metric over all simulated runs of a plan.
-func formatWorstValue(x *proof.Verification, metric, column string) string {
+func formatWorstValue(x *proof.PlanVerification, metric, column string) string {
 	m, found := x.Results.Metric(metric)
 	if !found {
 		return "–"
 	}
-	values := result.DropNaN(m.Column(column))
+	values := result.DropNaN(m.PerRunValues(column))
 	if len(values) == 0 {
 		return "–"
 	}
@@ -163,9 +164,9 @@ func formatWorstValue(x *proof.Verification, metric, column string) string {
 // durabilitySection returns the section with the yearly model's verdicts or, if that model was not
 // run, the command that runs it.
 func (p *Planner) durabilitySection() reportSection {
-	part := reportSection{title: "in a year of failures"}
-	for i := range p.YearVerdicts {
-		o := &p.YearVerdicts[i]
+	section := reportSection{title: "in a year of failures"}
+	for i := range p.DurabilityVerdicts {
+		o := &p.DurabilityVerdicts[i]
 		verdict := "not proven"
 		switch o.Verdict {
 		case result.Pass:
@@ -175,19 +176,19 @@ func (p *Planner) durabilitySection() reportSection {
 		case result.Inconclusive, result.NoData:
 		}
 		estimate := result.FormatInterval(o.CI95, o.Unit)
-		if !math.IsNaN(o.CI95.High) { // without an upper limit, only the lower bound is shown
+		if !math.IsNaN(o.CI95.High) { // if the interval has no upper end, only its lower bound is shown
 			estimate = result.FormatQuantity(o.Observed, o.Unit) + " (" + estimate + ")"
 		}
-		part.addLinef("%s: %s; it is %s", o.Expression, verdict, estimate)
+		section.addLinef("%s: %s; it is %s", o.Expression, verdict, estimate)
 	}
-	if len(p.YearVerdicts) > 0 {
-		return part
+	if len(p.DurabilityVerdicts) > 0 {
+		return section
 	}
-	for i := range p.YearObjectives {
-		part.addLinef("%s: not proven; `kafkasim run %s --years 1` proves it, in some minutes", p.YearObjectives[i].Expression, result.ShellQuote(p.OutputPath))
+	for i := range p.DurabilityObjectives {
+		section.addLinef("%s: not proven; `kafkasim run %s --years 1` proves it, in some minutes", p.DurabilityObjectives[i].Expression, result.ShellQuote(p.OutputPath))
 	}
-	if len(p.YearObjectives) > 0 && p.OutputPath == PlaceholderPath {
-		part.addLinef("--write %s writes the plan as that file", PlaceholderPath)
+	if len(p.DurabilityObjectives) > 0 && p.OutputPath == PlaceholderOutputPath {
+		section.addLinef("--write %s writes the plan as that file", PlaceholderOutputPath)
 	}
-	return part
+	return section
 }

@@ -16,18 +16,18 @@ import (
 // A reportSection is a titled section of a capacity report. It has a table, whose first row holds
 // the headers, or sentences, or both.
 type reportSection struct {
-	title string
-	rows  [][]string
-	lines []string
+	title     string
+	tableRows [][]string
+	sentences []string
 }
 
 // sections returns the sections of the report that follow the headline.
 func (p *Planner) sections() []reportSection {
 	all := inputWarningSections(p.Spec, p.LoadAssumption)
 	if len(p.Recommendation.Plans) > 0 {
-		all = append(all, p.plansSection(), utilizationSection(p.Recommendation.Plans[0].Usages), p.loadRangeSection(), p.autoscalerSection(), p.savingsSection(), p.growthSection())
+		all = append(all, p.planComparisonSection(), utilizationSection(p.Recommendation.Plans[0].ResourceUsages), p.loadRangeSection(), p.autoscalerSection(), p.savingsSection(), p.growthSection())
 	}
-	all = append(all, p.otherMachinesSection())
+	all = append(all, p.otherInstanceTypesSection())
 	if len(p.Recommendation.Plans) > 0 && p.Recommendation.Plans[0].Machine.MSK != nil {
 		all = append(all, p.awsGuidanceSection())
 	}
@@ -39,19 +39,19 @@ func (p *Planner) sections() []reportSection {
 func inputWarningSections(spec *scenario.Spec, loadAssumption string) []reportSection {
 	section := reportSection{title: "warning"}
 	if spec != nil {
-		section.lines = spec.AmbiguityWarnings()
+		section.sentences = spec.AmbiguityWarnings()
 	}
 	if loadAssumption != "" {
-		section.lines = append(slices.Clip(section.lines), loadAssumption)
+		section.sentences = append(slices.Clip(section.sentences), loadAssumption)
 	}
-	if len(section.lines) == 0 {
+	if len(section.sentences) == 0 {
 		return nil
 	}
 	return []reportSection{section}
 }
 
-// compressionSection states the compression ratios that were applied to a scenario's rates to get
-// the load. It has no lines if nothing is compressed.
+// compressionSection returns a report section with the compression ratios that were used to convert
+// a scenario's produce rates into broker load. The section is empty if nothing is compressed.
 func compressionSection(spec *scenario.Spec) reportSection {
 	section := reportSection{title: "assumed"}
 	if note := spec.CompressionNote(); note != "" {
@@ -68,18 +68,18 @@ func formatReport(headline string, sections []reportSection, width int) []byte {
 		render.WriteHangingIndent(&out, "", headline, width)
 	}
 	for _, section := range sections {
-		if len(section.rows) > 1 {
+		if len(section.tableRows) > 1 {
 			out.WriteByte('\n')
-			headers := append([]string{strings.ToUpper(section.title)}, section.rows[0][1:]...)
-			writeTable(&out, append([][]string{headers}, section.rows[1:]...))
+			headers := append([]string{strings.ToUpper(section.title)}, section.tableRows[0][1:]...)
+			writeTable(&out, append([][]string{headers}, section.tableRows[1:]...))
 		}
-		if len(section.lines) == 0 {
+		if len(section.sentences) == 0 {
 			continue
 		}
-		if len(section.rows) <= 1 {
+		if len(section.tableRows) <= 1 {
 			out.WriteString("\n" + strings.ToUpper(section.title) + "\n")
 		}
-		for _, line := range section.lines {
+		for _, line := range section.sentences {
 			render.WriteHangingIndent(&out, "  - ", line, width)
 		}
 	}
@@ -89,16 +89,16 @@ func formatReport(headline string, sections []reportSection, width int) []byte {
 // headline returns the recommendation in one sentence.
 func (p *Planner) headline() string {
 	a, d := &p.Recommendation, &p.Request.Demand
-	load := result.FormatQuantity(float64(d.PeakIngress)*p.Request.HighFactor, "bytes/s")
+	load := result.FormatQuantity(float64(d.PeakIngress)*p.Request.HighLoadFactor, "bytes/s")
 	if len(a.Plans) == 0 {
-		return fmt.Sprintf("No cluster of these machines carries %s%s.", load, strings.TrimSuffix(failureClause(d.ToleratedFailure), ","))
+		return fmt.Sprintf("No cluster of these machines carries %s%s.", load, strings.TrimSuffix(toleratedFailureClause(d.ToleratedFailure), ","))
 	}
 	best := &a.Plans[0]
-	why := describeDecidingResource(&best.BindingConstraint) + " how many it takes"
+	why := describeBottleneckWithVerb(&best.BindingConstraint) + " how many it takes"
 	if best.Brokers == d.MinBalancedBrokers() {
-		why = fmt.Sprintf("%d are the fewest for %s in %s", best.Brokers, result.Plural(d.MinBrokersForReplicas(), "replica"), result.Plural(d.Zones, "zone"))
+		why = fmt.Sprintf("%d are the fewest for %s in %s", best.Brokers, result.FormatCount(d.MinBrokersForReplicas(), "replica"), result.FormatCount(d.Zones, "zone"))
 	}
-	return fmt.Sprintf("%s carry %s%s for %s a month; %s.", describeCluster(best), load, failureClause(d.ToleratedFailure), p.formatPrice(best.Cost.Total()), why)
+	return fmt.Sprintf("%s carry %s%s for %s a month; %s.", describeCluster(best), load, toleratedFailureClause(d.ToleratedFailure), p.formatPrice(best.Cost.Total()), why)
 }
 
 // describeCluster describes a planned cluster, as in "9 m7g.xlarge with 8 TB of gp3 each".
@@ -109,7 +109,7 @@ func describeCluster(p *plan.Plan) string {
 	return fmt.Sprintf("%d %s with %s of %s each", p.Brokers, p.Machine.Name, plan.FormatDiskSize(float64(p.Disk.Size)), p.Disk.Volume.Name)
 }
 
-func failureClause(s plan.ClusterState) string {
+func toleratedFailureClause(s plan.ClusterState) string {
 	if s == plan.Healthy {
 		return ""
 	}
@@ -130,9 +130,9 @@ func describeBottleneck(u *plan.Usage) string {
 	return u.Resource.String()
 }
 
-// describeDecidingResource returns the name of the bottleneck followed by "decides" or "decide", as
-// its grammatical number requires.
-func describeDecidingResource(u *plan.Usage) string {
+// describeBottleneckWithVerb returns the name of the bottleneck resource followed by "decides", or
+// by "decide" if the name is plural.
+func describeBottleneckWithVerb(u *plan.Usage) string {
 	if u.Resource == plan.PartitionCount {
 		return describeBottleneck(u) + " decide"
 	}
@@ -173,8 +173,8 @@ func writeTable(out *bytes.Buffer, rows [][]string) {
 	}
 }
 
-// plansSection returns a table that shows the best plans side by side.
-func (p *Planner) plansSection() reportSection {
+// planComparisonSection returns a table that shows the best planned clusters side by side.
+func (p *Planner) planComparisonSection() reportSection {
 	names := []string{"", "brokers", "disk of each", "partitions", "  replicas a broker", "consumers a group", "a month"}
 	var costItems []string
 	for _, l := range p.Recommendation.Plans[0].Cost.Lines {
@@ -191,16 +191,16 @@ func (p *Planner) plansSection() reportSection {
 	peak := p.peakDemand()
 	for i := range p.Recommendation.Plans {
 		x := &p.Recommendation.Plans[i]
-		cells := []string{x.Machine.Name, fmt.Sprint(x.Brokers), x.Disk.String(), fmt.Sprint(x.Partitions), formatReplicasPerBroker(x.Usages), fmt.Sprint(x.ConsumersPerGroup), p.formatPrice(x.Cost.Total())}
+		cells := []string{x.Machine.Name, fmt.Sprint(x.Brokers), x.Disk.String(), fmt.Sprint(x.Partitions), formatReplicasPerBroker(x.ResourceUsages), fmt.Sprint(x.ConsumersPerGroup), p.formatPrice(x.Cost.Total())}
 		for _, item := range costItems {
 			cells = append(cells, p.formatPrice(x.Cost.PriceOf(item)))
 		}
 		u := x.FirstToSaturate(&peak)
-		for r, cell := range append(cells, fmt.Sprintf("%.2f x", u.SaturationFactor()), u.Resource.String()) {
+		for r, cell := range append(cells, fmt.Sprintf("%.2f x", u.LoadFactorAtSaturation()), u.Resource.String()) {
 			rows[r] = append(rows[r], cell)
 		}
 	}
-	section := reportSection{title: "plans", rows: rows}
+	section := reportSection{title: "plans", tableRows: rows}
 	for i := range p.Recommendation.Plans[1:] {
 		section.addLinef("%s", p.describeTradeOff(&p.Recommendation.Plans[0], &p.Recommendation.Plans[i+1]))
 	}
@@ -209,12 +209,13 @@ func (p *Planner) plansSection() reportSection {
 
 // formatReplicasPerBroker formats the number of partition replicas on a broker, including
 // followers, and the limit.
-func formatReplicasPerBroker(uses []plan.Usage) string {
-	i := slices.IndexFunc(uses, func(u plan.Usage) bool { return u.Resource == plan.PartitionCount })
-	return fmt.Sprintf("%.0f of %.0f", math.Ceil(uses[i].Load), uses[i].Capacity)
+func formatReplicasPerBroker(usages []plan.Usage) string {
+	i := slices.IndexFunc(usages, func(u plan.Usage) bool { return u.Resource == plan.PartitionCount })
+	return fmt.Sprintf("%.0f of %.0f", math.Ceil(usages[i].Load), usages[i].Capacity)
 }
 
-// describeTradeOff compares another plan with the best one in price, broker count and maximum load.
+// describeTradeOff compares an alternative cluster plan with the best plan in price, broker count
+// and maximum load.
 func (p *Planner) describeTradeOff(best, other *plan.Plan) string {
 	peak := p.peakDemand()
 	price := fmt.Sprintf("%s more a month", p.formatPrice(other.Cost.Total()-best.Cost.Total()))
@@ -229,19 +230,19 @@ func (p *Planner) describeTradeOff(best, other *plan.Plan) string {
 		text += fmt.Sprintf(", %d fewer to run, each with more to lose", -n)
 	}
 	bestLimit, otherLimit := best.FirstToSaturate(&peak), other.FirstToSaturate(&peak)
-	if ratio := otherLimit.SaturationFactor() / bestLimit.SaturationFactor(); ratio > 1.1 || ratio < 0.9 {
-		text += fmt.Sprintf("; lasts up to %.2f times the load, not %.2f", otherLimit.SaturationFactor(), bestLimit.SaturationFactor())
+	if ratio := otherLimit.LoadFactorAtSaturation() / bestLimit.LoadFactorAtSaturation(); ratio > 1.1 || ratio < 0.9 {
+		text += fmt.Sprintf("; lasts up to %.2f times the load, not %.2f", otherLimit.LoadFactorAtSaturation(), bestLimit.LoadFactorAtSaturation())
 	}
 	return text
 }
 
-// utilizationSection returns a table of broker utilization at peak load, with one row per cluster
-// state and one column per resource.
-func utilizationSection(uses []plan.Usage) reportSection {
+// utilizationSection returns a table of broker utilization at peak load. It has one row per cluster
+// state, such as healthy or with a zone lost, and one column per resource.
+func utilizationSection(usages []plan.Usage) reportSection {
 	headers, limits, targets := []string{""}, []string{"of"}, []string{"planned up to"}
 	var rows [][]string
 	last := plan.ClusterState(math.MaxUint8)
-	for _, u := range uses {
+	for _, u := range usages {
 		if u.Resource > plan.CPU {
 			continue
 		}
@@ -252,27 +253,27 @@ func utilizationSection(uses []plan.Usage) reportSection {
 		if len(rows) == 1 {
 			headers = append(headers, u.Resource.String())
 			limits = append(limits, result.FormatQuantity(u.Capacity, u.Resource.Unit()))
-			targets = append(targets, formatWholePercent(u.Utilization()/u.Strain()))
+			targets = append(targets, formatWholePercent(u.Utilization()/u.FractionOfAllowedLoad()))
 		}
 	}
 	limits[len(limits)-1] += " cores"
-	return reportSection{title: "a broker at the peak", rows: slices.Concat([][]string{headers}, rows, [][]string{targets, limits})}
+	return reportSection{title: "a broker at the peak", tableRows: slices.Concat([][]string{headers}, rows, [][]string{targets, limits})}
 }
 
-func formatWholePercent(share float64) string {
-	if math.IsNaN(share) {
+func formatWholePercent(fraction float64) string {
+	if math.IsNaN(fraction) {
 		return "–"
 	}
-	return fmt.Sprintf("%.0f %%", 100*share)
+	return fmt.Sprintf("%.0f %%", 100*fraction)
 }
 
 func (p *Planner) loadRangeSection() reportSection {
 	rows := [][]string{{"", "", "a month", "holds up to"}}
-	for _, h := range p.Recommendation.ByLoad {
+	for _, h := range p.Recommendation.PlansByLoad {
 		rows = append(rows, []string{"  " + result.FormatQuantity(float64(p.Request.Demand.PeakIngress)*h.LoadFactor, "bytes/s"), describeCluster(&h.Plan), p.formatPrice(h.Plan.Cost.Total()), result.FormatQuantity(float64(p.Request.Demand.PeakIngress)*h.MaxLoadFactor, "bytes/s")})
 	}
-	section := reportSection{title: "what the range costs", rows: rows}
-	if p.Request.UsesDefaultRange() {
+	section := reportSection{title: "what the range costs", tableRows: rows}
+	if p.Request.UsesDefaultLoadRange() {
 		section.title = "at another load"
 	}
 	section.addLinef(`the capacity to quote is "holds up to", which keeps the planned headroom and recovery times; ` +
@@ -290,7 +291,7 @@ func (p *Planner) savingsSection() reportSection {
 		section.addLinef("with as many consumers as the hour needs, by an autoscaler: %s less", p.formatPrice(saved))
 	}
 	for _, c := range p.Recommendation.Tradeoffs {
-		section.addLinef("%s: %s, %s", c.Change, describeCluster(&c.Plan), p.formatPrice(c.Plan.Cost.Total()))
+		section.addLinef("%s: %s, %s", c.RelaxedRequirement, describeCluster(&c.Plan), p.formatPrice(c.Plan.Cost.Total()))
 	}
 	return section
 }
@@ -307,14 +308,14 @@ func (p *Planner) autoscalerSection() reportSection {
 }
 
 func (section *reportSection) addLinef(format string, args ...any) {
-	section.lines = append(section.lines, fmt.Sprintf(format, args...))
+	section.sentences = append(section.sentences, fmt.Sprintf(format, args...))
 }
 
 func (p *Planner) growthSection() reportSection {
 	a, section := &p.Recommendation, reportSection{title: "growing"}
-	section.addLinef("%s runs out at %.2f times the load: %s", describeBottleneck(&a.Bottleneck), a.BottleneckFactor, describeGrowthRunway(a.BottleneckFactor, p.Request.MonthlyGrowth))
-	if a.VolumeFullFactor > 0 && a.VolumeFullFactor < a.BottleneckFactor {
-		section.addLinef("the volumes are full at %.2f times the load, but can be enlarged while in use", a.VolumeFullFactor)
+	section.addLinef("%s runs out at %.2f times the load: %s", describeBottleneck(&a.Bottleneck), a.LoadFactorAtSaturation, describeMonthsUntilCapacity(a.LoadFactorAtSaturation, p.Request.MonthlyGrowth))
+	if a.LoadFactorAtFullVolumes > 0 && a.LoadFactorAtFullVolumes < a.LoadFactorAtSaturation {
+		section.addLinef("the volumes are full at %.2f times the load, but can be enlarged while in use", a.LoadFactorAtFullVolumes)
 	}
 	if a.ScaleOut.Duration != scenario.Forever {
 		section.addLinef("a broker more in each zone has its data %s", describeReassignment(a.ScaleOut))
@@ -327,35 +328,36 @@ func (p *Planner) growthSection() reportSection {
 }
 
 func describeReassignment(m plan.ReassignmentEstimate) string {
-	return fmt.Sprintf("after %s of copying at the peak, with a throttle of %s", result.FormatQuantity(m.Duration.Seconds(), "s"), result.FormatQuantity(result.RoundSignificant(float64(m.Throttle), 3), "bytes/s"))
+	return fmt.Sprintf("after %s of copying at the peak, with a throttle of %s", result.FormatQuantity(m.Duration.Seconds(), "s"), result.FormatQuantity(result.RoundSignificant(float64(m.ReplicationThrottle), 3), "bytes/s"))
 }
 
 // addReplacementTime adds a line with the time that a replacement broker needs to catch up. It adds
-// nothing if no other broker has a replica or the capacity to send it.
+// nothing if the replication factor is 1, or if the other brokers have no spare capacity to send
+// the data.
 func (section *reportSection) addReplacementTime(m plan.ReassignmentEstimate, d *plan.Demand) {
 	if m.Duration != scenario.Forever && d.ReplicationFactor > 1 {
 		section.addLinef("a broker that is replaced is in sync %s", describeReassignment(m))
 	}
 }
 
-// otherMachinesSection explains why each other instance type was not chosen. Types that are merely
-// more expensive are only counted.
-func (p *Planner) otherMachinesSection() reportSection {
-	a, section, extraCostPercents := &p.Recommendation, reportSection{title: "why not", rows: [][]string{{"", "brokers", "price", ""}}}, []float64(nil)
+// otherInstanceTypesSection explains why each of the other instance types was not chosen. For types
+// that would work but cost more, it gives only their number and the highest extra cost.
+func (p *Planner) otherInstanceTypesSection() reportSection {
+	a, section, extraCostPercents := &p.Recommendation, reportSection{title: "why not", tableRows: [][]string{{"", "brokers", "price", ""}}}, []float64(nil)
 	for i := range a.Alternatives {
-		x, bottleneck := &a.Alternatives[i].Plan, &a.Alternatives[i].Short
+		x, bottleneck := &a.Alternatives[i].Plan, &a.Alternatives[i].BottleneckAtBestPlanSize
 		extraPercent := 100 * (x.Cost.Total()/a.Plans[0].Cost.Total() - 1)
-		if bottleneck.Strain() <= 1 {
+		if bottleneck.FractionOfAllowedLoad() <= 1 {
 			extraCostPercents = append(extraCostPercents, extraPercent)
 			continue
 		}
-		section.rows = append(section.rows, []string{x.Machine.Name, fmt.Sprint(x.Brokers), fmt.Sprintf("%+.1f %%", extraPercent), fmt.Sprintf("with %d: %s", a.Plans[0].Brokers, describeOverload(bottleneck))})
+		section.tableRows = append(section.tableRows, []string{x.Machine.Name, fmt.Sprint(x.Brokers), fmt.Sprintf("%+.1f %%", extraPercent), fmt.Sprintf("with %d: %s", a.Plans[0].Brokers, describeOverload(bottleneck))})
 	}
 	for _, r := range a.Rejected {
-		section.rows = append(section.rows, []string{r.Machine.Name, "none", "", fmt.Sprintf("with %d: %s", r.Brokers, describeOverload(&r.Bottleneck))})
+		section.tableRows = append(section.tableRows, []string{r.Machine.Name, "none", "", fmt.Sprintf("with %d: %s", r.Brokers, describeOverload(&r.Bottleneck))})
 	}
 	if len(extraCostPercents) > 0 {
-		section.addLinef("%s would do as well, for up to %.0f %% more", result.Plural(len(extraCostPercents), "other machine"), slices.Max(extraCostPercents))
+		section.addLinef("%s would do as well, for up to %.0f %% more", result.FormatCount(len(extraCostPercents), "other machine"), slices.Max(extraCostPercents))
 	}
 	return section
 }
@@ -381,21 +383,21 @@ func (p *Planner) assumptionsSection() reportSection {
 	if p.Spec != nil {
 		section = compressionSection(p.Spec)
 	}
-	if p.ReplicasReason != "" {
-		section.addLinef("%s (--copies)", p.ReplicasReason)
+	if p.ReplicationFactorReason != "" {
+		section.addLinef("%s (--copies)", p.ReplicationFactorReason)
 	}
 	if d.MeanToPeakRatio == 1 && p.Spec == nil {
 		section.addLinef("the load is as high all day (--swing)")
 	}
-	if p.Request.UsesDefaultRange() && p.Spec == nil {
+	if p.Request.UsesDefaultLoadRange() && p.Spec == nil {
 		section.addLinef("the load may turn out half or twice as high, which is a guess; --in 150..250MB/s plans for a range that you know")
 	}
-	if d.Groups > 0 {
+	if d.ConsumerGroupsPerByte > 0 {
 		section.addLinef("a consumer processes %s (--member); all of them may be down for %s and have caught up %s later (--catch-up)",
-			result.FormatQuantity(float64(d.ConsumerThroughput), "bytes/s"), result.FormatQuantity(d.ConsumerOutage.Seconds(), "s"), result.FormatQuantity(d.CatchUpTime.Seconds(), "s"))
+			result.FormatQuantity(float64(d.ConsumerThroughput), "bytes/s"), result.FormatQuantity(d.ToleratedConsumerOutage.Seconds(), "s"), result.FormatQuantity(d.MaxCatchUpTime.Seconds(), "s"))
 	}
-	if d.ToleratedFailure != plan.Healthy && d.RereplicationTime > 0 {
-		section.addLinef("a disk that is lost for good has its data back within %s (--refill)", result.FormatQuantity(d.RereplicationTime.Seconds(), "s"))
+	if d.ToleratedFailure != plan.Healthy && d.MaxRereplicationTime > 0 {
+		section.addLinef("a disk that is lost for good has its data back within %s (--refill)", result.FormatQuantity(d.MaxRereplicationTime.Seconds(), "s"))
 	}
 	if len(p.Recommendation.Plans) > 0 {
 		section.addLinef("%s", p.describeCPUUncertainty())
@@ -404,8 +406,9 @@ func (p *Planner) assumptionsSection() reportSection {
 	return section
 }
 
-// describeCPUUncertainty describes the best plan's CPU utilization if the least certain input, CPU
-// time per MB transferred, takes the highest value ever observed.
+// describeCPUUncertainty describes the worst-case CPU utilization of the best planned cluster. The
+// least certain input of a plan is the CPU time per MB transferred, so the worst case uses the
+// highest value ever observed for it.
 func (p *Planner) describeCPUUncertainty() string {
 	peak, best := p.peakDemand(), &p.Recommendation.Plans[0]
 	b := best.BrokerCapacity()
@@ -427,8 +430,8 @@ func (p *Planner) describeCPUUncertainty() string {
 
 // describeOverload describes by how much a resource exceeds its allowed utilization.
 func describeOverload(u *plan.Usage) string {
-	if u.Strain() < 1.995 {
-		return fmt.Sprintf("%s %.0f %% too high", u.Resource, max(1, 100*(u.Strain()-1)))
+	if u.FractionOfAllowedLoad() < 1.995 {
+		return fmt.Sprintf("%s %.0f %% too high", u.Resource, max(1, 100*(u.FractionOfAllowedLoad()-1)))
 	}
-	return fmt.Sprintf("%s %.1f times too high", u.Resource, u.Strain())
+	return fmt.Sprintf("%s %.1f times too high", u.Resource, u.FractionOfAllowedLoad())
 }

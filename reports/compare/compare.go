@@ -23,9 +23,9 @@ type Input struct {
 type Options struct {
 	Version          string
 	Alpha            float64  // significance level of the tests, usually 0.05
-	MetricPatterns   []string // patterns for labeled metric names or row titles; empty selects the default metrics
+	MetricPatterns   []string // wildcard patterns that select the metrics to compare; empty selects the default metrics
 	FailOnRegression bool     // check B for regressions against A
-	TolerancePercent float64  // largest regression that still passes
+	TolerancePercent float64  // largest regression that still passes, in percent of A's value
 }
 
 // ErrNoMetric is returned when no metric of either result matches the patterns.
@@ -44,15 +44,15 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	c := &Comparison{
 		Version: o.Version, A: a.toSide(), B: b.toSide(), Paired: p.paired, IsSameRun: isSameRun(a.Set, b.Set),
-		Alpha: o.Alpha, Rows: []Row{}, GeometricMeans: []GeometricMean{}, Warnings: []string{},
+		SignificanceLevel: o.Alpha, Rows: []Row{}, GeometricMeans: []GeometricMean{}, Warnings: []string{},
 	}
 	var rows []*workingRow
 	for _, m := range chosen {
 		if reason := p.skipReason(m); reason != "" {
-			c.Skipped = append(c.Skipped, SkippedMetric{m.name, reason})
+			c.SkippedMetrics = append(c.SkippedMetrics, SkippedMetric{m.name, reason})
 			continue
 		}
-		for _, column := range m.columns {
+		for _, column := range m.statisticNames {
 			rows = append(rows, p.newRow(m, column))
 		}
 	}
@@ -60,8 +60,8 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	p.adjustForAcksZero(rows)
 	for _, r := range rows {
 		c.Rows = append(c.Rows, r.Row)
-		if r.tested {
-			c.TestedRows++
+		if r.wasTested {
+			c.TestedRowCount++
 		}
 	}
 	c.computeGeometricMeans()
@@ -73,9 +73,9 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	return c, nil
 }
 
-func (in *Input) toSide() Side {
+func (in *Input) toSide() ResultDescription {
 	s := in.Set
-	return Side{
+	return ResultDescription{
 		Scenario: s.Scenario, Source: in.Source, Overrides: in.Overrides, Origin: string(s.Origin), Model: s.Plane,
 		Replications: s.Replications, Partial: s.Partial, Seed: s.Seed, SpecSHA256: s.SpecSHA256, Version: s.Version,
 		About: &s.About, Alerts: s.Alerts,
@@ -102,9 +102,9 @@ type resultPair struct {
 
 // A selectedMetric is a metric chosen for comparison. Its name includes its labels.
 type selectedMetric struct {
-	name       string
-	definition scenario.Metric
-	columns    []string // statistics to compare, one row each
+	name           string
+	definition     scenario.Metric
+	statisticNames []string // per-run statistics to compare, such as "p99"; each becomes one row
 }
 
 // selectMetrics returns the metrics to compare, in the order of the metric catalogue. The unlabeled
@@ -112,16 +112,16 @@ type selectedMetric struct {
 func (p *resultPair) selectMetrics(patterns []string) []selectedMetric {
 	var out []selectedMetric
 	for _, definition := range scenario.Metrics() {
-		all := p.labeledNames(definition.Name)
+		all := p.metricNamesWithLabels(definition.Name)
 		for _, name := range all {
-			m := selectedMetric{name, definition, columnsOf(definition)}
-			switch _, labels := result.SplitName(name); {
+			m := selectedMetric{name, definition, statisticNamesOf(definition)}
+			switch _, labels := result.SplitMetricName(name); {
 			case len(patterns) > 0:
-				m.filterColumns(patterns)
+				m.keepMatchingStatistics(patterns)
 			case labels != "" && !isShownByDefault(labels, all):
 				continue
 			}
-			if len(m.columns) > 0 {
+			if len(m.statisticNames) > 0 {
 				out = append(out, m)
 			}
 		}
@@ -129,24 +129,25 @@ func (p *resultPair) selectMetrics(patterns []string) []selectedMetric {
 	return out
 }
 
-// filterColumns keeps only the columns for which a pattern matches the metric name or the row
-// title.
-func (m *selectedMetric) filterColumns(patterns []string) {
-	m.columns = slices.DeleteFunc(m.columns, func(column string) bool {
-		title := (&Row{Metric: m.name, Column: column}).Title()
+// keepMatchingStatistics removes from m each statistic, such as p99, that no pattern selects. A
+// pattern may match either the metric's name or the row title (name plus statistic).
+func (m *selectedMetric) keepMatchingStatistics(patterns []string) {
+	m.statisticNames = slices.DeleteFunc(m.statisticNames, func(column string) bool {
+		title := (&Row{Metric: m.name, Statistic: column}).Title()
 		return !slices.ContainsFunc(patterns, func(p string) bool { return matchesPattern(p, m.name) || matchesPattern(p, title) })
 	})
 }
 
-// isShownByDefault reports whether a labeled metric adds enough to its unlabeled total to be shown
-// without being requested. The label must have between 2 and 8 values among names, and must
-// identify something that the user named, which excludes brokers and resources.
+// isShownByDefault reports whether a labeled metric, such as produce.stall{topic=a}, is compared
+// even if the user did not request it. Its label key must occur in 2 to 8 of the given metric
+// names, because a single value only repeats the total. Per-broker and per-resource metrics are
+// excluded, because the user did not name those entities.
 func isShownByDefault(labels string, names []string) bool {
 	const maxLabelValues = 8
 	key := firstLabelKey(labels)
 	sameKeyCount := 0
 	for _, name := range names {
-		if _, other := result.SplitName(name); firstLabelKey(other) == key {
+		if _, other := result.SplitMetricName(name); firstLabelKey(other) == key {
 			sameKeyCount++
 		}
 	}
@@ -180,13 +181,13 @@ func matchesPattern(pattern, name string) bool {
 	return strings.HasSuffix(name, parts[last])
 }
 
-// labeledNames returns the sorted full names, including labels, under which the metric base appears
-// in either result.
-func (p *resultPair) labeledNames(base string) []string {
+// metricNamesWithLabels returns the sorted full names, including labels, of all metrics in either
+// result whose unlabeled name is base.
+func (p *resultPair) metricNamesWithLabels(base string) []string {
 	var all []string
 	for _, set := range []*result.Set{p.a, p.b} {
 		for i := range set.Metrics {
-			if b, _ := result.SplitName(set.Metrics[i].Name); b == base {
+			if b, _ := result.SplitMetricName(set.Metrics[i].Name); b == base {
 				all = append(all, set.Metrics[i].Name)
 			}
 		}
@@ -197,18 +198,18 @@ func (p *resultPair) labeledNames(base string) []string {
 
 // skipReason returns the reason why a metric cannot be compared, or "" if it can.
 func (p *resultPair) skipReason(m selectedMetric) string {
-	a, b := p.presenceIn(p.a, m), p.presenceIn(p.b, m)
+	a, b := p.metricPresenceIn(p.a, m), p.metricPresenceIn(p.b, m)
 	switch {
 	case !a.exists:
 		return "only B has it"
 	case !b.exists:
 		return "only A has it"
-	case a.observedRuns == 0 && b.observedRuns == 0:
+	case a.observedRunCount == 0 && b.observedRunCount == 0:
 		return "neither observed it"
-	case a.observedRuns == 0:
-		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b.observedRuns, p.b.Replications)
-	case b.observedRuns == 0:
-		return fmt.Sprintf("observed in %d of %d runs of A and in none of B", a.observedRuns, p.a.Replications)
+	case a.observedRunCount == 0:
+		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b.observedRunCount, p.b.Replications)
+	case b.observedRunCount == 0:
+		return fmt.Sprintf("observed in %d of %d runs of A and in none of B", a.observedRunCount, p.a.Replications)
 	}
 	return ""
 }
@@ -216,21 +217,21 @@ func (p *resultPair) skipReason(m selectedMetric) string {
 // metricPresence records whether a result contains a metric, and in how many replications the
 // metric was observed.
 type metricPresence struct {
-	exists       bool
-	observedRuns int
+	exists           bool
+	observedRunCount int
 }
 
-func (p *resultPair) presenceIn(s *result.Set, m selectedMetric) metricPresence {
+func (p *resultPair) metricPresenceIn(s *result.Set, m selectedMetric) metricPresence {
 	found, ok := s.Metric(m.name)
 	if !ok || found.Kind != m.definition.Kind {
 		return metricPresence{}
 	}
-	return metricPresence{true, len(result.DropNaN(valuesPerRun(s, found, columnsOf(m.definition)[0])))}
+	return metricPresence{true, len(result.DropNaN(valuesPerRun(s, found, statisticNamesOf(m.definition)[0])))}
 }
 
-// columnsOf returns the per-replication statistics of a metric that are compared. Each becomes one
-// row.
-func columnsOf(definition scenario.Metric) []string {
+// statisticNamesOf returns the names of the per-replication statistics that are compared for a
+// metric, such as "p99" or "max". Each becomes one row of the comparison.
+func statisticNamesOf(definition scenario.Metric) []string {
 	switch {
 	case definition.Kind != scenario.DistributionMetric:
 		return []string{"value"}
@@ -240,13 +241,14 @@ func columnsOf(definition scenario.Metric) []string {
 	return []string{"mean", "max"}
 }
 
-// valuesPerRun returns one value of a metric's column for each replication, or NaN where nothing
-// was observed. A nines metric is infinite for a replication that lost no records.
+// valuesPerRun returns the statistic named by column for each replication of a metric, or NaN where
+// nothing was observed. A durability metric expressed in nines is infinite for a replication that
+// lost no records.
 func valuesPerRun(s *result.Set, m *result.Metric, column string) []float64 {
 	if column == "value" {
 		return s.Values(m)
 	}
-	return m.Column(column)
+	return m.PerRunValues(column)
 }
 
 // confidenceLevel is the confidence level of all intervals in a comparison.

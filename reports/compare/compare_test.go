@@ -19,31 +19,31 @@ import (
 // A fakeScenario defines the metric values of each replication r of a test result. Values are
 // functions of r, so two results can share their noise.
 type fakeScenario struct {
-	stall, lost func(r int) float64
-	addMetrics  func(r int, run *resulttest.RunBuilder)
+	stallSeconds, lostRecords func(r int) float64
+	addMetrics                func(r int, run *resulttest.RunBuilder)
 }
 
-// buildSet returns a result with n replications of a fake scenario.
-func buildSet(t *testing.T, n int, seed uint64, w fakeScenario) *result.Set {
+// buildResultSet returns a result with n replications of a fake scenario.
+func buildResultSet(t *testing.T, n int, seed uint64, w fakeScenario) *result.Set {
 	t.Helper()
 	var runs []*resulttest.RunBuilder
 	for r := range n {
 		lost := 0.0
-		if w.lost != nil {
-			lost = w.lost(r)
+		if w.lostRecords != nil {
+			lost = w.lostRecords(r)
 		}
-		run := resulttest.NewRunBuilder().Count("acked", 10_000).Count("delivered", 10_000-lost).Count("lost.acked", lost)
-		if w.stall != nil {
-			run.Value("produce.stall", w.stall(r))
+		run := resulttest.NewRunBuilder().WithRecordCount("acked", 10_000).WithRecordCount("delivered", 10_000-lost).WithRecordCount("lost.acked", lost)
+		if w.stallSeconds != nil {
+			run.WithValue("produce.stall", w.stallSeconds(r))
 		}
 		if w.addMetrics != nil {
 			w.addMetrics(r, run)
 		}
 		runs = append(runs, run)
 	}
-	h := resulttest.SampleHeader()
+	h := resulttest.NewExampleHeader()
 	h.Seed = seed
-	return resulttest.NewSet(t, h, runs...)
+	return resulttest.NewResultSet(t, h, runs...)
 }
 
 // mustCompare compares b with a at the 5 % significance level, and fails the test on error.
@@ -63,7 +63,7 @@ func mustCompare(t *testing.T, a, b *result.Set, change ...func(*compare.Options
 	return got
 }
 
-func withGate(percent float64) func(*compare.Options) {
+func withRegressionCheck(percent float64) func(*compare.Options) {
 	return func(o *compare.Options) { o.FailOnRegression, o.TolerancePercent = true, percent }
 }
 
@@ -91,14 +91,15 @@ func normalNoise(seed uint64) func(r int) float64 {
 	}
 }
 
-// TestPairedTestDetectsSmallShiftThatUnpairedMisses checks that a stall that is 1 % longer in every
-// replication is detected in paired results, but not in independent samples with a 10 % spread.
+// TestPairedTestDetectsSmallShiftThatUnpairedMisses makes the producer stall 1 % longer in every
+// replication, with 10 % noise between replications. The paired test must detect the change, and
+// the unpaired test must not.
 func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	t.Parallel()
 	common, independent := normalNoise(1), normalNoise(2)
-	short := fakeScenario{stall: func(r int) float64 { return 10 + common(r) }}
-	long := fakeScenario{stall: func(r int) float64 { return 10.1 + common(r) + 0.01*independent(r) }}
-	paired := mustCompare(t, buildSet(t, 20, 1, short), buildSet(t, 20, 1, long))
+	short := fakeScenario{stallSeconds: func(r int) float64 { return 10 + common(r) }}
+	long := fakeScenario{stallSeconds: func(r int) float64 { return 10.1 + common(r) + 0.01*independent(r) }}
+	paired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 1, long))
 	row := findRow(t, paired, "produce.stall")
 	if !paired.Paired || row.Verdict != compare.Worse || row.AdjustedPValue > 1e-5 {
 		t.Errorf("twins: paired %v, %s, p = %v; want worse", paired.Paired, row.Verdict, row.AdjustedPValue)
@@ -106,7 +107,7 @@ func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	if d := row.PairedDifference; d == nil || math.Abs(float64(d.Value)-0.1) > 0.01 || d.Low > 0.1 || d.High < 0.1 {
 		t.Errorf("the difference in a pair is %+v, want 0.1 s and an interval around it", d)
 	}
-	unpaired := mustCompare(t, buildSet(t, 20, 1, short), buildSet(t, 20, 2, long))
+	unpaired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 2, long))
 	if row := findRow(t, unpaired, "produce.stall"); unpaired.Paired || row.Verdict != compare.NotSignificant || row.PairedDifference != nil {
 		t.Errorf("samples: paired %v, %s; want ~", unpaired.Paired, row.Verdict)
 	}
@@ -120,28 +121,28 @@ func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 func TestRareLossesAreComparedByMean(t *testing.T) {
 	t.Parallel()
 	every := func(k int, n float64) fakeScenario {
-		return fakeScenario{lost: func(r int) float64 {
+		return fakeScenario{lostRecords: func(r int) float64 {
 			if r%k == 0 {
 				return n
 			}
 			return 0
 		}}
 	}
-	c := mustCompare(t, buildSet(t, 60, 1, every(5, 100)), buildSet(t, 60, 1, every(60, 0)))
+	c := mustCompare(t, buildResultSet(t, 60, 1, every(5, 100)), buildResultSet(t, 60, 1, every(60, 0)))
 	row := findRow(t, c, "records.lost.acked")
-	if row.Estimator != "mean" || row.A.Value != 20 || row.B.Value != 0 || row.Verdict != compare.Better {
-		t.Errorf("lost.acked: %s of %v and %v, %s; want the means 20 and 0, better", row.Estimator, row.A.Value, row.B.Value, row.Verdict)
+	if row.Estimator != "mean" || row.EstimateA.Value != 20 || row.EstimateB.Value != 0 || row.Verdict != compare.Better {
+		t.Errorf("lost.acked: %s of %v and %v, %s; want the means 20 and 0, better", row.Estimator, row.EstimateA.Value, row.EstimateB.Value, row.Verdict)
 	}
-	if row.B.High <= 0 {
-		t.Errorf("what 60 quiet replications leave room for is %v, want more than 0", row.B.High)
+	if row.EstimateB.High <= 0 {
+		t.Errorf("what 60 quiet replications leave room for is %v, want more than 0", row.EstimateB.High)
 	}
-	// 12 of the 60 pairs differ, all in the same direction, so the p-value equals that of the sign
-	// test.
+	// Of the 60 pairs, 12 differ, all in the same direction. The signed-rank test's p-value
+	// therefore equals the sign test's p-value.
 	if want := math.Ldexp(1, -11); math.Abs(float64(row.PValue)-want) > 1e-12 {
 		t.Errorf("p = %v, want %v", row.PValue, want)
 	}
 	nines := findRow(t, c, "durability.acked.nines")
-	if nines.DuplicateOf != "durability.acked" || nines.Verdict != compare.Better || !nines.B.IsBound || !math.IsNaN(float64(nines.Difference)) {
+	if nines.DuplicateOf != "durability.acked" || nines.Verdict != compare.Better || !nines.EstimateB.IsOneSidedBound || !math.IsNaN(float64(nines.Difference)) {
 		t.Errorf("nines: %+v; want the share's verdict, a bound, and no difference", nines)
 	}
 	if share := findRow(t, c, "durability.acked"); share.Estimator != "pooled" || math.Abs(float64(share.Difference)-0.002) > 1e-9 {
@@ -156,16 +157,16 @@ func TestEqualRowsAreNotTested(t *testing.T) {
 	common, independent := normalNoise(1), normalNoise(3)
 	scenario := func(shift float64) fakeScenario {
 		return fakeScenario{
-			stall: func(r int) float64 { return 10 + common(r) + shift*independent(r) },
+			stallSeconds: func(r int) float64 { return 10 + common(r) + shift*independent(r) },
 			addMetrics: func(r int, run *resulttest.RunBuilder) {
-				run.Value("rebalance.pause", 10+common(r)+shift*independent(r)).Value("elections.clean", float64(r%3)).
-					Value("lag.drain", math.NaN())
+				run.WithValue("rebalance.pause", 10+common(r)+shift*independent(r)).WithValue("elections.clean", float64(r%3)).
+					WithValue("lag.drain", math.NaN())
 			},
 		}
 	}
-	c := mustCompare(t, buildSet(t, 20, 1, scenario(0)), buildSet(t, 20, 1, scenario(1)))
-	if c.TestedRows != 1 {
-		t.Errorf("%d rows were tested, want 1", c.TestedRows)
+	c := mustCompare(t, buildResultSet(t, 20, 1, scenario(0)), buildResultSet(t, 20, 1, scenario(1)))
+	if c.TestedRowCount != 1 {
+		t.Errorf("%d rows were tested, want 1", c.TestedRowCount)
 	}
 	if row := findRow(t, c, "rebalance.pause"); row.DuplicateOf != "produce.stall" || row.PValue != findRow(t, c, "produce.stall").PValue {
 		t.Errorf("rebalance.pause: %+v; want the same as produce.stall", row)
@@ -175,20 +176,20 @@ func TestEqualRowsAreNotTested(t *testing.T) {
 			t.Errorf("%s: %s, want =", title, row.Verdict)
 		}
 	}
-	if len(c.Skipped) != 1 || c.Skipped[0].Metric != "lag.drain" || c.Skipped[0].Reason != "neither observed it" {
-		t.Errorf("not compared: %v, want lag.drain", c.Skipped)
+	if len(c.SkippedMetrics) != 1 || c.SkippedMetrics[0].Metric != "lag.drain" || c.SkippedMetrics[0].Reason != "neither observed it" {
+		t.Errorf("not compared: %v, want lag.drain", c.SkippedMetrics)
 	}
-	// Unpaired samples are not reported as equal just because their values match run by run.
-	c = mustCompare(t, buildSet(t, 20, 1, scenario(0)), buildSet(t, 20, 2, scenario(0)))
+	// Unpaired results are not reported as equal just because their values match run by run.
+	c = mustCompare(t, buildResultSet(t, 20, 1, scenario(0)), buildResultSet(t, 20, 2, scenario(0)))
 	if row := findRow(t, c, "elections.clean"); row.Verdict != compare.NotSignificant {
 		t.Errorf("unpaired: elections.clean is %s, want ~", row.Verdict)
 	}
 }
 
 // TestFalsePositiveRateStaysWithinAlpha runs 400 comparisons of identical distributions, both
-// paired and unpaired. At most 5 % may report a difference, with a tolerance of four standard
-// errors (4.4 %). At least one must, because Holm's adjustment is not very conservative for a dozen
-// rows.
+// paired and unpaired. At most 5 % of the comparisons may report a difference, with a tolerance of
+// four standard errors (4.4 %). At least one false positive is expected, because Holm's adjustment
+// is not very conservative for a dozen rows.
 func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -204,11 +205,11 @@ func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
 			values[r][2] = math.Round(values[r][2])        // round to create tied values
 		}
 		return fakeScenario{
-			stall: func(r int) float64 { return values[r][0] },
-			lost:  func(r int) float64 { return max(math.Round(values[r][8]-5), 0) },
+			stallSeconds: func(r int) float64 { return values[r][0] },
+			lostRecords:  func(r int) float64 { return max(math.Round(values[r][8]-5), 0) },
 			addMetrics: func(r int, run *resulttest.RunBuilder) {
 				for i, name := range []string{"rebalance.pause", "elections.clean", "under_replicated.time", "leaderless.time", "lag.drain", "consumers.time", "broker.utilization"} {
-					run.Value(name, values[r][i+1])
+					run.WithValue(name, values[r][i+1])
 				}
 			},
 		}
@@ -216,7 +217,7 @@ func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
 	for _, seedOfB := range []uint64{1, 2} {
 		falsePositives := 0
 		for range runs {
-			c := mustCompare(t, buildSet(t, n, 1, draw()), buildSet(t, n, seedOfB, draw()))
+			c := mustCompare(t, buildResultSet(t, n, 1, draw()), buildResultSet(t, n, seedOfB, draw()))
 			if slices.ContainsFunc(c.Rows, func(r compare.Row) bool {
 				return r.Verdict == compare.Better || r.Verdict == compare.Worse || r.Verdict == compare.Differs
 			}) {
@@ -234,15 +235,15 @@ func TestRegressionGateExitCodes(t *testing.T) {
 	t.Parallel()
 	common, independent := normalNoise(1), normalNoise(2)
 	stall := func(longer float64) fakeScenario {
-		return fakeScenario{stall: func(r int) float64 { return (10 + common(r)) * (1 + longer + 0.001*independent(r)) }}
+		return fakeScenario{stallSeconds: func(r int) float64 { return (10 + common(r)) * (1 + longer + 0.001*independent(r)) }}
 	}
 	available := func(share float64) fakeScenario {
 		return fakeScenario{addMetrics: func(r int, run *resulttest.RunBuilder) {
-			run.Ratio("produce.availability", 1000*share+0.01*independent(r), 1000)
+			run.WithRatio("produce.availability", 1000*share+0.01*independent(r), 1000)
 		}}
 	}
 	elections := func(more float64) fakeScenario {
-		return fakeScenario{addMetrics: func(r int, run *resulttest.RunBuilder) { run.Value("elections.clean", 4+more) }}
+		return fakeScenario{addMetrics: func(r int, run *resulttest.RunBuilder) { run.WithValue("elections.clean", 4+more) }}
 	}
 	for _, c := range []struct {
 		name    string
@@ -260,49 +261,49 @@ func TestRegressionGateExitCodes(t *testing.T) {
 		{"what is missing of a share counts: twice as much is down", 20, available(0.999), available(0.998), 50, 99},
 		{"a tenth more is down", 20, available(0.99), available(0.989), 50, 0},
 		{"what has no direction is no regression", 20, elections(0), elections(9), 0, 0},
-		{"losses where there were none are infinitely worse", 60, fakeScenario{}, fakeScenario{lost: func(r int) float64 { return float64(r % 2) }}, 1000, 99},
+		{"losses where there were none are infinitely worse", 60, fakeScenario{}, fakeScenario{lostRecords: func(r int) float64 { return float64(r % 2) }}, 1000, 99},
 	} {
-		got := mustCompare(t, buildSet(t, c.n, 1, c.a), buildSet(t, c.n, 1, c.b), withGate(c.percent))
+		got := mustCompare(t, buildResultSet(t, c.n, 1, c.a), buildResultSet(t, c.n, 1, c.b), withRegressionCheck(c.percent))
 		if got.ExitCode() != c.want {
-			t.Errorf("%s: exit code %d, want %d (%s)", c.name, got.ExitCode(), c.want, got.Gate.Message)
+			t.Errorf("%s: exit code %d, want %d (%s)", c.name, got.ExitCode(), c.want, got.RegressionCheck.Message)
 		}
 		if marked := slices.ContainsFunc(got.Rows, func(r compare.Row) bool { return r.IsRegression }); marked != (c.want == 99) {
 			t.Errorf("%s: a row is marked %v", c.name, marked)
 		}
 	}
-	one := buildSet(t, 3, 1, stall(0))
-	if got := mustCompare(t, one, one, withGate(0)); got.ExitCode() != 0 || !got.IsSameRun {
+	one := buildResultSet(t, 3, 1, stall(0))
+	if got := mustCompare(t, one, one, withRegressionCheck(0)); got.ExitCode() != 0 || !got.IsSameRun {
 		t.Errorf("one run with itself: exit code %d, the same run %v", got.ExitCode(), got.IsSameRun)
 	}
-	if got := mustCompare(t, one, buildSet(t, 3, 1, stall(0.1))); got.ExitCode() != 0 {
+	if got := mustCompare(t, one, buildResultSet(t, 3, 1, stall(0.1))); got.ExitCode() != 0 {
 		t.Errorf("without a gate: exit code %d", got.ExitCode())
 	}
 }
 
-// TestGeometricMean checks a case computed by hand. Stalls of 10 s and 20 s give a factor of 2, and
-// pauses of 9 s and 4 s a factor of 4/9, so the mean is √(8/9). A drain time of 0 has no factor,
-// and metrics for which higher is better are excluded.
+// TestGeometricMean checks a case computed by hand. The stall grows from 10 s to 20 s (ratio 2) and
+// the rebalance pause shrinks from 9 s to 4 s (ratio 4/9), so the geometric mean is √(8/9). The
+// drain time is excluded because it is 0, and availability because higher is better.
 func TestGeometricMean(t *testing.T) {
 	t.Parallel()
 	scenario := func(stall, pause float64) fakeScenario {
-		return fakeScenario{stall: func(int) float64 { return stall }, addMetrics: func(r int, run *resulttest.RunBuilder) {
-			run.Value("rebalance.pause", pause).Value("lag.drain", 0).Ratio("produce.availability", 1, stall)
+		return fakeScenario{stallSeconds: func(int) float64 { return stall }, addMetrics: func(r int, run *resulttest.RunBuilder) {
+			run.WithValue("rebalance.pause", pause).WithValue("lag.drain", 0).WithRatio("produce.availability", 1, stall)
 		}}
 	}
-	c := mustCompare(t, buildSet(t, 8, 1, scenario(10, 9)), buildSet(t, 8, 1, scenario(20, 4)))
-	i := slices.IndexFunc(c.GeometricMeans, func(m compare.GeometricMean) bool { return m.Group == "times" })
-	if i < 0 || math.Abs(float64(c.GeometricMeans[i].Ratio)-math.Sqrt(8./9)) > 1e-12 || c.GeometricMeans[i].IncludedRows != 2 || c.GeometricMeans[i].TotalRows != 3 {
+	c := mustCompare(t, buildResultSet(t, 8, 1, scenario(10, 9)), buildResultSet(t, 8, 1, scenario(20, 4)))
+	i := slices.IndexFunc(c.GeometricMeans, func(m compare.GeometricMean) bool { return m.Category == "times" })
+	if i < 0 || math.Abs(float64(c.GeometricMeans[i].Ratio)-math.Sqrt(8./9)) > 1e-12 || c.GeometricMeans[i].IncludedRowCount != 2 || c.GeometricMeans[i].TotalRowCount != 3 {
 		t.Errorf("geometric means: %+v, want √(8/9) of 2 of 3 rows", c.GeometricMeans)
 	}
 }
 
 func TestComparisonWarnings(t *testing.T) {
 	t.Parallel()
-	stall := fakeScenario{stall: func(r int) float64 { return 10 + normalNoise(1)(r) }}
+	stall := fakeScenario{stallSeconds: func(r int) float64 { return 10 + normalNoise(1)(r) }}
 	long := func(shift float64) fakeScenario {
-		return fakeScenario{stall: func(r int) float64 { return 10 + shift + normalNoise(2)(r) }, addMetrics: func(r int, run *resulttest.RunBuilder) {
+		return fakeScenario{stallSeconds: func(r int) float64 { return 10 + shift + normalNoise(2)(r) }, addMetrics: func(r int, run *resulttest.RunBuilder) {
 			if r == 0 {
-				run.Warn("the fault named nothing")
+				run.WithWarning("the fault named nothing")
 			}
 		}}
 	}
@@ -326,11 +327,11 @@ func TestComparisonWarnings(t *testing.T) {
 		{"twins by seed alone", func(_, b *result.Set) { b.Version = "0.0.9" }, "some of the difference may be the program's"},
 		{"partial", func(a, _ *result.Set) { a.Partial = true }, "A is partial"},
 		{"disturbed", func(_, b *result.Set) {
-			b.Warnings = []string{result.DisturbedWarning(3, "the disk was full")}
+			b.Warnings = []string{result.DisturbedMeasurementWarning(3, "the disk was full")}
 		}, "B: 1 of 20 were disturbed"},
 		{"disturbed in the same way", func(a, b *result.Set) {
-			b.Warnings = []string{result.DisturbedWarning(3, "the disk was full")}
-			a.Warnings = append(b.Warnings, result.DisturbedWarning(4, "the disk was full"))
+			b.Warnings = []string{result.DisturbedMeasurementWarning(3, "the disk was full")}
+			a.Warnings = append(b.Warnings, result.DisturbedMeasurementWarning(4, "the disk was full"))
 		}, "A: 2 of 20 were disturbed"},
 		{"never", func(_, b *result.Set) {
 			m, _ := b.Metric("produce.stall")
@@ -343,7 +344,7 @@ func TestComparisonWarnings(t *testing.T) {
 			m.Samples[0].Values[4] = math.NaN()
 		}, "produce.stall had a value in 20 of 20 runs of A and in 19 of 20 of B"},
 	} {
-		a, b := buildSet(t, 20, 1, stall), buildSet(t, 20, 1, long(0.1))
+		a, b := buildResultSet(t, 20, 1, stall), buildResultSet(t, 20, 1, long(0.1))
 		c.change(a, b)
 		got := mustCompare(t, a, b).Warnings
 		if c.want == "" && len(got) > 0 {
@@ -353,7 +354,7 @@ func TestComparisonWarnings(t *testing.T) {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
-	few := mustCompare(t, buildSet(t, 4, 1, stall), buildSet(t, 4, 1, long(5))).Warnings
+	few := mustCompare(t, buildResultSet(t, 4, 1, stall), buildResultSet(t, 4, 1, long(5))).Warnings
 	if !strings.Contains(strings.Join(few, "\n"), "4 runs can never show a difference at 5 %") {
 		t.Errorf("four replications of one row: %q", few)
 	}
@@ -364,9 +365,9 @@ func TestComparisonWarnings(t *testing.T) {
 func TestWarningSuggestsMinimumRunCount(t *testing.T) {
 	t.Parallel()
 	compareRuns := func(n int, seed uint64) *compare.Comparison {
-		low := fakeScenario{stall: func(r int) float64 { return 10 + 0.1*normalNoise(1)(r) }}
-		high := fakeScenario{stall: func(r int) float64 { return 20 + 0.1*normalNoise(2)(r) }}
-		return mustCompare(t, buildSet(t, n, 1, low), buildSet(t, n, seed, high), withMetrics("produce.stall"))
+		low := fakeScenario{stallSeconds: func(r int) float64 { return 10 + 0.1*normalNoise(1)(r) }}
+		high := fakeScenario{stallSeconds: func(r int) float64 { return 20 + 0.1*normalNoise(2)(r) }}
+		return mustCompare(t, buildResultSet(t, n, 1, low), buildResultSet(t, n, seed, high), withMetrics("produce.stall"))
 	}
 	for seed, minRuns := range map[uint64]int{1: 6, 2: 4} { // smallest p-values: 2·2⁻⁶ = 0.031 paired, 2/C(8,4) = 0.029 unpaired
 		if c := compareRuns(minRuns, seed); findRow(t, c, "produce.stall").Verdict != compare.Worse || len(c.Warnings) > 0 {
@@ -381,11 +382,11 @@ func TestWarningSuggestsMinimumRunCount(t *testing.T) {
 
 func TestMetricSelection(t *testing.T) {
 	t.Parallel()
-	scenario := fakeScenario{stall: func(int) float64 { return 1 }, addMetrics: func(_ int, run *resulttest.RunBuilder) {
-		run.Value("produce.stall{topic=a}", 1).Value("produce.stall{topic=b}", 1).Value("lag.drain", 2).Value("lag.drain{group=g}", 2).
-			Value("broker.utilization{broker=1}", 0.5).Value("broker.utilization{broker=2}", 0.5).Distribution("produce.latency", 1, 2)
+	scenario := fakeScenario{stallSeconds: func(int) float64 { return 1 }, addMetrics: func(_ int, run *resulttest.RunBuilder) {
+		run.WithValue("produce.stall{topic=a}", 1).WithValue("produce.stall{topic=b}", 1).WithValue("lag.drain", 2).WithValue("lag.drain{group=g}", 2).
+			WithValue("broker.utilization{broker=1}", 0.5).WithValue("broker.utilization{broker=2}", 0.5).WithDistribution("produce.latency", 1, 2)
 	}}
-	a := buildSet(t, 8, 1, scenario)
+	a := buildResultSet(t, 8, 1, scenario)
 	titles := func(patterns ...string) string {
 		var out []string
 		for _, r := range mustCompare(t, a, a, withMetrics(patterns...)).Rows {
@@ -407,8 +408,9 @@ func TestMetricSelection(t *testing.T) {
 			t.Errorf("%s: %s, want %s", pattern, got, want)
 		}
 	}
-	// By default, labeled metrics are shown only if the label has several user-defined values.
-	// Brokers are left out, and a single label value would only repeat the total.
+	// By default, a labeled metric is shown only if its label has several user-defined values, such
+	// as topic names. Per-broker metrics are left out, and so is a label with a single value, which
+	// would only repeat the total.
 	all := titles()
 	for name, want := range map[string]bool{"produce.stall{topic=a}": true, "lag.drain{group=g}": false, "broker.utilization{broker=1}": false} {
 		if strings.Contains(all, name) != want {
@@ -422,11 +424,11 @@ func TestMetricSelection(t *testing.T) {
 
 func TestJSONIsDeterministicAndRoundTrips(t *testing.T) {
 	t.Parallel()
-	w := fakeScenario{stall: func(r int) float64 { return float64(r) }, lost: func(r int) float64 { return float64(r % 2) }}
-	a, b := buildSet(t, 6, 1, fakeScenario{stall: w.stall}), buildSet(t, 6, 1, w)
+	w := fakeScenario{stallSeconds: func(r int) float64 { return float64(r) }, lostRecords: func(r int) float64 { return float64(r % 2) }}
+	a, b := buildResultSet(t, 6, 1, fakeScenario{stallSeconds: w.stallSeconds}), buildResultSet(t, 6, 1, w)
 	var first, second bytes.Buffer
 	for _, to := range []*bytes.Buffer{&first, &second} {
-		if err := mustCompare(t, a, b, withGate(0)).WriteJSON(to); err != nil {
+		if err := mustCompare(t, a, b, withRegressionCheck(0)).WriteJSON(to); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -437,11 +439,11 @@ func TestJSONIsDeterministicAndRoundTrips(t *testing.T) {
 	if err := json.Unmarshal(first.Bytes(), &read); err != nil {
 		t.Fatal(err)
 	}
-	if row := findRow(t, &read, "durability.acked.nines"); !row.A.IsBound || !math.IsNaN(float64(row.Difference)) {
+	if row := findRow(t, &read, "durability.acked.nines"); !row.EstimateA.IsOneSidedBound || !math.IsNaN(float64(row.Difference)) {
 		t.Errorf("nines came back as %+v", row)
 	}
-	if read.Gate == nil || read.Gate.Verdict != compare.GateNoData {
-		t.Errorf("the gate came back as %+v", read.Gate)
+	if read.RegressionCheck == nil || read.RegressionCheck.Verdict != compare.GateNoData {
+		t.Errorf("the gate came back as %+v", read.RegressionCheck)
 	}
 }
 
@@ -449,15 +451,15 @@ func TestJSONIsDeterministicAndRoundTrips(t *testing.T) {
 // merely because there are no acknowledged records to lose.
 func TestAcksZeroIsNotRatedBetterOnAckedLoss(t *testing.T) {
 	t.Parallel()
-	acked := buildSet(t, 12, 1, fakeScenario{lost: func(r int) float64 { return 600 + float64(r) }})
-	acksZero := buildSet(t, 12, 1, fakeScenario{})
-	if c := mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withGate(0)); c.Gate.Verdict != compare.GateFail {
-		t.Fatalf("a change that loses 600 records passes: %+v", c.Gate)
+	acked := buildResultSet(t, 12, 1, fakeScenario{lostRecords: func(r int) float64 { return 600 + float64(r) }})
+	acksZero := buildResultSet(t, 12, 1, fakeScenario{})
+	if c := mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withRegressionCheck(0)); c.RegressionCheck.Verdict != compare.GateFail {
+		t.Fatalf("a change that loses 600 records passes: %+v", c.RegressionCheck)
 	}
 	acksZero.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=0"}}}
-	for _, c := range []*compare.Comparison{mustCompare(t, acked, acksZero, withMetrics("records.lost.acked"), withGate(0)), mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withGate(0))} {
-		if got := findRow(t, c, "records.lost.acked").Verdict; got != compare.Differs || c.Gate.Verdict != compare.GatePass {
-			t.Errorf("records.lost.acked: %v, gate %+v", got, c.Gate)
+	for _, c := range []*compare.Comparison{mustCompare(t, acked, acksZero, withMetrics("records.lost.acked"), withRegressionCheck(0)), mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withRegressionCheck(0))} {
+		if got := findRow(t, c, "records.lost.acked").Verdict; got != compare.Differs || c.RegressionCheck.Verdict != compare.GatePass {
+			t.Errorf("records.lost.acked: %v, gate %+v", got, c.RegressionCheck)
 		}
 	}
 }

@@ -11,24 +11,25 @@ import (
 // A Comparison is the outcome of comparing result B with result A. `kafkasim compare --json` writes
 // it as JSON.
 type Comparison struct {
-	Version          string          `json:"version"` // kafkasim version that made the comparison
-	A                Side            `json:"a"`
-	B                Side            `json:"b"`
-	Paired           bool            `json:"paired"`   // corresponding replications share their random numbers
-	IsSameRun        bool            `json:"same_run"` // A and B come from identical runs
-	Methodology      []string        `json:"design"`   // sentences describing how A and B were compared
-	Alpha            float64         `json:"alpha"`
-	TestedRows       int             `json:"tested"` // number of tests for which p-values are adjusted
-	Rows             []Row           `json:"rows"`
-	GeometricMeans   []GeometricMean `json:"geometric_means"`
-	Skipped          []SkippedMetric `json:"absent,omitempty"`
-	Gate             *GateResult     `json:"gate,omitempty"` // nil unless a regression check was requested
-	Warnings         []string        `json:"warnings"`
-	ScenarioWarnings []string        `json:"doubts,omitempty"` // warnings about either scenario, from result.About
+	Version           string                 `json:"version"` // kafkasim version that made the comparison
+	A                 ResultDescription      `json:"a"`
+	B                 ResultDescription      `json:"b"`
+	Paired            bool                   `json:"paired"`   // corresponding replications share their random numbers
+	IsSameRun         bool                   `json:"same_run"` // A and B come from identical runs
+	Methodology       []string               `json:"design"`   // sentences describing how A and B were compared
+	SignificanceLevel float64                `json:"alpha"`
+	TestedRowCount    int                    `json:"tested"` // number of rows tested for significance; p-values are adjusted for this count
+	Rows              []Row                  `json:"rows"`
+	GeometricMeans    []GeometricMean        `json:"geometric_means"`
+	SkippedMetrics    []SkippedMetric        `json:"absent,omitempty"`
+	RegressionCheck   *RegressionCheckResult `json:"gate,omitempty"` // nil unless a regression check was requested
+	Warnings          []string               `json:"warnings"`
+	ScenarioWarnings  []string               `json:"doubts,omitempty"` // warnings about either scenario, from result.About
 }
 
-// A Side describes one of the two compared results.
-type Side struct {
+// A ResultDescription identifies one of the two compared results: its scenario, model, seed and
+// version.
+type ResultDescription struct {
 	Scenario     string         `json:"scenario"`
 	Source       string         `json:"source,omitempty"`  // file or scenario name given by the user
 	Overrides    []string       `json:"changes,omitempty"` // --set overrides applied to this result
@@ -49,7 +50,7 @@ type Verdict string
 
 // The possible verdicts of a row.
 const (
-	NoData         Verdict = "no data" // no pair of values, or one result has no observations
+	NoData         Verdict = "no data" // no paired values to compare, or one result never observed the metric
 	Equal          Verdict = "="       // identical in every replication
 	NotSignificant Verdict = "~"       // no significant difference
 	Better         Verdict = "better"
@@ -60,18 +61,18 @@ const (
 // A Row compares one statistic of one metric, taken per replication, between A and B.
 type Row struct {
 	Metric          string   `json:"metric"` // metric name, including labels
-	Column          string   `json:"column"` // "value", or "p50", "p99", "max" or "mean" for a distribution
-	Group           string   `json:"group"`  // heading under which the row is shown
+	Statistic       string   `json:"column"` // "value", or "p50", "p99", "max" or "mean" for a distribution
+	Category        string   `json:"group"`  // heading under which the row is shown
 	Unit            string   `json:"unit"`
-	Kind            string   `json:"kind"`
+	MetricKind      string   `json:"kind"`
 	BetterDirection string   `json:"better"` // "less" or "more" is better; "" if neither
-	Estimator       string   `json:"centre"` // statistic in A and B: "median", "mean" or "pooled"
-	A               Estimate `json:"a"`
-	B               Estimate `json:"b"`
+	Estimator       string   `json:"centre"` // how the estimates were computed: "median", "mean" or "pooled"
+	EstimateA       Estimate `json:"a"`
+	EstimateB       Estimate `json:"b"`
 	Verdict         Verdict  `json:"verdict"`
 	// Difference is B's estimate minus A's, in the row's unit. RelativeChange is the difference
-	// divided by A's estimate. It is set only if both estimates are positive and the unit is
-	// neither a ratio nor nines.
+	// divided by A's estimate. RelativeChange is set only if both estimates are positive and the
+	// metric is neither a ratio nor a durability in nines.
 	Difference     result.Figure `json:"difference"`
 	RelativeChange result.Figure `json:"relative"`
 	// PairedDifference is the median or mean difference between corresponding replications. It is
@@ -87,20 +88,20 @@ type Row struct {
 
 // An Estimate is a median, mean or pooled value with its 95 % confidence interval, in base units.
 type Estimate struct {
-	Value        result.Figure `json:"value"`
-	Low          result.Figure `json:"low"`  // lower end of the interval; null if unknown
-	High         result.Figure `json:"high"` // upper end of the interval; null if unknown
-	IsBound      bool          `json:"bound,omitempty"`
-	ObservedRuns int           `json:"observed"` // replications in which the metric had a value
+	Value            result.Figure `json:"value"`
+	Low              result.Figure `json:"low"`  // lower end of the interval; null if unknown
+	High             result.Figure `json:"high"` // upper end of the interval; null if unknown
+	IsOneSidedBound  bool          `json:"bound,omitempty"`
+	ObservedRunCount int           `json:"observed"` // replications in which the metric had a value
 }
 
-// A GeometricMean is the geometric mean of B/A over the rows of one group for which lower is
-// better.
+// A GeometricMean summarizes one category of comparison rows, such as "times". It is the geometric
+// mean of the ratio B/A over the rows for which lower is better.
 type GeometricMean struct {
-	Group        string        `json:"group"`
-	Ratio        result.Figure `json:"ratio"`
-	IncludedRows int           `json:"rows"` // rows in which both A and B are positive
-	TotalRows    int           `json:"of"`
+	Category         string        `json:"group"`
+	Ratio            result.Figure `json:"ratio"`
+	IncludedRowCount int           `json:"rows"` // rows in which both A and B are positive
+	TotalRowCount    int           `json:"of"`
 }
 
 // A SkippedMetric is a metric that could not be compared, with the reason.
@@ -109,22 +110,22 @@ type SkippedMetric struct {
 	Reason string `json:"reason"`
 }
 
-// A GateResult is the outcome of the --fail-on-regression check.
-type GateResult struct {
-	TolerancePercent float64     `json:"percent"` // largest regression that still passes
-	Verdict          GateVerdict `json:"verdict"`
-	Regressions      []string    `json:"regressions"` // titles of the rows that regressed
-	Message          string      `json:"words"`
+// A RegressionCheckResult is the outcome of the --fail-on-regression check.
+type RegressionCheckResult struct {
+	TolerancePercent float64           `json:"percent"` // largest regression that still passes, in percent of A's value
+	Verdict          RegressionVerdict `json:"verdict"`
+	Regressions      []string          `json:"regressions"` // titles of the rows that regressed
+	Message          string            `json:"words"`
 }
 
-// GateVerdict is the verdict of the regression check.
-type GateVerdict string
+// RegressionVerdict is the verdict of the regression check.
+type RegressionVerdict string
 
 // The possible verdicts of the regression check.
 const (
-	GateNoData GateVerdict = "no data"
-	GatePass   GateVerdict = "pass"
-	GateFail   GateVerdict = "fail"
+	GateNoData RegressionVerdict = "no data"
+	GatePass   RegressionVerdict = "pass"
+	GateFail   RegressionVerdict = "fail"
 )
 
 // Exit codes of `kafkasim compare` (docs/contract.md).
@@ -136,10 +137,10 @@ const (
 
 // ExitCode returns the process exit code for the regression check, or 0 if no check was requested.
 func (c *Comparison) ExitCode() int {
-	if c.Gate == nil {
+	if c.RegressionCheck == nil {
 		return exitOK
 	}
-	switch c.Gate.Verdict {
+	switch c.RegressionCheck.Verdict {
 	case GatePass:
 		return exitOK
 	case GateFail:
@@ -163,8 +164,8 @@ func (c *Comparison) WriteJSON(w io.Writer) error {
 // Title returns the row's display name: the metric name, followed by the statistic if the metric is
 // a distribution.
 func (r *Row) Title() string {
-	if r.Column == "value" {
+	if r.Statistic == "value" {
 		return r.Metric
 	}
-	return r.Metric + " " + r.Column
+	return r.Metric + " " + r.Statistic
 }

@@ -9,48 +9,48 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// computeGeometricMeans computes the geometric mean of B/A for each group, as benchstat does. It
-// includes the rows for which lower is better and both estimates are positive.
+// computeGeometricMeans computes the geometric mean of B/A for each category of rows, as benchstat
+// does. It includes the rows for which lower is better and both estimates are positive.
 func (c *Comparison) computeGeometricMeans() {
-	var groups []string
-	byGroup := map[string]*GeometricMean{}
+	var categories []string
+	byCategory := map[string]*GeometricMean{}
 	logSums := map[string]float64{}
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		if r.BetterDirection != scenario.LessIsBetter.String() || r.DuplicateOf != "" {
 			continue
 		}
-		if byGroup[r.Group] == nil {
-			byGroup[r.Group] = &GeometricMean{Group: r.Group}
-			groups = append(groups, r.Group)
+		if byCategory[r.Category] == nil {
+			byCategory[r.Category] = &GeometricMean{Category: r.Category}
+			categories = append(categories, r.Category)
 		}
-		byGroup[r.Group].TotalRows++
+		byCategory[r.Category].TotalRowCount++
 		if relative := float64(r.RelativeChange); !math.IsNaN(relative) {
-			byGroup[r.Group].IncludedRows++
-			logSums[r.Group] += math.Log1p(relative)
+			byCategory[r.Category].IncludedRowCount++
+			logSums[r.Category] += math.Log1p(relative)
 		}
 	}
-	for _, group := range groups {
-		m := byGroup[group]
-		if m.IncludedRows < 2 {
+	for _, category := range categories {
+		m := byCategory[category]
+		if m.IncludedRowCount < 2 {
 			continue // the mean of a single row would only repeat that row
 		}
-		m.Ratio = toFigure(math.Exp(logSums[group] / float64(m.IncludedRows)))
+		m.Ratio = toFigure(math.Exp(logSums[category] / float64(m.IncludedRowCount)))
 		c.GeometricMeans = append(c.GeometricMeans, *m)
 	}
 }
 
-// checkRegressions marks the rows that are significantly worse by more than percent, and stores the
-// overall verdict in c.Gate.
+// checkRegressions marks the rows in which B is significantly worse than A by more than percent,
+// and stores the overall verdict in c.RegressionCheck.
 func (c *Comparison) checkRegressions(rows []*workingRow, percent float64) {
-	g := &GateResult{TolerancePercent: percent, Verdict: GateNoData, Regressions: []string{}}
-	c.Gate = g
+	g := &RegressionCheckResult{TolerancePercent: percent, Verdict: GateNoData, Regressions: []string{}}
+	c.RegressionCheck = g
 	hasEnoughRuns := false
 	for i, r := range rows {
-		if r.direction == scenario.NoDirection || r.DuplicateOf != "" {
+		if r.betterDirection == scenario.NoDirection || r.DuplicateOf != "" {
 			continue
 		}
-		hasEnoughRuns = hasEnoughRuns || r.minPValue*float64(max(c.TestedRows, 1)) <= c.Alpha
+		hasEnoughRuns = hasEnoughRuns || r.minPValue*float64(max(c.TestedRowCount, 1)) <= c.SignificanceLevel
 		if r.Verdict == Worse && 100*r.relativeRegression() > percent {
 			c.Rows[i].IsRegression = true
 			g.Regressions = append(g.Regressions, r.Title())

@@ -14,29 +14,30 @@ import (
 // it.
 type workingRow struct {
 	Row
-	baseName    string
-	direction   scenario.Direction
-	a, b        []float64 // one value per replication; NaN if not observed
-	differences []float64 // b − a for each pair observed on both sides; nil if unpaired
-	tested      bool
-	rankShift   float64 // positive if the rank test places B above A
-	minPValue   float64 // smallest p-value attainable with this sample size
+	unlabeledMetricName string
+	betterDirection     scenario.MetricDirection
+	valuesA, valuesB    []float64 // one value per replication; NaN if not observed
+	differences         []float64 // B's value minus A's, for each replication observed in both; nil if unpaired
+	wasTested           bool
+	rankShiftFromAToB   float64 // positive if the rank test places B above A
+	minPValue           float64 // smallest p-value attainable with this sample size
 }
 
-// newRow builds the row for one column of a metric that both results observed.
+// newRow builds the comparison row for one statistic, such as p99, of a metric that both results
+// observed.
 func (p *resultPair) newRow(m selectedMetric, column string) *workingRow {
 	inA, _ := p.a.Metric(m.name)
 	inB, _ := p.b.Metric(m.name)
 	r := &workingRow{
-		baseName: m.definition.Name, direction: m.definition.Direction,
-		a: valuesPerRun(p.a, inA, column), b: valuesPerRun(p.b, inB, column),
+		unlabeledMetricName: m.definition.Name, betterDirection: m.definition.Direction,
+		valuesA: valuesPerRun(p.a, inA, column), valuesB: valuesPerRun(p.b, inB, column),
 		Row: Row{
-			Metric: m.name, Column: column, Group: groupHeading(m.definition), Unit: m.definition.Unit, Kind: m.definition.Kind.String(),
+			Metric: m.name, Statistic: column, Category: categoryHeading(m.definition), Unit: m.definition.Unit, MetricKind: m.definition.Kind.String(),
 			BetterDirection: m.definition.Direction.String(), PValue: toFigure(math.NaN()), AdjustedPValue: toFigure(math.NaN()),
 		},
 	}
 	if p.paired {
-		r.differences = pairedDifferences(r.a, r.b)
+		r.differences = pairedDifferences(r.valuesA, r.valuesB)
 	}
 	r.computeEstimates(inA, inB)
 	r.computeDifference()
@@ -44,8 +45,8 @@ func (p *resultPair) newRow(m selectedMetric, column string) *workingRow {
 	return r
 }
 
-// groupHeading returns the heading under which a metric is shown.
-func groupHeading(m scenario.Metric) string {
+// categoryHeading returns the heading under which a metric is shown.
+func categoryHeading(m scenario.Metric) string {
 	switch {
 	case strings.HasPrefix(m.Name, "records."):
 		return "records"
@@ -57,8 +58,9 @@ func groupHeading(m scenario.Metric) string {
 	return "levels and counts"
 }
 
-// cutNinesSuffix reports whether base names a nines metric, and returns the name of the ratio from
-// which it is derived. Both metrics have the same ranks.
+// cutNinesSuffix reports whether the metric named base is a ratio expressed in nines (99.9 % is
+// three nines), and returns the name of the underlying ratio metric. Both metrics rank the
+// replications in the same order.
 func cutNinesSuffix(base string) (ratio string, ok bool) { return strings.CutSuffix(base, ".nines") }
 
 // pairedDifferences returns b − a for each pair in which both values were observed. Two equal
@@ -80,31 +82,31 @@ func pairedDifferences(a, b []float64) []float64 {
 // computeEstimates chooses the row's estimator (pooled value, median or mean) and computes the
 // estimates for A and B.
 func (r *workingRow) computeEstimates(inA, inB *result.Metric) {
-	a, b := result.DropNaN(r.a), result.DropNaN(r.b)
-	_, isNines := cutNinesSuffix(r.baseName)
+	a, b := result.DropNaN(r.valuesA), result.DropNaN(r.valuesB)
+	_, isNines := cutNinesSuffix(r.unlabeledMetricName)
 	if isNines || inA.Kind == result.Ratio {
 		r.Estimator = "pooled"
-		r.A, r.B = overallEstimate(inA, len(a)), overallEstimate(inB, len(b))
+		r.EstimateA, r.EstimateB = overallEstimate(inA, len(a)), overallEstimate(inB, len(b))
 		return
 	}
 	r.Estimator = "median"
-	r.A, r.B = medianEstimate(a), medianEstimate(b)
-	if r.A.Value != r.B.Value || isConstant(a) && isConstant(b) || r.hasEqualSides() && r.A.Value != 0 {
-		r.A.widenForUnseenEvents(inA, a)
-		r.B.widenForUnseenEvents(inB, b)
+	r.EstimateA, r.EstimateB = medianEstimate(a), medianEstimate(b)
+	if r.EstimateA.Value != r.EstimateB.Value || isConstant(a) && isConstant(b) || r.areAAndBIdentical() && r.EstimateA.Value != 0 {
+		r.EstimateA.widenForUnseenEvents(inA, a)
+		r.EstimateB.widenForUnseenEvents(inB, b)
 		return
 	}
 	r.Estimator = "mean"
-	if r.Column == "value" {
-		r.A, r.B = overallEstimate(inA, len(a)), overallEstimate(inB, len(b))
+	if r.Statistic == "value" {
+		r.EstimateA, r.EstimateB = overallEstimate(inA, len(a)), overallEstimate(inB, len(b))
 		return
 	}
-	r.A, r.B = meanEstimate(a), meanEstimate(b)
+	r.EstimateA, r.EstimateB = meanEstimate(a), meanEstimate(b)
 }
 
-// widenForUnseenEvents widens the interval of a count that was zero in every replication to the
-// result's own upper bound. A rare event, such as a loss, may simply not have occurred in so few
-// replications.
+// widenForUnseenEvents widens the confidence interval of a count that was zero in every
+// replication. The interval then extends to the upper bound that the result reports for the metric,
+// because a rare event, such as a loss, may simply not have occurred in so few replications.
 func (v *Estimate) widenForUnseenEvents(m *result.Metric, values []float64) {
 	if m.Kind == result.Count && isConstant(append([]float64{0}, values...)) && m.CI95.High > 0 {
 		v.Low, v.High = toFigure(0), toFigure(m.CI95.High)
@@ -115,13 +117,13 @@ func (v *Estimate) widenForUnseenEvents(m *result.Metric, values []float64) {
 // metric over all replications.
 func overallEstimate(m *result.Metric, observed int) Estimate {
 	return Estimate{
-		Value: toFigure(m.Mean), Low: toFigure(m.CI95.Low), High: toFigure(m.CI95.High), IsBound: m.Bound, ObservedRuns: observed,
+		Value: toFigure(m.Mean), Low: toFigure(m.CI95.Low), High: toFigure(m.CI95.High), IsOneSidedBound: m.Bound, ObservedRunCount: observed,
 	}
 }
 
 func medianEstimate(values []float64) Estimate {
 	low, high := finiteBounds(stats.QuantileInterval(values, 0.5, confidenceLevel))
-	return Estimate{Value: toFigure(stats.Median(values)), Low: toFigure(low), High: toFigure(high), ObservedRuns: len(values)}
+	return Estimate{Value: toFigure(stats.Median(values)), Low: toFigure(low), High: toFigure(high), ObservedRunCount: len(values)}
 }
 
 func meanEstimate(values []float64) Estimate {
@@ -130,7 +132,7 @@ func meanEstimate(values []float64) Estimate {
 		sum += v
 	}
 	low, high := finiteBounds(stats.MeanInterval(values, confidenceLevel))
-	return Estimate{Value: toFigure(sum / float64(len(values))), Low: toFigure(low), High: toFigure(high), ObservedRuns: len(values)}
+	return Estimate{Value: toFigure(sum / float64(len(values))), Low: toFigure(low), High: toFigure(high), ObservedRunCount: len(values)}
 }
 
 func isConstant(values []float64) bool {
@@ -139,10 +141,10 @@ func isConstant(values []float64) bool {
 
 // computeDifference sets the absolute and relative difference between the estimates of A and B.
 func (r *workingRow) computeDifference() {
-	a, b := float64(r.A.Value), float64(r.B.Value)
+	a, b := float64(r.EstimateA.Value), float64(r.EstimateB.Value)
 	r.Difference, r.RelativeChange = toFigure(b-a), toFigure(math.NaN())
-	if r.A.IsBound || r.B.IsBound {
-		r.Difference = toFigure(math.NaN()) // a difference involving a bound is meaningless
+	if r.EstimateA.IsOneSidedBound || r.EstimateB.IsOneSidedBound {
+		r.Difference = toFigure(math.NaN()) // an estimate that is only a one-sided bound cannot be subtracted
 	}
 	if a > 0 && b > 0 && r.Unit != "ratio" && r.Unit != "nines" {
 		r.RelativeChange = toFigure(b/a - 1)
@@ -152,7 +154,7 @@ func (r *workingRow) computeDifference() {
 // computePairedDifference sets the typical difference between corresponding replications: their
 // median if the row's estimator is the median, and their mean otherwise.
 func (r *workingRow) computePairedDifference() {
-	if _, isNines := cutNinesSuffix(r.baseName); isNines || len(r.differences) == 0 {
+	if _, isNines := cutNinesSuffix(r.unlabeledMetricName); isNines || len(r.differences) == 0 {
 		return
 	}
 	var v Estimate
@@ -167,13 +169,13 @@ func (r *workingRow) computePairedDifference() {
 // toFigure converts v to a result.Figure, which is written to JSON as null if it is not finite.
 func toFigure(v float64) result.Figure { return result.Figure(v) }
 
-// hasEqualSides reports whether A and B are indistinguishable: every pair is equal or, for unpaired
+// areAAndBIdentical reports whether A and B are indistinguishable: every pair is equal or, for unpaired
 // results, all values of both samples are the same number.
-func (r *workingRow) hasEqualSides() bool {
+func (r *workingRow) areAAndBIdentical() bool {
 	if r.differences != nil {
-		return equalValues(r.a, r.b)
+		return equalValues(r.valuesA, r.valuesB)
 	}
-	all := slices.Concat(r.a, r.b)
+	all := slices.Concat(r.valuesA, r.valuesB)
 	return len(result.DropNaN(all)) == len(all) && isConstant(all)
 }
 
@@ -185,5 +187,5 @@ func equalValues(a, b []float64) bool {
 // isDuplicateOf reports whether two rows have the same unit and the same values in every
 // replication.
 func (r *workingRow) isDuplicateOf(other *workingRow) bool {
-	return r.Unit == other.Unit && equalValues(r.a, other.a) && equalValues(r.b, other.b)
+	return r.Unit == other.Unit && equalValues(r.valuesA, other.valuesA) && equalValues(r.valuesB, other.valuesB)
 }

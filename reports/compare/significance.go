@@ -22,23 +22,23 @@ func (p *resultPair) assignVerdicts(rows []*workingRow, alpha float64) {
 			continue
 		}
 		switch {
-		case r.hasEqualSides():
+		case r.areAAndBIdentical():
 			r.Verdict = Equal
 		case r.SampleSize > 0:
 			r.runRankTest()
 			tested, pValues = append(tested, r), append(pValues, float64(r.PValue))
 		}
 	}
-	for i, adjusted := range stats.HolmAdjust(pValues) {
+	for i, adjusted := range stats.HolmAdjustPValues(pValues) {
 		tested[i].AdjustedPValue = toFigure(adjusted)
 		tested[i].setVerdict(alpha)
 	}
-	for _, r := range rows { // in order, because an original precedes its duplicates
+	for _, r := range rows { // iterate in order, so that each original row is final before its duplicates copy it
 		if original := originals[r]; original != nil {
 			r.copyTestResult(original)
 		}
-		if r.Verdict == Equal && r.A.Value != r.B.Value {
-			r.Verdict = NotSignificant // nines: neither side lost records, but their bounds differ
+		if r.Verdict == Equal && r.EstimateA.Value != r.EstimateB.Value {
+			r.Verdict = NotSignificant // neither result lost records, but their lower bounds on the nines differ
 		}
 	}
 }
@@ -47,10 +47,10 @@ func (p *resultPair) assignVerdicts(rows []*workingRow, alpha float64) {
 // producers use acks=0. Such a result looks better only because it has no acknowledged records to
 // lose.
 func (p *resultPair) adjustForAcksZero(rows []*workingRow) {
-	_, a := p.a.AckModes()
-	_, b := p.b.AckModes()
+	_, a := p.a.ProducerAckModes()
+	_, b := p.b.ProducerAckModes()
 	for _, r := range rows {
-		switch r.baseName {
+		switch r.unlabeledMetricName {
 		case "records.lost.acked", "records.truncated", "durability.acked", "durability.acked.nines", "loss.probability", "loss.bound.acked":
 			if a && r.Verdict == Worse || b && r.Verdict == Better {
 				r.Verdict = Differs
@@ -59,11 +59,12 @@ func (p *resultPair) adjustForAcksZero(rows []*workingRow) {
 	}
 }
 
-// findDuplicate returns the earlier row whose test also applies to r: the ratio from which a nines
-// metric is derived, or a tested row with identical values. It returns nil if there is none.
+// findDuplicate returns an earlier row whose significance test also applies to r, or nil if there
+// is none. For a durability in nines, this is the row of the underlying ratio. Otherwise, it is a
+// tested row with identical values.
 func (r *workingRow) findDuplicate(earlier, tested []*workingRow) *workingRow {
-	if ratio, isNines := cutNinesSuffix(r.baseName); isNines {
-		_, labels := result.SplitName(r.Metric)
+	if ratio, isNines := cutNinesSuffix(r.unlabeledMetricName); isNines {
+		_, labels := result.SplitMetricName(r.Metric)
 		for _, other := range earlier {
 			if other.Metric == ratio+labels {
 				return other
@@ -78,10 +79,11 @@ func (r *workingRow) findDuplicate(earlier, tested []*workingRow) *workingRow {
 	return nil
 }
 
-// copyTestResult copies the p-values and verdict from the row that r duplicates. A significant
-// verdict is then re-derived for r's own metric.
+// copyTestResult copies the p-values and verdict from the row that r duplicates. If the difference
+// is significant, the verdict is derived again, because r's metric may improve in the other
+// direction.
 func (r *workingRow) copyTestResult(original *workingRow) {
-	r.PValue, r.AdjustedPValue, r.Verdict, r.rankShift = original.PValue, original.AdjustedPValue, original.Verdict, original.rankShift
+	r.PValue, r.AdjustedPValue, r.Verdict, r.rankShiftFromAToB = original.PValue, original.AdjustedPValue, original.Verdict, original.rankShiftFromAToB
 	if r.Verdict == Better || r.Verdict == Worse || r.Verdict == Differs {
 		r.Verdict = r.directionalVerdict()
 	}
@@ -94,16 +96,16 @@ func (r *workingRow) computeSampleSize() {
 		r.SampleSize, r.minPValue = len(r.differences), stats.MinSignedRankP(len(r.differences))
 		return
 	}
-	n, m := len(result.DropNaN(r.a)), len(result.DropNaN(r.b))
+	n, m := len(result.DropNaN(r.valuesA)), len(result.DropNaN(r.valuesB))
 	r.SampleSize, r.minPValue = min(n, m), stats.MinMannWhitneyP(n, m)
 }
 
 // runRankTest runs the Wilcoxon signed-rank test on paired results and the Mann-Whitney test
 // otherwise. It sets the row's p-value and the direction in which B is shifted.
 func (r *workingRow) runRankTest() {
-	r.tested = true
+	r.wasTested = true
 	if r.differences != nil {
-		t := stats.SignedRank(r.differences)
+		t := stats.WilcoxonSignedRank(r.differences)
 		r.PValue = toFigure(t.P)
 		n := 0.0
 		for _, d := range r.differences {
@@ -111,16 +113,16 @@ func (r *workingRow) runRankTest() {
 				n++
 			}
 		}
-		r.rankShift = t.Statistic - n*(n+1)/4
+		r.rankShiftFromAToB = t.Statistic - n*(n+1)/4
 		if n == 0 { // all observed pairs are equal, but some values are missing
-			r.PValue, r.rankShift = toFigure(1), 0
+			r.PValue, r.rankShiftFromAToB = toFigure(1), 0
 		}
 		return
 	}
-	a, b := result.DropNaN(r.a), result.DropNaN(r.b)
+	a, b := result.DropNaN(r.valuesA), result.DropNaN(r.valuesB)
 	t := stats.MannWhitney(a, b)
 	r.PValue = toFigure(t.P)
-	r.rankShift = float64(len(a))*float64(len(b))/2 - t.Statistic
+	r.rankShiftFromAToB = float64(len(a))*float64(len(b))/2 - t.Statistic
 }
 
 // setVerdict sets the row's verdict from its adjusted p-value at significance level alpha.
@@ -133,18 +135,18 @@ func (r *workingRow) setVerdict(alpha float64) {
 }
 
 // directionalVerdict classifies a significant difference as Better, Worse or Differs. It returns
-// Differs if the metric has no preferred direction, or if the ranks and the estimates move in
-// opposite directions.
+// Differs if neither higher nor lower values are better for the metric, or if the rank test and the
+// estimates disagree on whether B is above A.
 func (r *workingRow) directionalVerdict() Verdict {
-	improvement := r.rankShift
-	switch r.direction {
+	improvement := r.rankShiftFromAToB
+	switch r.betterDirection {
 	case scenario.NoDirection:
 		return Differs
 	case scenario.LessIsBetter:
 		improvement = -improvement
 	case scenario.MoreIsBetter:
 	}
-	if float64(r.Difference)*r.rankShift < 0 || improvement == 0 {
+	if float64(r.Difference)*r.rankShiftFromAToB < 0 || improvement == 0 {
 		return Differs
 	}
 	if improvement > 0 {
@@ -156,16 +158,16 @@ func (r *workingRow) directionalVerdict() Verdict {
 // relativeRegression returns how much worse B is, as a fraction of A. It is 0 if B is not worse,
 // and infinite if A had no losses, delay or shortfall at all.
 func (r *workingRow) relativeRegression() float64 {
-	a, b := float64(r.A.Value), float64(r.B.Value)
+	a, b := float64(r.EstimateA.Value), float64(r.EstimateB.Value)
 	worseBy, base := b-a, a
-	if r.direction == scenario.MoreIsBetter {
+	if r.betterDirection == scenario.MoreIsBetter {
 		worseBy = a - b
 		if r.Unit == "ratio" {
-			base = 1 - a // relative to the shortfall from 100 %
+			base = 1 - a // measure the regression relative to A's shortfall from 100 %
 		}
 	}
 	switch {
-	case !(worseBy > 0): // also true for NaN
+	case !(worseBy > 0): // the negated comparison also catches NaN
 		return 0
 	case base <= 0:
 		return math.Inf(1)

@@ -33,12 +33,12 @@ func (c *Comparison) describeMethodology(p *resultPair) {
 	if c.IsSameRun {
 		c.Methodology = append(c.Methodology, "A and B are one run.")
 	}
-	if c.TestedRows == 0 {
+	if c.TestedRowCount == 0 {
 		c.Methodology = append(c.Methodology, "No row can tell them apart, so nothing was tested.")
 		return
 	}
 	c.Methodology = append(c.Methodology, fmt.Sprintf("%s; p is adjusted for %s (Holm); ~ means that nothing can be said at %s.",
-		test, result.Plural(c.TestedRows, "tested row"), result.FormatPercent(c.Alpha)))
+		test, result.FormatCount(c.TestedRowCount, "tested row"), result.FormatPercent(c.SignificanceLevel)))
 }
 
 // addWarnings adds the caveats needed to interpret the rows, such as different models, versions,
@@ -75,23 +75,23 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*workingRow) {
 		set  *result.Set
 	}{{"A", a}, {"B", b}} {
 		if side.set.Partial {
-			warnf("%s is partial: it was cut, and is of %s", side.name, result.Plural(side.set.Replications, "run"))
+			warnf("%s is partial: it was cut, and is of %s", side.name, result.FormatCount(side.set.Replications, "run"))
 		}
 	}
 	c.warnIfTooFewRuns(p, rows, warnf)
-	for _, absent := range c.Skipped {
-		if _, labels := result.SplitName(absent.Metric); !onlyOneProduces && labels == "" && strings.HasPrefix(absent.Reason, "observed in ") {
+	for _, absent := range c.SkippedMetrics {
+		if _, labels := result.SplitMetricName(absent.Metric); !onlyOneProduces && labels == "" && strings.HasPrefix(absent.Reason, "observed in ") {
 			warnf("%s was %s", absent.Metric, absent.Reason)
 		}
 	}
 	warnOfMissingObservations(p, rows, warnf)
 	isShared := func(w string) bool {
-		_, _, disturbed := result.ParseDisturbedWarning(w) // a disturbance belongs to one result, even if the texts match
+		_, _, disturbed := result.ParseDisturbedMeasurementWarning(w) // a warning about a disturbed measurement is never shared, even if its text matches
 		return !disturbed && slices.Contains(a.Warnings, w) && slices.Contains(b.Warnings, w)
 	}
-	forwardWarnings(warnf, "A and B", slices.DeleteFunc(a.OtherWarnings(), func(w string) bool { return !isShared(w) }), a.Replications)
-	forwardWarnings(warnf, "A", slices.DeleteFunc(a.OtherWarnings(), isShared), a.Replications)
-	forwardWarnings(warnf, "B", slices.DeleteFunc(b.OtherWarnings(), isShared), b.Replications)
+	relayResultWarnings(warnf, "A and B", slices.DeleteFunc(a.WarningsWithoutCaveats(), func(w string) bool { return !isShared(w) }), a.Replications)
+	relayResultWarnings(warnf, "A", slices.DeleteFunc(a.WarningsWithoutCaveats(), isShared), a.Replications)
+	relayResultWarnings(warnf, "B", slices.DeleteFunc(b.WarningsWithoutCaveats(), isShared), b.Replications)
 	c.ScenarioWarnings = slices.Clone(a.About.Doubts)
 	for _, warning := range b.About.Doubts {
 		if !slices.Contains(c.ScenarioWarnings, warning) {
@@ -119,24 +119,24 @@ func meanRecordsGenerated(s *result.Set) float64 {
 // warnIfTooFewRuns warns if there are too few replications for any row to be significant. The
 // warning gives the number needed.
 func (c *Comparison) warnIfTooFewRuns(p *resultPair, rows []*workingRow, warnf func(string, ...any)) {
-	if c.TestedRows == 0 {
+	if c.TestedRowCount == 0 {
 		return
 	}
 	minP := 1.0
 	for _, r := range rows {
-		if r.tested {
+		if r.wasTested {
 			minP = min(minP, r.minPValue)
 		}
 	}
-	if minP*float64(c.TestedRows) <= c.Alpha {
+	if minP*float64(c.TestedRowCount) <= c.SignificanceLevel {
 		return
 	}
 	runsNeeded := 1
-	for p.minPValueFor(runsNeeded)*float64(c.TestedRows) > c.Alpha {
+	for p.minPValueFor(runsNeeded)*float64(c.TestedRowCount) > c.SignificanceLevel {
 		runsNeeded++
 	}
 	warnf("%s can never show a difference at %s after the adjustment for %s: every row is ~; %d or more a side can (--runs %d)",
-		result.Plural(min(p.a.Replications, p.b.Replications), "run"), result.FormatPercent(c.Alpha), result.Plural(c.TestedRows, "row"), runsNeeded, runsNeeded)
+		result.FormatCount(min(p.a.Replications, p.b.Replications), "run"), result.FormatPercent(c.SignificanceLevel), result.FormatCount(c.TestedRowCount, "row"), runsNeeded, runsNeeded)
 }
 
 // minPValueFor returns the smallest p-value attainable with n replications of each result.
@@ -147,14 +147,14 @@ func (p *resultPair) minPValueFor(n int) float64 {
 	return stats.MinMannWhitneyP(n, n)
 }
 
-// warnOfMissingObservations warns about metrics that one result observed in a smaller share of its
-// replications than the other. Replications without a value are left out of the rows, and they may
-// be the worst ones.
+// warnOfMissingObservations warns if a metric has a value in a smaller fraction of the replications
+// in one result than in the other. Replications without a value are excluded from the comparison,
+// although they may be the worst ones.
 func warnOfMissingObservations(p *resultPair, rows []*workingRow, warnf func(string, ...any)) {
 	seen := map[string]bool{}
 	for _, r := range rows {
-		a, b := len(result.DropNaN(r.a)), len(result.DropNaN(r.b))
-		if _, labels := result.SplitName(r.Metric); seen[r.Metric] || labels != "" || a*p.b.Replications == b*p.a.Replications {
+		a, b := len(result.DropNaN(r.valuesA)), len(result.DropNaN(r.valuesB))
+		if _, labels := result.SplitMetricName(r.Metric); seen[r.Metric] || labels != "" || a*p.b.Replications == b*p.a.Replications {
 			continue
 		}
 		seen[r.Metric] = true
@@ -163,13 +163,14 @@ func warnOfMissingObservations(p *resultPair, rows []*workingRow, warnf func(str
 	}
 }
 
-// forwardWarnings reports the first five warnings of one result, the number of further warnings,
-// and how many of its repetitions were disturbed.
-func forwardWarnings(warnf func(string, ...any), side string, warnings []string, repetitions int) {
+// relayResultWarnings passes the first five warnings of one compared result to warnf. It also
+// reports the number of further warnings, and how many measured runs were disturbed by an outside
+// cause.
+func relayResultWarnings(warnf func(string, ...any), side string, warnings []string, repetitions int) {
 	const maxShown = 5
 	disturbed, otherCount := 0, 0
 	for _, w := range warnings {
-		if _, _, ok := result.ParseDisturbedWarning(w); ok {
+		if _, _, ok := result.ParseDisturbedMeasurementWarning(w); ok {
 			disturbed++
 			continue
 		}
@@ -178,7 +179,7 @@ func forwardWarnings(warnf func(string, ...any), side string, warnings []string,
 		}
 	}
 	if otherCount > maxShown {
-		warnf("%s: and %s more, in its result", side, result.Plural(otherCount-maxShown, "warning"))
+		warnf("%s: and %s more, in its result", side, result.FormatCount(otherCount-maxShown, "warning"))
 	}
 	if disturbed > 0 {
 		warnf("%s: %s of %d were disturbed by something else, and count all the same", side, result.FormatNumber(float64(disturbed)), repetitions)

@@ -8,18 +8,20 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// blameBackoff attributes a record's wait to consumers that slept between retries of failed
+// blameConsumerRetryBackoff attributes a record's wait to consumers that slept between retries of failed
 // records, in the record's partition or in another partition that they owned. It reports whether
 // the backoff accounts for at least half of the wait.
-func (t *explainer) blameBackoff(w *recordWait, group int32) bool {
-	g := &t.Spec.Groups[group]
-	owners, _ := t.partitionOwners(w, group)
+func (ex *explainer) blameConsumerRetryBackoff(w *recordWait, group int32) bool {
+	g := &ex.Spec.Groups[group]
+	owners, _ := ex.partitionOwners(w, group)
 	var first *eventlog.ProcessingFailure
 	var slept time.Duration
-	for i := range t.ProcessingFailures {
-		f := &t.ProcessingFailures[i]
-		owned := slices.ContainsFunc(owners, func(o ownershipPeriod) bool { return o.member == f.Member && o.to >= f.First && o.from <= f.Last })
-		if overlap := min(f.Last, w.to) - max(f.First, w.from); owned && overlap > 0 {
+	for i := range ex.ProcessingFailures {
+		f := &ex.ProcessingFailures[i]
+		owned := slices.ContainsFunc(owners, func(o ownershipPeriod) bool {
+			return o.member == f.Member && o.to >= f.FirstAttemptAt && o.from <= f.LastAttemptAt
+		})
+		if overlap := min(f.LastAttemptAt, w.to) - max(f.FirstAttemptAt, w.from); owned && overlap > 0 {
 			if slept += overlap; first == nil {
 				first = f
 			}
@@ -28,11 +30,11 @@ func (t *explainer) blameBackoff(w *recordWait, group int32) bool {
 	if first == nil || slept < (w.to-w.from)/2 {
 		return false
 	}
-	t.addProcessingFailureSteps(first)
+	ex.addProcessingFailureSteps(first)
 	longest := slices.Max(g.Processing.Failing.Pauses)
-	t.explanation.RootCause = fmt.Sprintf("consumers of %s slept for up to %s before each retry of a failed record, and read none of their partitions meanwhile", g.Name, formatDuration(longest))
+	ex.explanation.RootCause = fmt.Sprintf("consumers of %s slept for up to %s before each retry of a failed record, and read none of their partitions meanwhile", g.Name, formatDuration(longest))
 	if longest >= g.Config.MaxPollInterval {
-		t.explanation.RootCause += fmt.Sprintf("; they left the group after max.poll.interval.ms (%s)", formatDuration(g.Config.MaxPollInterval))
+		ex.explanation.RootCause += fmt.Sprintf("; they left the group after max.poll.interval.ms (%s)", formatDuration(g.Config.MaxPollInterval))
 	}
 	return true
 }

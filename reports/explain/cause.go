@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Cause explains the first record that metric counts, or the longest stall, in the form that a
-// result stores. It returns nil if there is nothing to explain.
+// Cause is like Explain, but returns the explanation as a result.Cause, the type that is stored
+// with simulation results. It returns nil if there is nothing to explain.
 func Cause(s *eventlog.Log, metric string) *result.Cause {
 	explanation, found := Explain(s, metric)
 	if !found {
@@ -19,32 +19,33 @@ func Cause(s *eventlog.Log, metric string) *result.Cause {
 	return explanation.Cause()
 }
 
-// Cause converts an explanation to the form that a result stores.
-func (t *Explanation) Cause() *result.Cause {
-	c := &result.Cause{Metric: t.Metric, Run: t.Replication + 1, Title: t.Title, Why: t.RootCause, Cures: ToResultFixes(t.Fixes)}
-	if t.eventLog != nil {
-		c.Machines, c.Topics = summarizeMachines(t.eventLog), lostRecordTopics(t.eventLog, t.Metric)
+// Cause converts the explanation to a result.Cause, the type that is stored with simulation
+// results.
+func (e *Explanation) Cause() *result.Cause {
+	c := &result.Cause{Metric: e.Metric, Run: e.Replication + 1, Title: e.Title, Why: e.RootCause, Cures: ToResultFixes(e.Fixes)}
+	if e.eventLog != nil {
+		c.Machines, c.Topics = summarizeMachines(e.eventLog), lostRecordTopics(e.eventLog, e.Metric)
 	}
-	if t.IsSampledIncident {
+	if e.IsSampledIncident {
 		c.Where = "in the incident that it drew, simulated by itself"
 	}
-	if first := slices.IndexFunc(t.Steps, func(s Step) bool { return s.isPrimary }); first >= 0 {
-		c.At = t.Steps[first].At
+	if first := slices.IndexFunc(e.Steps, func(s TimelineStep) bool { return s.isAboutRecordOrStall }); first >= 0 {
+		c.At = e.Steps[first].At
 	}
-	for i := range t.Steps {
-		c.Steps = append(c.Steps, result.TimelineEvent{At: t.Steps[i].At, Words: t.Steps[i].Description})
+	for i := range e.Steps {
+		c.Steps = append(c.Steps, result.TimelineEvent{At: e.Steps[i].At, Words: e.Steps[i].Description})
 	}
-	for _, r := range t.Rules {
+	for _, r := range e.Rules {
 		c.Rules = append(c.Rules, result.KafkaRule(r))
 	}
 	return c
 }
 
-// ToResultFixes converts fixes to the form that a result stores.
+// ToResultFixes converts fixes to result.Fix, the type that is stored with simulation results.
 func ToResultFixes(fixes []Fix) []result.Fix {
 	var out []result.Fix
 	for _, fix := range fixes {
-		converted := result.Fix{Setting: fix.Description, Cost: fix.TradeOff}
+		converted := result.Fix{Setting: fix.Description, TradeOff: fix.TradeOff}
 		for _, o := range fix.Overrides {
 			converted.Overrides = append(converted.Overrides, o.String())
 		}
@@ -77,7 +78,8 @@ func summarizeMachines(s *eventlog.Log) []result.Machine {
 	return all
 }
 
-// describeNodeEvents describes the first failures of a node and counts any further ones.
+// describeNodeEvents describes the first two failures of a node, such as kills and pauses, and
+// counts any further failures.
 func describeNodeEvents(s *eventlog.Log, node int32) string {
 	var all []string
 	for i := range s.ProcessEvents {
@@ -108,7 +110,7 @@ func describeNodeEvents(s *eventlog.Log, node int32) string {
 		if !f.IsStart {
 			continue
 		}
-		switch s.Spec.Faults[f.Index].Kind { //nolint:exhaustive // the others are seen by what becomes of a process
+		switch s.Spec.Faults[f.SpecIndex].Kind { //nolint:exhaustive // the others are seen by what becomes of a process
 		case scenario.NetworkPartition:
 			if isCutOff(s, f, node) {
 				all = append(all, "cut off at "+formatDuration(f.At))
@@ -138,10 +140,10 @@ func isCutOff(s *eventlog.Log, f *eventlog.Fault, node int32) bool {
 	return unreachable > 0 && 2*unreachable >= nodes-1
 }
 
-// describeClass returns a short description of the root cause for a class of explanation, or "" if
-// the class has none.
-func describeClass(class string) string {
-	switch class {
+// describeFailureMode returns the standard root cause text for a failure mode, or "" if there is no
+// standard text.
+func describeFailureMode(failureMode string) string {
+	switch failureMode {
 	case "crash tail":
 		return "the leader acknowledged records, and died before a follower had fetched them"
 	case "lagging follower":
@@ -168,7 +170,7 @@ func describeClass(class string) string {
 		return "the broker refused the batch for good"
 	case "no process", "unsent", "unanswered", "waiting for room":
 		return "the producer died with the records in its memory"
-	case classTransactionTimeout:
+	case failureModeTransactionTimeout:
 		return "the transaction was still open after transaction.timeout.ms, so the coordinator aborted it"
 	case "left open":
 		return "the producer died within a transaction, which was then aborted"
@@ -185,13 +187,13 @@ func describeClass(class string) string {
 	case "never arrived":
 		return "with acks=0 nobody hears that a leader is gone"
 	}
-	return describeDuplicateClass(class)
+	return describeDuplicateFailureMode(failureMode)
 }
 
-// describeDuplicateClass returns the root cause for a class of records that were written or
-// processed twice. It passes other classes to describeStallClass.
-func describeDuplicateClass(class string) string {
-	switch class {
+// describeDuplicateFailureMode returns the root cause text for a failure mode in which records are
+// written or processed twice. It passes other failure modes to describeStallFailureMode.
+func describeDuplicateFailureMode(failureMode string) string {
+	switch failureMode {
 	case "sent again", "written twice":
 		return "a producer had no answer, and sent again what had already been written"
 	case "too long a poll":
@@ -201,12 +203,13 @@ func describeDuplicateClass(class string) string {
 	case "redelivered":
 		return "a rebalance gave a partition to a consumer which resumed at the last committed offset"
 	}
-	return describeStallClass(class)
+	return describeStallFailureMode(failureMode)
 }
 
-// describeStallClass returns the root cause for a class of produce stall, or "".
-func describeStallClass(class string) string {
-	switch class {
+// describeStallFailureMode returns the root cause text for a failure mode in which producers stall,
+// or "" for any other failure mode.
+func describeStallFailureMode(failureMode string) string {
+	switch failureMode {
 	case "dead leader":
 		return "the leader died, and the controller notices that only when broker.session.timeout.ms is over"
 	case "lost machine":
@@ -221,7 +224,7 @@ func describeStallClass(class string) string {
 		return "a broker came back, and acks=all waited for it though it had not caught up"
 	case "no leader":
 		return "no replica in sync was alive, so the partition had no leader"
-	case classMinISR:
+	case failureModeUnderMinISR:
 		return "fewer replicas were in sync than min.insync.replicas asks for, so writes were refused"
 	case "network":
 		return "the network was cut between the clients and the leader"
@@ -231,11 +234,11 @@ func describeStallClass(class string) string {
 		return "no controller was active: too few were left for a majority, and nobody else elects leaders"
 	case "election":
 		return "the partition got a new leader, and followers and clients had to find it"
-	case classReReplication:
+	case failureModeReReplication:
 		return "live records waited behind re-replication traffic"
-	case classLoad:
+	case failureModeLoad:
 		return formatUnknownCause("no fault, election or quota affected the partition, but batches queued in the producer")
-	case classOutOfOrder:
+	case failureModeOutOfOrder:
 		return "a new leader took a later batch first, and refused all earlier ones (KAFKA-14359)"
 	}
 	return ""

@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// TestEveryClassHasRootCauseDescription checks that each class of loss, stall and duplicate in
-// testdata has a one-line description, which the summary of a run shows first.
-func TestEveryClassHasRootCauseDescription(t *testing.T) {
+// TestEveryFailureModeHasRootCauseDescription checks that each failure mode that is named in
+// testdata has a one-line root cause text for the run summary.
+func TestEveryFailureModeHasRootCauseDescription(t *testing.T) {
 	files, err := filepath.Glob("testdata/*")
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +27,7 @@ func TestEveryClassHasRootCauseDescription(t *testing.T) {
 		}
 		for _, m := range regexp.MustCompile(`metric=(\S+) class=(\S+)`).FindAllStringSubmatch(string(text), -1) {
 			seen++
-			if describeClass(strings.ReplaceAll(m[2], "-", " ")) == "" {
+			if describeFailureMode(strings.ReplaceAll(m[2], "-", " ")) == "" {
 				t.Errorf("%s: %s has no reason for a story of class %s", file, m[1], m[2])
 			}
 		}

@@ -9,18 +9,19 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// classConsumerNetwork is lag caused by a network fault that is aimed at particular consumers.
-const classConsumerNetwork = "consumer network"
+// failureModeConsumerNetwork is the failure mode of lag caused by an injected network fault that
+// targets particular consumers.
+const failureModeConsumerNetwork = "consumer network"
 
 // targetsSpecificClients reports whether one side of a network fault consists of particular clients,
 // so that replication and all other clients are unaffected.
-func (t *explainer) targetsSpecificClients(f *eventlog.Fault) bool {
-	return slices.ContainsFunc(f.Sides[:], func(side []int32) bool { return len(side) > 0 && side[0] >= t.ProducerNode(0) })
+func (ex *explainer) targetsSpecificClients(f *eventlog.Fault) bool {
+	return slices.ContainsFunc(f.NodesBySide[:], func(side []int32) bool { return len(side) > 0 && side[0] >= ex.ProducerNode(0) })
 }
 
 // affectsClient reports whether a network fault affects a client's link to any broker.
-func (t *explainer) affectsClient(f *eventlog.Fault, node int32) bool {
-	for b := range t.BrokerCount {
+func (ex *explainer) affectsClient(f *eventlog.Fault, node int32) bool {
+	for b := range ex.BrokerCount {
 		if f.AffectsLink(node, b) {
 			return true
 		}
@@ -28,14 +29,14 @@ func (t *explainer) affectsClient(f *eventlog.Fault, node int32) bool {
 	return false
 }
 
-// targetsClientOf reports whether a network fault is aimed at a producer or consumer of a partition.
-func (t *explainer) targetsClientOf(f *eventlog.Fault, p int32) bool {
-	for _, side := range f.Sides {
+// targetsClientOfPartition reports whether a network fault is aimed at a producer or consumer of a partition.
+func (ex *explainer) targetsClientOfPartition(f *eventlog.Fault, p int32) bool {
+	for _, side := range f.NodesBySide {
 		if slices.Contains(side, eventlog.AllClients) {
 			continue
 		}
 		for _, node := range side {
-			if t.isClientOf(node, p) && t.affectsClient(f, node) {
+			if ex.isClientOfPartition(node, p) && ex.affectsClient(f, node) {
 				return true
 			}
 		}
@@ -43,83 +44,84 @@ func (t *explainer) targetsClientOf(f *eventlog.Fault, p int32) bool {
 	return false
 }
 
-// isClientOf reports whether a node produces to or consumes from a partition's topic.
-func (t *explainer) isClientOf(node, p int32) bool {
+// isClientOfPartition reports whether a node produces to or consumes from a partition's topic.
+func (ex *explainer) isClientOfPartition(node, p int32) bool {
 	switch {
-	case node >= t.MemberNode(0):
-		return t.groupReadsPartition(int(t.Members[node-t.MemberNode(0)].Group), p)
-	case node >= t.ProducerNode(0):
-		return int32(t.Spec.Producers[t.Producers[node-t.ProducerNode(0)].SpecIndex].Topic) == t.Partitions[p].Topic
+	case node >= ex.MemberNode(0):
+		return ex.groupReadsPartition(int(ex.Members[node-ex.MemberNode(0)].Group), p)
+	case node >= ex.ProducerNode(0):
+		return int32(ex.Spec.Producers[ex.Producers[node-ex.ProducerNode(0)].SpecIndex].Topic) == ex.Partitions[p].Topic
 	}
 	return false
 }
 
 // findLinkDegradation returns a delay or packet loss fault on the link between two nodes that was
 // active at some time between from and to, or nil.
-func (t *explainer) findLinkDegradation(a, b int32, from, to time.Duration) *eventlog.Fault {
-	for i := range t.Faults {
-		f := &t.Faults[i]
-		if f.IsStart && f.At <= to && f.AffectsLink(a, b) && t.Spec.Faults[f.Index].Kind != scenario.NetworkPartition && !t.hasFaultEnded(i, from) {
+func (ex *explainer) findLinkDegradation(a, b int32, from, to time.Duration) *eventlog.Fault {
+	for i := range ex.Faults {
+		f := &ex.Faults[i]
+		if f.IsStart && f.At <= to && f.AffectsLink(a, b) && ex.Spec.Faults[f.SpecIndex].Kind != scenario.NetworkPartition && !ex.hasFaultEnded(i, from) {
 			return f
 		}
 	}
 	return nil
 }
 
-// measureProducerLinkFaults adds to w the network faults between a producer's instances and the
-// leader of a partition.
-func (t *explainer) measureProducerLinkFaults(w *stallCauses, p int32, producer *scenario.Producer, from, to time.Duration) {
-	leader := t.StateAt(p, from).Leader
-	for i := range t.Producers {
-		node := t.ProducerNode(int32(i))
-		// A fault that separates the leader from all clients is already counted in w, and ends when
-		// the leader changes.
-		if t.Spec.Producers[t.Producers[i].SpecIndex].Name == producer.Name && t.timeCutOff(leader, eventlog.AllClients, from, to) == 0 {
-			if cut := t.timeCutOff(leader, node, from, to); cut > w.leaderUnreachable {
-				w.leaderUnreachable, w.isProducerCutOff = cut, true
+// measureProducerLinkFaults adds to causes the injected network faults between a producer's
+// instances and the leader of a partition.
+func (ex *explainer) measureProducerLinkFaults(causes *stallCauseDurations, p int32, producer *scenario.Producer, from, to time.Duration) {
+	leader := ex.PartitionStateAt(p, from).Leader
+	for i := range ex.Producers {
+		node := ex.ProducerNode(int32(i))
+		// Skip faults that separate the leader from all clients. They are already counted in
+		// causes, and they stop affecting the partition when its leader changes.
+		if ex.Spec.Producers[ex.Producers[i].SpecIndex].Name == producer.Name && ex.timeCutOff(leader, eventlog.AllClients, from, to) == 0 {
+			if cut := ex.timeCutOff(leader, node, from, to); cut > causes.timeLeaderUnreachable {
+				causes.timeLeaderUnreachable, causes.isProducerCutOff = cut, true
 			}
-			w.hasSlowdown = w.hasSlowdown || t.findLinkDegradation(leader, node, from, to) != nil
+			causes.hasSlowdown = causes.hasSlowdown || ex.findLinkDegradation(leader, node, from, to) != nil
 		}
 	}
 }
 
-// blameConsumerLinks attributes a record's wait to a network fault between the partition's consumer
-// and the brokers. It returns "" if there was no such fault, or if another cause, whose duration is
-// other, matters more. busy is the share of the wait that the consumers spent processing.
-func (t *explainer) blameConsumerLinks(w *recordWait, owners []ownershipPeriod, other time.Duration, busy float64) string {
-	waited, leader := w.to-w.from, t.StateAt(w.partition, w.from).Leader
-	if t.timeCutOff(leader, eventlog.AllClients, w.from, w.to) > 0 {
+// blameConsumerNetworkFault attributes a record's wait to a network fault between the partition's
+// consumer and the brokers, and returns the failure mode. It returns "" if there was no such fault
+// or if another cause matters more. longestOtherCause is how long the main competing cause lasted.
+// consumerBusyFraction is the fraction of the wait that the consumers spent processing.
+func (ex *explainer) blameConsumerNetworkFault(w *recordWait, owners []ownershipPeriod, longestOtherCause time.Duration, busyFraction float64) string {
+	waited, leader := w.to-w.from, ex.PartitionStateAt(w.partitionIndex, w.from).Leader
+	if ex.timeCutOff(leader, eventlog.AllClients, w.from, w.to) > 0 {
 		return "" // no client could reach the leader, so the consumer is not the cause
 	}
 	for _, o := range owners {
 		if o.to < w.from {
 			continue
 		}
-		node, name := t.MemberNode(o.member), t.MemberName(o.member)
-		if cut := t.timeCutOff(leader, node, w.from, w.to); cut > waited/2 && cut >= other {
-			return t.blameCutOffConsumer(w, o.member, leader, owners)
+		node, name := ex.MemberNode(o.member), ex.MemberName(o.member)
+		if cut := ex.timeCutOff(leader, node, w.from, w.to); cut > waited/2 && cut >= longestOtherCause {
+			return ex.blameCutOffConsumer(w, o.member, leader, owners)
 		}
-		if f := t.findLinkDegradation(leader, node, w.from, w.to); f != nil && other < waited/2 && busy < 0.5 {
-			t.explanation.RootCause = fmt.Sprintf("%s fetched from %s over a slow network (%s)", name, t.NodeName(leader), t.faultName(f.Index))
-			t.addRule("A consumer has one fetch in flight per broker, so its throughput falls as the round-trip time grows.",
+		if f := ex.findLinkDegradation(leader, node, w.from, w.to); f != nil && longestOtherCause < waited/2 && busyFraction < 0.5 {
+			ex.explanation.RootCause = fmt.Sprintf("%s fetched from %s over a slow network (%s)", name, ex.NodeName(leader), ex.faultName(f.SpecIndex))
+			ex.addKafkaRule("A consumer has one fetch in flight per broker, so its throughput falls as the round-trip time grows.",
 				"clients/.../consumer/internals/AbstractFetch.java, prepareFetchRequests")
-			return classConsumerNetwork
+			return failureModeConsumerNetwork
 		}
 	}
 	return ""
 }
 
 // blameCutOffConsumer explains a wait during which a member could not reach the partition's leader.
-func (t *explainer) blameCutOffConsumer(w *recordWait, member, leader int32, owners []ownershipPeriod) string {
-	g := &t.Spec.Groups[t.Members[member].Group]
+func (ex *explainer) blameCutOffConsumer(w *recordWait, member, leader int32, owners []ownershipPeriod) string {
+	g := &ex.Spec.Groups[ex.Members[member].Group]
 	if owners[len(owners)-1].member != member {
-		t.explanation.RootCause = fmt.Sprintf("%s was cut off from the brokers, and its partitions moved to other members only after session.timeout.ms (%s)",
-			t.MemberName(member), formatDuration(g.Config.SessionTimeout))
+		ex.explanation.RootCause = fmt.Sprintf("%s was cut off from the brokers, and its partitions moved to other members only after session.timeout.ms (%s)",
+			ex.MemberName(member), formatDuration(g.Config.SessionTimeout))
 		return "silent member"
 	}
-	t.explanation.RootCause = fmt.Sprintf("%s was cut off from %s, the leader of %s, for %s", t.MemberName(member), t.NodeName(leader),
-		t.Partitions[w.partition].Name, formatDuration(t.timeCutOff(leader, t.MemberNode(member), w.from, w.to)))
-	t.addRule("A consumer keeps its partitions as long as its heartbeats reach the group coordinator, even if it cannot fetch from their leaders.",
+	ex.explanation.RootCause = fmt.Sprintf("%s was cut off from %s, the leader of %s, for %s", ex.MemberName(member), ex.NodeName(leader),
+		ex.Partitions[w.partitionIndex].Name, formatDuration(ex.timeCutOff(leader, ex.MemberNode(member), w.from, w.to)))
+	ex.addKafkaRule("A consumer keeps its partitions as long as its heartbeats reach the group coordinator, even if it cannot fetch from their leaders.",
 		"clients/.../consumer/internals/AbstractCoordinator.java")
-	return classConsumerNetwork
+	return failureModeConsumerNetwork
 }

@@ -25,40 +25,40 @@ func newFixContext(spec *scenario.Spec, group *scenario.Group) *fixContext {
 	return &fixContext{spec: spec, cluster: &spec.Clusters[group.Cluster], group: group}
 }
 
-// A fixCandidate suggests fixes that often reduce certain metrics. Only a simulation shows whether
-// they help in a given scenario.
-type fixCandidate struct {
-	metricPrefixes []string // names or name prefixes of the metrics that it may reduce
+// A fixSuggester suggests fixes that often reduce certain metrics. Only a simulation shows whether
+// the fixes help in a given scenario.
+type fixSuggester struct {
+	metricPrefixes []string // names or name prefixes of the metrics that the fixes may reduce
 	suggest        func(*fixContext) []Fix
 }
 
-// fixCandidates returns all candidates, the most promising first, because a small budget allows
-// testing only the first few.
-func fixCandidates() []fixCandidate {
+// fixSuggesters returns all fix suggesters. The most promising come first, because there may be
+// time to simulate only the first few fixes.
+func fixSuggesters() []fixSuggester {
 	const lost, latency, requests = "records.lost.", "produce.latency", "requests."
-	return []fixCandidate{
+	return []fixSuggester{
 		{[]string{requests}, suggestShorterCallTimeout},
-		{[]string{requests}, suggestMoreThreads},
+		{[]string{requests}, suggestMoreServiceThreads},
 		{[]string{requests}, suggestRespondingBeforeAck},
-		{[]string{requests}, suggestMoreInstances},
+		{[]string{requests}, suggestMoreLeafServiceInstances},
 		{[]string{requests}, suggestLargerRetryBuffer},
 		{[]string{requests}, suggestRequestRetries},
 		{[]string{requests}, suggestLongerCallerTimeout},
 		{[]string{"records.lost.acked", "records.lost.unconfirmed", MetricLossBound}, suggestAcksAll},
-		{[]string{MetricStall, lost, MetricLag, latency}, suggestRestartPause},
+		{[]string{MetricStall, lost, MetricLag, latency}, suggestRollingRestartPause},
 		{[]string{MetricLag, "records.lost.buffer", "records.lost.expired", latency}, suggestLargerQuotas},
 		{[]string{MetricLag}, suggestShorterFetchWait},
 		{[]string{MetricLag}, suggestSpareNodes},
 		{[]string{MetricLag}, suggestDeadLetterTopic},
 		{[]string{MetricLag}, suggestRetryTopic},
-		{[]string{MetricLag}, suggestFewerRetries},
+		{[]string{MetricLag}, suggestFewerProcessingRetries},
 		{[]string{MetricLag}, suggestStandbyReplicas},
-		{[]string{MetricLag}, suggestFasterWarmups},
-		{[]string{MetricLag}, suggestMoreMembers},
+		{[]string{MetricLag}, suggestFasterStreamsWarmups},
+		{[]string{MetricLag}, suggestMoreGroupMembers},
 		{[]string{MetricLag}, suggestMoreBackendInstances},
 		{[]string{MetricLag}, suggestAutoscalerChanges},
 		{[]string{"records.lost.buffer", latency, MetricLag}, suggestUnkeyedRecords},
-		{[]string{"records.lost.buffer"}, suggestLargerBuffer},
+		{[]string{"records.lost.buffer"}, suggestLargerProducerBuffer},
 		{[]string{MetricLag}, suggestLeaveGroupOnClose},
 		{[]string{MetricLag}, suggestCooperativeRebalancing},
 		{[]string{MetricStall, lost, latency}, suggestMoreControllers},
@@ -70,48 +70,48 @@ func fixCandidates() []fixCandidate {
 	}
 }
 
-// CommonFixes returns untested fixes that often reduce a metric. group is the affected consumer
-// group, or nil. A candidate may suggest one fix per producer, so the first fix of every candidate
-// is listed before the remaining ones.
+// CommonFixes returns fixes that often reduce a metric, without simulating them. group is the
+// affected consumer group, or nil. One kind of fix may occur several times, for example once per
+// producer, so the list starts with one fix of each kind and the repeats follow.
 func CommonFixes(spec *scenario.Spec, metric string, group *scenario.Group) []Fix {
-	s := newFixContext(spec, group)
+	fc := newFixContext(spec, group)
 	var first, others []Fix
-	for _, r := range fixCandidates() {
+	for _, r := range fixSuggesters() {
 		if !slices.ContainsFunc(r.metricPrefixes, func(prefix string) bool { return strings.HasPrefix(metric, prefix) }) {
 			continue
 		}
-		if suggested := r.suggest(s); len(suggested) > 0 {
+		if suggested := r.suggest(fc); len(suggested) > 0 {
 			first, others = append(first, suggested[0]), append(others, suggested[1:]...)
 		}
 	}
 	return append(first, others...)
 }
 
-// clusterOverrides returns a single override for a key of the cluster.
-func (s *fixContext) clusterOverrides(key string, value any) []scenario.Override {
-	return []scenario.Override{clusterOverride(s.cluster, key, value)}
+// clusterOverrides returns a list with one scenario override, which sets a key of the cluster.
+func (fc *fixContext) clusterOverrides(key string, value any) []scenario.Override {
+	return []scenario.Override{clusterOverride(fc.cluster, key, value)}
 }
 
-// groupOverrides returns a single override for a key of the group.
-func (s *fixContext) groupOverrides(key string, value any) []scenario.Override {
-	return []scenario.Override{{Path: "consumers." + s.group.Name + "." + key, Value: formatSettingValue(value)}}
+// groupOverrides returns a list with one scenario override, which sets a key of the consumer group.
+func (fc *fixContext) groupOverrides(key string, value any) []scenario.Override {
+	return []scenario.Override{{Path: "consumers." + fc.group.Name + "." + key, Value: formatSettingValue(value)}}
 }
 
-// suggestMoreMembers suggests group sizes at which the busiest consumer has fewer partitions.
-func suggestMoreMembers(s *fixContext) []Fix {
-	if s.group == nil || s.group.Autoscaler != nil {
+// suggestMoreGroupMembers suggests group sizes at which the busiest consumer has fewer partitions.
+func suggestMoreGroupMembers(fc *fixContext) []Fix {
+	if fc.group == nil || fc.group.Autoscaler != nil {
 		return nil
 	}
-	d := newGroupDemand(s.spec, s.group)
+	d := newConsumerGroupLoad(fc.spec, fc.group)
 	var fixes []Fix
-	for _, pods := range d.largerPodCounts(s.group.InitialPods()) {
+	for _, pods := range d.largerPodCounts(fc.group.InitialPodCount()) {
 		each := "one partition each"
 		if most := d.maxPartitionsForPods(pods); most > 1 {
 			each = fmt.Sprintf("at most %d partitions each", most)
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("%s of %s instead of %d, with %s", s.group.FormatSize(pods), s.group.Name, s.group.InitialPods(), each),
-			TradeOff:    "those processes, and a rebalance when they join", Overrides: s.groupOverrides("members", s.group.MembersValue(pods)),
+			Description: fmt.Sprintf("%s of %s instead of %d, with %s", fc.group.FormatPodCount(pods), fc.group.Name, fc.group.InitialPodCount(), each),
+			TradeOff:    "those processes, and a rebalance when they join", Overrides: fc.groupOverrides("members", fc.group.MembersKeyValueForPods(pods)),
 		})
 	}
 	return fixes
@@ -119,38 +119,38 @@ func suggestMoreMembers(s *fixContext) []Fix {
 
 // suggestAutoscalerChanges suggests a higher minimum or maximum for the group's autoscaler, and
 // KEDA settings that let it scale up to the partition count.
-func suggestAutoscalerChanges(s *fixContext) []Fix {
-	if s.group == nil || s.group.Autoscaler == nil {
+func suggestAutoscalerChanges(fc *fixContext) []Fix {
+	if fc.group == nil || fc.group.Autoscaler == nil {
 		return nil
 	}
-	a, d := s.group.Autoscaler, newGroupDemand(s.spec, s.group)
+	a, d := fc.group.Autoscaler, newConsumerGroupLoad(fc.spec, fc.group)
 	var fixes []Fix
 	if even := "ensure_even_distribution_of_partitions"; a.Kind == "keda" && a.Metric == "lag" && !a.Flags[even] && !a.Flags["limit_to_partitions_with_lag"] {
 		fixes = append(fixes, Fix{
-			Description: "ensureEvenDistributionOfPartitions in KEDA's trigger for " + s.group.Name + ", which does not stop a few members short of the partitions",
-			TradeOff:    "larger steps", Overrides: s.groupOverrides("autoscaler."+even, true),
+			Description: "ensureEvenDistributionOfPartitions in KEDA's trigger for " + fc.group.Name + ", which does not stop a few members short of the partitions",
+			TradeOff:    "larger steps", Overrides: fc.groupOverrides("autoscaler."+even, true),
 		})
-		if tolerancePercent := 100 / max(1, d.partitions); tolerancePercent > 0 && tolerancePercent < 10 { // the HPA's default is 10 percent
+		if tolerancePercent := 100 / max(1, d.partitionCount); tolerancePercent > 0 && tolerancePercent < 10 { // the Horizontal Pod Autoscaler's default tolerance is 10 percent
 			fixes = append(fixes, Fix{
-				Description: fmt.Sprintf("a tolerance of %d %% in the scaleUp of KEDA's HPA for %s, which does not stop a few members short of the partitions", tolerancePercent, s.group.Name),
-				TradeOff:    "more changes, with a rebalance each", Overrides: s.groupOverrides("autoscaler.tolerance", float64(tolerancePercent)/100),
+				Description: fmt.Sprintf("a tolerance of %d %% in the scaleUp of KEDA's HPA for %s, which does not stop a few members short of the partitions", tolerancePercent, fc.group.Name),
+				TradeOff:    "more changes, with a rebalance each", Overrides: fc.groupOverrides("autoscaler.tolerance", float64(tolerancePercent)/100),
 			})
 		}
 	}
 	sizes := d.largerPodCounts(a.Max)
-	for _, newMax := range sizes[:min(2, len(sizes))] { // the second size has headroom for late scaling
+	for _, newMax := range sizes[:min(2, len(sizes))] { // also offer the next larger maximum, as headroom for late scaling
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("up to %s of %s instead of %d", s.group.FormatSize(newMax), s.group.Name, a.Max),
-			TradeOff:    "those processes, while the load is high", Overrides: s.groupOverrides("autoscaler.max", newMax),
+			Description: fmt.Sprintf("up to %s of %s instead of %d", fc.group.FormatPodCount(newMax), fc.group.Name, a.Max),
+			TradeOff:    "those processes, while the load is high", Overrides: fc.groupOverrides("autoscaler.max", newMax),
 		})
 	}
 	if newMin := d.largerAutoscalerMin(); newMin > a.Min {
-		overrides := s.groupOverrides("autoscaler.min", newMin)
-		if s.group.InitialPods() < newMin { // the group must start with at least the minimum
-			overrides = append(overrides, s.groupOverrides("members", s.group.MembersValue(newMin))...)
+		overrides := fc.groupOverrides("autoscaler.min", newMin)
+		if fc.group.InitialPodCount() < newMin { // the initial pod count must not be below the autoscaler's minimum
+			overrides = append(overrides, fc.groupOverrides("members", fc.group.MembersKeyValueForPods(newMin))...)
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("at least %s of %s instead of %d, so that fewer have to be started when the load rises", s.group.FormatSize(newMin), s.group.Name, a.Min),
+			Description: fmt.Sprintf("at least %s of %s instead of %d, so that fewer have to be started when the load rises", fc.group.FormatPodCount(newMin), fc.group.Name, a.Min),
 			TradeOff:    "those processes, also while the load is low", Overrides: overrides,
 		})
 	}
@@ -159,18 +159,18 @@ func suggestAutoscalerChanges(s *fixContext) []Fix {
 
 // suggestAcksAll suggests acks=all, with enough replicas to make it effective, for each producer
 // that does not yet wait for two replicas.
-func suggestAcksAll(s *fixContext) []Fix {
-	t := explainer{Log: &eventlog.Log{Spec: s.spec}}
+func suggestAcksAll(fc *fixContext) []Fix {
+	ex := explainer{Log: &eventlog.Log{Spec: fc.spec}}
 	var fixes []Fix
-	for i := range s.spec.Producers {
-		p := &s.spec.Producers[i]
-		hasLowMinISR := func(topic int) bool { return s.spec.Topics[topic].Config.MinInsyncReplicas < safeReplicationFactor-1 }
+	for i := range fc.spec.Producers {
+		p := &fc.spec.Producers[i]
+		hasLowMinISR := func(topic int) bool { return fc.spec.Topics[topic].Config.MinInsyncReplicas < safeReplicationFactor-1 }
 		if p.Config.Acks == scenario.AcksAll && !slices.ContainsFunc(p.TopicIndexes(), hasLowMinISR) {
 			continue
 		}
 		fixes = append(fixes, Fix{
 			Description: "acks=all with min.insync.replicas of 2 for producer " + p.Name,
-			TradeOff:    "each acknowledgement waits for the slowest replica in sync", Overrides: t.acksAllOverrides(p),
+			TradeOff:    "each acknowledgement waits for the slowest replica in sync", Overrides: ex.acksAllOverrides(p),
 		})
 	}
 	return fixes
@@ -179,13 +179,13 @@ func suggestAcksAll(s *fixContext) []Fix {
 // ceilDiv returns total / n, rounded up.
 func ceilDiv(total, n int) int { return (total + n - 1) / n }
 
-// suggestRestartPause suggests a pause in a rolling restart, so that each broker catches up before
+// suggestRollingRestartPause suggests a pause in a rolling restart, so that each broker catches up before
 // the next one stops.
-func suggestRestartPause(s *fixContext) []Fix {
+func suggestRollingRestartPause(fc *fixContext) []Fix {
 	const minPause = 30 * time.Second
 	var fixes []Fix
-	for i := range s.spec.Faults {
-		if f := &s.spec.Faults[i]; f.Kind == scenario.RollingRestart && f.Pause < minPause {
+	for i := range fc.spec.Faults {
+		if f := &fc.spec.Faults[i]; f.Kind == scenario.RollingRestart && f.Pause < minPause {
 			fixes = append(fixes, Fix{
 				Description: "a pause of 30 s between restarts, so that each broker is in sync again before the next one stops",
 				TradeOff:    "the restart of the whole cluster takes longer",
@@ -198,25 +198,25 @@ func suggestRestartPause(s *fixContext) []Fix {
 
 // suggestMoreControllers suggests three dedicated controllers, which keep a majority when one is
 // down and do not fail together with a broker.
-func suggestMoreControllers(s *fixContext) []Fix {
-	if s.cluster.Controllers >= safeReplicationFactor {
+func suggestMoreControllers(fc *fixContext) []Fix {
+	if fc.cluster.Controllers >= safeReplicationFactor {
 		return nil
 	}
 	return []Fix{{
 		Description: "three controllers on machines of their own: two are a majority when one is down",
-		TradeOff:    "those machines", Overrides: s.clusterOverrides("controllers", safeReplicationFactor),
+		TradeOff:    "those machines", Overrides: fc.clusterOverrides("controllers", safeReplicationFactor),
 	}}
 }
 
 // suggestSecondReplica suggests giving each unreplicated topic a follower that can take over.
-func suggestSecondReplica(s *fixContext) []Fix {
-	t := explainer{Log: &eventlog.Log{Spec: s.spec}}
+func suggestSecondReplica(fc *fixContext) []Fix {
+	ex := explainer{Log: &eventlog.Log{Spec: fc.spec}}
 	var fixes []Fix
-	for i := range s.spec.Topics {
-		if topic := &s.spec.Topics[i]; topic.ReplicationFactor == 1 {
+	for i := range fc.spec.Topics {
+		if topic := &fc.spec.Topics[i]; topic.ReplicationFactor == 1 {
 			fixes = append(fixes, Fix{
 				Description: "a replication_factor of 2 for topic " + topic.Name + ": a follower takes over when the leader fails",
-				TradeOff:    "twice the disk space, and the replication traffic", Overrides: t.replicationFactorOverrides(topic, 2),
+				TradeOff:    "twice the disk space, and the replication traffic", Overrides: ex.replicationFactorOverrides(topic, 2),
 			})
 		}
 	}
@@ -225,25 +225,25 @@ func suggestSecondReplica(s *fixContext) []Fix {
 
 // suggestReplicatedOffsetsTopic suggests three replicas for __consumer_offsets, so that a group
 // still has a coordinator when a broker dies.
-func suggestReplicatedOffsetsTopic(s *fixContext) []Fix {
-	current := s.cluster.Config.OffsetsReplicationFactor
-	if current >= safeReplicationFactor || len(s.cluster.Brokers) < safeReplicationFactor {
+func suggestReplicatedOffsetsTopic(fc *fixContext) []Fix {
+	current := fc.cluster.Config.OffsetsReplicationFactor
+	if current >= safeReplicationFactor || len(fc.cluster.Brokers) < safeReplicationFactor {
 		return nil
 	}
 	return []Fix{{
 		Description: fmt.Sprintf("offsets.topic.replication.factor=3 instead of %d: another broker takes over the groups of a dead one", current),
 		TradeOff:    "a little disk; where __consumer_offsets exists already, its partitions have to be reassigned",
-		Overrides:   s.clusterOverrides("config.offsets.topic.replication.factor", safeReplicationFactor),
+		Overrides:   fc.clusterOverrides("config.offsets.topic.replication.factor", safeReplicationFactor),
 	}}
 }
 
 // suggestShorterRequestTimeout suggests a request timeout that makes producers abandon an
 // unresponsive broker sooner.
-func suggestShorterRequestTimeout(s *fixContext) []Fix {
+func suggestShorterRequestTimeout(fc *fixContext) []Fix {
 	const minTimeout = 2 * time.Second
 	var fixes []Fix
-	for i := range s.spec.Producers {
-		p := &s.spec.Producers[i]
+	for i := range fc.spec.Producers {
+		p := &fc.spec.Producers[i]
 		current := p.Config.RequestTimeout
 		shorter := max(minTimeout, current/6).Round(time.Second)
 		if shorter > current/2 {
@@ -258,20 +258,20 @@ func suggestShorterRequestTimeout(s *fixContext) []Fix {
 	return fixes
 }
 
-// suggestLargerBuffer suggests a larger buffer.memory for Java producers, to hold the records that
+// suggestLargerProducerBuffer suggests a larger buffer.memory for Java producers, to hold the records that
 // arrive during a stall.
-func suggestLargerBuffer(s *fixContext) []Fix {
+func suggestLargerProducerBuffer(fc *fixContext) []Fix {
 	const growthFactor = 8
 	var fixes []Fix
-	for i := range s.spec.Producers {
-		p := &s.spec.Producers[i]
+	for i := range fc.spec.Producers {
+		p := &fc.spec.Producers[i]
 		if p.Client != scenario.Java {
 			continue
 		}
 		fixes = append(fixes, Fix{
 			Description: fmt.Sprintf("%d times the buffer.memory of producer %s", growthFactor, p.Name),
 			TradeOff:    "so much memory in each instance, and records that arrive later",
-			Overrides:   []scenario.Override{producerSetting(p, "buffer.memory", growthFactor*p.Config.BufferMemory)},
+			Overrides:   []scenario.Override{producerConfigOverride(p, "buffer.memory", growthFactor*p.Config.BufferMemory)},
 		})
 	}
 	return fixes
@@ -279,10 +279,10 @@ func suggestLargerBuffer(s *fixContext) []Fix {
 
 // suggestUnkeyedRecords suggests records without keys, so that producers can choose responsive
 // partitions.
-func suggestUnkeyedRecords(s *fixContext) []Fix {
+func suggestUnkeyedRecords(fc *fixContext) []Fix {
 	var fixes []Fix
-	for i := range s.spec.Producers {
-		if p := &s.spec.Producers[i]; p.Keys.Count > 0 {
+	for i := range fc.spec.Producers {
+		if p := &fc.spec.Producers[i]; p.Keys.Count > 0 {
 			fixes = append(fixes, Fix{
 				Description: fmt.Sprintf("records of producer %s without keys: they go to the partitions that answer", p.Name),
 				TradeOff:    "records that belong together are in several partitions, and lose their order",
@@ -295,72 +295,72 @@ func suggestUnkeyedRecords(s *fixContext) []Fix {
 
 // suggestShorterBrokerSession suggests a shorter broker.session.timeout.ms, so that a dead broker
 // is fenced sooner.
-func suggestShorterBrokerSession(s *fixContext) []Fix {
-	current := s.cluster.Config.SessionTimeout
-	shorter, isWorthwhile := shorterBrokerSessionTimeout(&s.cluster.Config)
+func suggestShorterBrokerSession(fc *fixContext) []Fix {
+	current := fc.cluster.Config.SessionTimeout
+	shorter, isWorthwhile := shorterBrokerSessionTimeout(&fc.cluster.Config)
 	if !isWorthwhile {
 		return nil
 	}
 	return []Fix{{
 		Description: fmt.Sprintf("broker.session.timeout.ms of %s instead of %s: a dead broker is fenced sooner", formatDuration(shorter), formatDuration(current)),
 		TradeOff:    "a broker that pauses for so long (garbage collection, a slow disk) loses its leaders",
-		Overrides:   s.clusterOverrides("config.broker.session.timeout.ms", shorter),
+		Overrides:   fc.clusterOverrides("config.broker.session.timeout.ms", shorter),
 	}}
 }
 
 // suggestLeaveGroupOnClose suggests that consumers leave their group when they close, which Kafka
 // Streams does not do by default.
-func suggestLeaveGroupOnClose(s *fixContext) []Fix {
-	if s.group == nil || !s.group.Config.StaysOnClose {
+func suggestLeaveGroupOnClose(fc *fixContext) []Fix {
+	if fc.group == nil || !fc.group.Config.StaysOnClose {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("internal.leave.group.on.close=true for %s: others get the partitions of a member at once that closes", s.group.Name),
+		Description: fmt.Sprintf("internal.leave.group.on.close=true for %s: others get the partitions of a member at once that closes", fc.group.Name),
 		TradeOff:    "partitions move at each restart, and with them the state that members keep",
-		Overrides:   []scenario.Override{groupSetting(s.group, "internal.leave.group.on.close", true)},
+		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "internal.leave.group.on.close", true)},
 	}}
 }
 
 // suggestShorterConsumerSession suggests a shorter session.timeout.ms, so that a dead member's
 // partitions are reassigned sooner.
-func suggestShorterConsumerSession(s *fixContext) []Fix {
-	if s.group == nil || s.group.Protocol == scenario.ConsumerProtocol {
+func suggestShorterConsumerSession(fc *fixContext) []Fix {
+	if fc.group == nil || fc.group.Protocol == scenario.ConsumerProtocol {
 		return nil
 	}
-	current := s.group.Config.SessionTimeout
-	shorter := max(s.cluster.Config.GroupMinSessionTimeout, 3*s.group.Config.HeartbeatInterval)
+	current := fc.group.Config.SessionTimeout
+	shorter := max(fc.cluster.Config.GroupMinSessionTimeout, 3*fc.group.Config.HeartbeatInterval)
 	if shorter > current*3/4 {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("session.timeout.ms of %s for %s instead of %s: others get the partitions of a dead member sooner", formatDuration(shorter), s.group.Name, formatDuration(current)),
+		Description: fmt.Sprintf("session.timeout.ms of %s for %s instead of %s: others get the partitions of a dead member sooner", formatDuration(shorter), fc.group.Name, formatDuration(current)),
 		TradeOff:    "a member that pauses for so long loses its partitions, and records are processed again",
-		Overrides:   []scenario.Override{groupSetting(s.group, "session.timeout.ms", shorter)},
+		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "session.timeout.ms", shorter)},
 	}}
 }
 
 // suggestShorterMetadataAge suggests a shorter metadata_min_age, so that franz-go consumers find a
 // new leader sooner.
-func suggestShorterMetadataAge(s *fixContext) []Fix {
+func suggestShorterMetadataAge(fc *fixContext) []Fix {
 	const shortMetadataAge = 250 * time.Millisecond
-	if s.group == nil || s.group.Client != scenario.FranzGo || s.group.Config.MetadataMinAge <= shortMetadataAge {
+	if fc.group == nil || fc.group.Client != scenario.FranzGo || fc.group.Config.MetadataMinAge <= shortMetadataAge {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("client_options.metadata_min_age of %s for %s instead of %s: its members find a new leader sooner", formatDuration(shortMetadataAge), s.group.Name, formatDuration(s.group.Config.MetadataMinAge)),
+		Description: fmt.Sprintf("client_options.metadata_min_age of %s for %s instead of %s: its members find a new leader sooner", formatDuration(shortMetadataAge), fc.group.Name, formatDuration(fc.group.Config.MetadataMinAge)),
 		TradeOff:    "more metadata requests while something is broken; each is small",
-		Overrides:   s.groupOverrides("client_options.metadata_min_age", "250 ms"),
+		Overrides:   fc.groupOverrides("client_options.metadata_min_age", "250 ms"),
 	}}
 }
 
 // suggestCooperativeRebalancing suggests the cooperative protocol, which lets consumers keep
 // processing while partitions move.
-func suggestCooperativeRebalancing(s *fixContext) []Fix {
-	if s.group == nil || s.group.Protocol != scenario.Eager {
+func suggestCooperativeRebalancing(fc *fixContext) []Fix {
+	if fc.group == nil || fc.group.Protocol != scenario.Eager {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("the cooperative-sticky assignor for %s: members go on while partitions move", s.group.Name),
-		TradeOff:    "two rolling restarts of the group, to change over", Overrides: s.groupOverrides("protocol", "cooperative"),
+		Description: fmt.Sprintf("the cooperative-sticky assignor for %s: members go on while partitions move", fc.group.Name),
+		TradeOff:    "two rolling restarts of the group, to change over", Overrides: fc.groupOverrides("protocol", "cooperative"),
 	}}
 }

@@ -8,22 +8,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// serviceOverride returns an override for a key of a service.
-func serviceOverride(v *scenario.Service, key string, value any) scenario.Override {
-	return scenario.Override{Path: "services." + v.Name + "." + key, Value: fmt.Sprint(value)}
+// serviceOverride returns a scenario override that sets a key of a service.
+func serviceOverride(service *scenario.Service, key string, value any) scenario.Override {
+	return scenario.Override{Path: "services." + service.Name + "." + key, Value: fmt.Sprint(value)}
 }
 
-// suggestMoreThreads suggests more threads for services that call other services. Threads that
+// suggestMoreServiceThreads suggests more threads for services that call other services. Threads that
 // mostly wait are cheap.
-func suggestMoreThreads(s *fixContext) []Fix {
+func suggestMoreServiceThreads(fc *fixContext) []Fix {
 	const growthFactor = 4
 	var fixes []Fix
-	for i := range s.spec.Services {
-		if v := &s.spec.Services[i]; len(v.Calls) > 0 {
+	for i := range fc.spec.Services {
+		if service := &fc.spec.Services[i]; len(service.Calls) > 0 {
 			fixes = append(fixes, Fix{
-				Description: fmt.Sprintf("%d threads in each instance of %s instead of %d", growthFactor*v.Threads, v.Name, v.Threads),
+				Description: fmt.Sprintf("%d threads in each instance of %s instead of %d", growthFactor*service.Threads, service.Name, service.Threads),
 				TradeOff:    "their memory, and more calls at a time for the services that they wait for",
-				Overrides:   []scenario.Override{serviceOverride(v, "threads", growthFactor*v.Threads)},
+				Overrides:   []scenario.Override{serviceOverride(service, "threads", growthFactor*service.Threads)},
 			})
 		}
 	}
@@ -32,28 +32,28 @@ func suggestMoreThreads(s *fixContext) []Fix {
 
 // suggestShorterCallTimeout suggests a shorter timeout and a retry, so that threads try another
 // instance instead of waiting for a slow one.
-func suggestShorterCallTimeout(s *fixContext) []Fix {
-	p99 := estimateP99Latencies(s.spec)
+func suggestShorterCallTimeout(fc *fixContext) []Fix {
+	p99 := estimateP99Latencies(fc.spec)
 	var fixes []Fix
-	for i := range s.spec.Services {
-		v := &s.spec.Services[i]
-		if len(v.Calls) == 0 {
+	for i := range fc.spec.Services {
+		service := &fc.spec.Services[i]
+		if len(service.Calls) == 0 {
 			continue
 		}
 		slowestCall := time.Duration(0)
-		for _, to := range v.Calls {
+		for _, to := range service.Calls {
 			slowestCall = max(slowestCall, p99[to])
 		}
 		shorter := max(10*time.Millisecond, (2 * slowestCall).Round(10*time.Millisecond))
-		if shorter > v.Timeout/2 {
+		if shorter > service.Timeout/2 {
 			continue
 		}
-		overrides := []scenario.Override{serviceOverride(v, "timeout", fmt.Sprintf("%dms", shorter.Milliseconds()))}
-		if v.Retries == 0 {
-			overrides = append(overrides, serviceOverride(v, "retries", 1))
+		overrides := []scenario.Override{serviceOverride(service, "timeout", fmt.Sprintf("%dms", shorter.Milliseconds()))}
+		if service.Retries == 0 {
+			overrides = append(overrides, serviceOverride(service, "retries", 1))
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("a timeout of %s for the calls of %s instead of %s: it tries the next instance sooner", formatDuration(shorter), v.Name, formatTimeout(v.Timeout)),
+			Description: fmt.Sprintf("a timeout of %s for the calls of %s instead of %s: it tries the next instance sooner", formatDuration(shorter), service.Name, formatTimeout(service.Timeout)),
 			TradeOff:    "more calls while a service is slow, which can keep it down if all of it is", Overrides: overrides,
 		})
 	}
@@ -69,16 +69,16 @@ func estimateP99Latencies(spec *scenario.Spec) []time.Duration {
 		if latencies[i] > 0 {
 			return latencies[i]
 		}
-		v := &spec.Services[i]
-		sum := 1 + v.Time.Time + 2*v.Network
-		switch v.Time.Distribution {
-		case scenario.ExponentialTime:
-			sum += 4 * v.Time.Time // p99 is ln(100) times the mean
-		case scenario.LognormalTime:
-			sum += v.Time.P99 - v.Time.Time
-		case scenario.FixedTime:
+		service := &spec.Services[i]
+		sum := 1 + service.Time.Time + 2*service.Network
+		switch service.Time.Distribution {
+		case scenario.ExponentialDistribution:
+			sum += 4 * service.Time.Time // the p99 of an exponential distribution is ln(100), about 5, times its mean
+		case scenario.LognormalDistribution:
+			sum += service.Time.P99 - service.Time.Time
+		case scenario.FixedDistribution:
 		}
-		for _, to := range v.Calls {
+		for _, to := range service.Calls {
 			sum = min(sum+estimate(to), scenario.Forever/4)
 		}
 		latencies[i] = sum
@@ -90,19 +90,19 @@ func estimateP99Latencies(spec *scenario.Spec) []time.Duration {
 	return latencies
 }
 
-// suggestMoreInstances suggests more instances of the services that call no other service and so do
+// suggestMoreLeafServiceInstances suggests more instances of the services that call no other service and so do
 // the actual work.
-func suggestMoreInstances(s *fixContext) []Fix {
-	return suggestDoubledInstances(s, func(int) bool { return true })
+func suggestMoreLeafServiceInstances(fc *fixContext) []Fix {
+	return suggestDoubledInstances(fc, func(int) bool { return true })
 }
 
-func suggestDoubledInstances(s *fixContext, include func(service int) bool) []Fix {
+func suggestDoubledInstances(fc *fixContext, include func(service int) bool) []Fix {
 	var fixes []Fix
-	for i := range s.spec.Services {
-		if v := &s.spec.Services[i]; len(v.Calls) == 0 && include(i) {
+	for i := range fc.spec.Services {
+		if service := &fc.spec.Services[i]; len(service.Calls) == 0 && include(i) {
 			fixes = append(fixes, Fix{
-				Description: fmt.Sprintf("%d instances of %s instead of %d", 2*v.Instances, v.Name, v.Instances),
-				TradeOff:    "those machines", Overrides: []scenario.Override{serviceOverride(v, "instances", 2*v.Instances)},
+				Description: fmt.Sprintf("%d instances of %s instead of %d", 2*service.Instances, service.Name, service.Instances),
+				TradeOff:    "those machines", Overrides: []scenario.Override{serviceOverride(service, "instances", 2*service.Instances)},
 			})
 		}
 	}
@@ -111,18 +111,18 @@ func suggestDoubledInstances(s *fixContext, include func(service int) bool) []Fi
 
 // suggestMoreBackendInstances suggests more instances of the backend services that a consumer group
 // depends on.
-func suggestMoreBackendInstances(s *fixContext) []Fix {
-	if s.group == nil {
+func suggestMoreBackendInstances(fc *fixContext) []Fix {
+	if fc.group == nil {
 		return nil
 	}
-	calls := s.spec.CallFanOut(s.group.Processing.Calls...)
-	return suggestDoubledInstances(s, func(service int) bool { return calls[service] > 0 })
+	calls := fc.spec.CallFanOut(fc.group.Processing.Calls...)
+	return suggestDoubledInstances(fc, func(service int) bool { return calls[service] > 0 })
 }
 
 // suggestRequestRetries suggests retries, so that a failed request can reach another instance.
-func suggestRequestRetries(s *fixContext) (fixes []Fix) {
-	for i := range s.spec.Requests {
-		if q := &s.spec.Requests[i]; q.Retries == 0 {
+func suggestRequestRetries(fc *fixContext) (fixes []Fix) {
+	for i := range fc.spec.Requests {
+		if q := &fc.spec.Requests[i]; q.Retries == 0 {
 			fixes = append(fixes, Fix{
 				Description: "2 retries for the requests of " + q.Name, TradeOff: "up to three times the calls while a service is slow, which can keep it down",
 				Overrides: []scenario.Override{{Path: "requests." + q.Name + ".retries", Value: "2"}},
@@ -134,10 +134,10 @@ func suggestRequestRetries(s *fixContext) (fixes []Fix) {
 
 // suggestLongerCallerTimeout suggests a request timeout that exceeds the response time without
 // faults.
-func suggestLongerCallerTimeout(s *fixContext) (fixes []Fix) {
-	p99 := estimateP99Latencies(s.spec)
-	for i := range s.spec.Requests {
-		q := &s.spec.Requests[i]
+func suggestLongerCallerTimeout(fc *fixContext) (fixes []Fix) {
+	p99 := estimateP99Latencies(fc.spec)
+	for i := range fc.spec.Requests {
+		q := &fc.spec.Requests[i]
 		if longer := (2 * p99[q.To]).Round(10 * time.Millisecond); longer > q.Timeout {
 			fixes = append(fixes, Fix{
 				Description: fmt.Sprintf("a timeout of %s for the requests of %s instead of %s", formatDuration(longer), q.Name, formatDuration(q.Timeout)),
@@ -151,13 +151,13 @@ func suggestLongerCallerTimeout(s *fixContext) (fixes []Fix) {
 
 // suggestRespondingBeforeAck suggests that a service respond without waiting for Kafka's
 // acknowledgement.
-func suggestRespondingBeforeAck(s *fixContext) []Fix {
+func suggestRespondingBeforeAck(fc *fixContext) []Fix {
 	var fixes []Fix
-	for i := range s.spec.Services {
-		if v := &s.spec.Services[i]; v.Acknowledged {
+	for i := range fc.spec.Services {
+		if service := &fc.spec.Services[i]; service.Acknowledged {
 			fixes = append(fixes, Fix{
-				Description: v.Name + " answers before Kafka has acknowledged the record",
-				TradeOff:    "what an instance has in its memory is lost if it dies", Overrides: []scenario.Override{serviceOverride(v, "answers", "buffered")},
+				Description: service.Name + " answers before Kafka has acknowledged the record",
+				TradeOff:    "what an instance has in its memory is lost if it dies", Overrides: []scenario.Override{serviceOverride(service, "answers", "buffered")},
 			})
 		}
 	}
@@ -165,9 +165,9 @@ func suggestRespondingBeforeAck(s *fixContext) []Fix {
 }
 
 // suggestLargerRetryBuffer suggests a larger buffer for requests that are waiting to be retried.
-func suggestLargerRetryBuffer(s *fixContext) []Fix {
+func suggestLargerRetryBuffer(fc *fixContext) []Fix {
 	const growthFactor = 10
-	requests := slices.Clone(s.spec.Requests)
+	requests := slices.Clone(fc.spec.Requests)
 	requests = slices.DeleteFunc(requests, func(q scenario.RequestSource) bool { return q.Buffer == scenario.Unbounded || q.Retries == 0 })
 	fixes := make([]Fix, len(requests))
 	for i := range requests {

@@ -12,28 +12,28 @@ import (
 
 // recordOffset returns a record's offset in the last append of its batch, or -1 if it was never
 // appended.
-func (t *explainer) recordOffset(id int32) int64 {
-	r := &t.Records[id]
-	appends := t.appendsOf(r.Batch)
+func (ex *explainer) recordOffset(id int32) int64 {
+	r := &ex.Records[id]
+	appends := ex.leaderAppendsOfBatch(r.Batch)
 	if len(appends) == 0 {
 		return -1
 	}
-	return appends[len(appends)-1].BaseOffset + int64(r.Index)
+	return appends[len(appends)-1].BaseOffset + int64(r.IndexInBatch)
 }
 
-// groupMissingRecord returns the first group that reads the record's topic and has not processed
+// findGroupThatMissedRecord returns the first group that reads the record's topic and has not processed
 // the record.
-func (t *explainer) groupMissingRecord(id int32) (group int32, found bool) {
+func (ex *explainer) findGroupThatMissedRecord(id int32) (group int32, found bool) {
 	done := map[int32]bool{}
-	for i := range t.ProcessedRecords {
-		if t.ProcessedRecords[i].Record == id {
-			done[t.Members[t.ProcessedRecords[i].Member].Group] = true
+	for i := range ex.ProcessedRecords {
+		if ex.ProcessedRecords[i].Record == id {
+			done[ex.Members[ex.ProcessedRecords[i].Member].Group] = true
 		}
 	}
-	partition := &t.Partitions[t.Batches[t.Records[id].Batch].Partition]
-	for g := range t.Spec.Groups {
-		spec := &t.Spec.Groups[g]
-		retries := partition.RetrySourceTopic != nil && spec.Name == t.producerOf(id).Name // a group reads its own retry topic
+	partition := &ex.Partitions[ex.Batches[ex.Records[id].Batch].Partition]
+	for g := range ex.Spec.Groups {
+		spec := &ex.Spec.Groups[g]
+		retries := partition.RetrySourceTopic != nil && spec.Name == ex.producerOf(id).Name // a group reads its own retry topic
 		if retries || slices.Contains(spec.Topics, int(partition.Topic)) && !done[int32(g)] {
 			return int32(g), true
 		}
@@ -41,69 +41,70 @@ func (t *explainer) groupMissingRecord(id int32) (group int32, found bool) {
 	return 0, false
 }
 
-// addGroupSteps adds the events between from and to that concern a group's members and state, and
-// its assignment and position for a partition.
-func (t *explainer) addGroupSteps(group, p int32, from, to time.Duration) {
-	w := timeWindow{max(from, 0), to} // excludes the initial start of the members
-	t.addMemberSteps(group, w)
-	for i := range t.Groups {
-		if g := &t.Groups[i]; w.contains(g.At) && g.Group == group {
-			t.addContextStep(g.At, "group %s is %s (generation %d)", t.Spec.Groups[group].Name, g.State, g.Generation)
+// addConsumerGroupSteps adds a consumer group's events between from and to to the timeline: member
+// failures and restarts, group state changes, and changes of the owner and the read position of
+// partition p.
+func (ex *explainer) addConsumerGroupSteps(group, p int32, from, to time.Duration) {
+	w := timeWindow{max(from, 0), to} // the window is open at 0, so it excludes the members' initial startup
+	ex.addGroupMemberSteps(group, w)
+	for i := range ex.GroupStateChanges {
+		if g := &ex.GroupStateChanges[i]; w.contains(g.At) && g.Group == group {
+			ex.addBackgroundStep(g.At, "group %s is %s (generation %d)", ex.Spec.Groups[group].Name, g.State, g.Generation)
 		}
 	}
-	for i := range t.OwnershipChanges {
-		if o := &t.OwnershipChanges[i]; w.contains(o.At) && o.Partition == p && t.Members[o.Member].Group == group {
+	for i := range ex.OwnershipChanges {
+		if o := &ex.OwnershipChanges[i]; w.contains(o.At) && o.Partition == p && ex.Members[o.Member].Group == group {
 			verb := "gives up"
-			if o.Owns {
+			if o.IsAssigned {
 				verb = "is assigned"
 			}
-			t.addContextStep(o.At, "%s %s %s", t.MemberName(o.Member), verb, t.Partitions[p].Name)
+			ex.addBackgroundStep(o.At, "%s %s %s", ex.MemberName(o.Member), verb, ex.Partitions[p].Name)
 		}
 	}
-	for i := range t.PositionChanges {
-		if x := &t.PositionChanges[i]; w.contains(x.At) && x.Partition == p && t.Members[x.Member].Group == group {
-			t.addContextStep(x.At, "%s begins to read %s at offset %s: %s", t.MemberName(x.Member), t.Partitions[p].Name, formatCount(x.Offset), describePositionSource(x.Source))
+	for i := range ex.PositionChanges {
+		if x := &ex.PositionChanges[i]; w.contains(x.At) && x.Partition == p && ex.Members[x.Member].Group == group {
+			ex.addBackgroundStep(x.At, "%s begins to read %s at offset %s: %s", ex.MemberName(x.Member), ex.Partitions[p].Name, formatCount(x.Offset), describePositionSource(x.Source))
 		}
 	}
 }
 
-// addMemberSteps adds the process events and processing slowdowns of a group's members.
-func (t *explainer) addMemberSteps(group int32, w timeWindow) {
-	first := t.MemberNode(0)
-	isMember := func(node int32) bool { return node >= first && t.Members[node-first].Group == group }
-	for i := range t.ProcessEvents {
-		if l := &t.ProcessEvents[i]; w.contains(l.At) && isMember(l.Node) {
-			t.addContextStep(l.At, "%s", t.describeProcessEvent(l))
+// addGroupMemberSteps adds the process events and processing slowdowns of a group's members.
+func (ex *explainer) addGroupMemberSteps(group int32, w timeWindow) {
+	first := ex.MemberNode(0)
+	isMember := func(node int32) bool { return node >= first && ex.Members[node-first].Group == group }
+	for i := range ex.ProcessEvents {
+		if l := &ex.ProcessEvents[i]; w.contains(l.At) && isMember(l.Node) {
+			ex.addBackgroundStep(l.At, "%s", ex.describeProcessEvent(l))
 		}
 	}
-	for i := range t.Faults {
-		f := &t.Faults[i]
-		spec := &t.Spec.Faults[f.Index]
+	for i := range ex.Faults {
+		f := &ex.Faults[i]
+		spec := &ex.Spec.Faults[f.SpecIndex]
 		switch {
 		case !w.contains(f.At) || !isMember(f.Node) || spec.Kind != scenario.SlowDownstream:
 		case f.IsStart:
-			t.addContextStep(f.At, "%s: processing takes %s %g times as long", t.faultName(f.Index), t.NodeName(f.Node), spec.Factor)
+			ex.addBackgroundStep(f.At, "%s: processing takes %s %g times as long", ex.faultName(f.SpecIndex), ex.NodeName(f.Node), spec.Factor)
 		default:
-			t.addContextStep(f.At, "%s: %s works at its own pace again", t.faultName(f.Index), t.NodeName(f.Node))
+			ex.addBackgroundStep(f.At, "%s: %s works at its own pace again", ex.faultName(f.SpecIndex), ex.NodeName(f.Node))
 		}
 	}
 }
 
 func describePositionSource(why eventlog.PositionSource) string {
 	switch why {
-	case eventlog.FromCommit:
+	case eventlog.FromCommittedOffset:
 		return "the group's committed offset"
 	case eventlog.FromEarliest:
 		return "auto.offset.reset=earliest, there being no valid offset"
-	case eventlog.FromLatest, eventlog.FromReset:
+	case eventlog.FromLatest, eventlog.FromAutoOffsetReset:
 		return "auto.offset.reset=latest, there being no valid offset"
-	case eventlog.FromTruncation:
+	case eventlog.FromTruncationOffset:
 		return "the log has been cut there"
 	case eventlog.FromLogStart:
 		return "retention had overtaken it, and franz-go continues with what is left"
-	case eventlog.FromDuration:
+	case eventlog.FromResetByDuration:
 		return "auto.offset.reset=by_duration, there being no valid offset"
-	case eventlog.FromRewind:
+	case eventlog.FromOneMinuteRewind:
 		return "franz-go cannot tell what the log has lost, and goes back one minute"
 	}
 	return "it was told so"
@@ -111,25 +112,25 @@ func describePositionSource(why eventlog.PositionSource) string {
 
 // addCommitSteps adds a group's last successful commit for a partition up to the given time, and up
 // to two failed commits after it. It returns the committed offset.
-func (t *explainer) addCommitSteps(group, p int32, until time.Duration) (offset int64, found bool) {
-	var last *eventlog.Commit
-	for i := range t.Commits {
-		c := &t.Commits[i]
+func (ex *explainer) addCommitSteps(group, p int32, until time.Duration) (offset int64, found bool) {
+	var last *eventlog.OffsetCommit
+	for i := range ex.Commits {
+		c := &ex.Commits[i]
 		if c.Group == group && c.Partition == p && c.At <= until && c.Error == "" {
 			last = c
 		}
 	}
 	if last != nil {
-		t.addStep(last.At, "the group's offset of %s is committed as %s, by %s", t.Partitions[p].Name, formatCount(last.Offset), t.MemberName(last.Member))
+		ex.addTimelineStep(last.At, "the group's offset of %s is committed as %s, by %s", ex.Partitions[p].Name, formatCount(last.Offset), ex.MemberName(last.Member))
 		offset, found = last.Offset, true
 	}
 	failed := 0
-	for i := range t.Commits {
-		c := &t.Commits[i]
+	for i := range ex.Commits {
+		c := &ex.Commits[i]
 		if c.Group == group && c.Partition == p && c.At <= until && (last == nil || c.At > last.At) && c.Error != "" {
 			failed++
 			if failed <= 2 {
-				t.addStep(c.At, "a commit of offset %s fails: %s", formatCount(c.Offset), c.Error)
+				ex.addTimelineStep(c.At, "a commit of offset %s fails: %s", formatCount(c.Offset), c.Error)
 			}
 		}
 	}
@@ -137,45 +138,45 @@ func (t *explainer) addCommitSteps(group, p int32, until time.Duration) (offset 
 }
 
 // explainRetentionLoss explains a record that retention deleted before a group had read it.
-func (t *explainer) explainRetentionLoss(id int32) {
-	r := &t.Records[id]
-	p := t.Batches[r.Batch].Partition
-	appends := t.appendsOf(r.Batch)
-	t.addAppendSteps(appends, r.Index)
-	end, _ := t.findBatchEnd(r.Batch)
-	t.addAckStep(r.Batch, t.producerOf(id).Config.Acks)
-	var deletion *batchLocationChange
-	for _, h := range t.trackBatchLocations(r.Batch) {
-		if !h.isGain && h.lossKind == 0 {
+func (ex *explainer) explainRetentionLoss(id int32) {
+	r := &ex.Records[id]
+	p := ex.Batches[r.Batch].Partition
+	appends := ex.leaderAppendsOfBatch(r.Batch)
+	ex.addAppendSteps(appends, r.IndexInBatch)
+	end, _ := ex.findBatchCompletion(r.Batch)
+	ex.addAckStep(r.Batch, ex.producerOf(id).Config.Acks)
+	var deletion *batchReplicaChange
+	for _, h := range ex.trackBatchReplicas(r.Batch) {
+		if !h.wasAppended && h.truncationReason == 0 {
 			deletion = &h
 			break
 		}
 	}
 	at := end.At
-	topic := t.topicOf(p)
+	topic := ex.topicOf(p)
 	retention := describeRetention(&topic.Config)
 	if deletion != nil {
 		at = deletion.at
-		t.addStep(deletion.at, "broker %d deletes the segment that holds it (%s)", deletion.broker+1, retention)
+		ex.addTimelineStep(deletion.at, "broker %d deletes the segment that holds it (%s)", deletion.broker+1, retention)
 	}
-	if group, found := t.groupMissingRecord(id); found {
-		spec := &t.Spec.Groups[group]
-		t.explanation.Group = spec.Name
-		position := t.positionAt(group, p, at)
-		t.addStep(at, "group %s has not read it: it is at offset %s of %s, and the record is at %s", spec.Name, formatCount(position), t.Partitions[p].Name, formatCount(t.recordOffset(id)))
-		t.addGroupSteps(group, p, r.At-30*time.Second, at)
+	if group, found := ex.findGroupThatMissedRecord(id); found {
+		spec := &ex.Spec.Groups[group]
+		ex.explanation.Group = spec.Name
+		position := ex.consumerPositionAt(group, p, at)
+		ex.addTimelineStep(at, "group %s has not read it: it is at offset %s of %s, and the record is at %s", spec.Name, formatCount(position), ex.Partitions[p].Name, formatCount(ex.recordOffset(id)))
+		ex.addConsumerGroupSteps(group, p, r.At-30*time.Second, at)
 	}
-	t.addClusterSteps(p, r.At-t.lookbackDuration(p, r.At), at, -1)
-	t.explanation.Class = "retention"
-	t.addRule("Retention deletes whole segments that are old or too much, read or not: it knows of no group. The leader deletes below its high watermark, and followers by themselves.",
+	ex.addClusterSteps(p, r.At-ex.lookbackDuration(p, r.At), at, -1)
+	ex.explanation.FailureMode = "retention"
+	ex.addKafkaRule("Retention deletes whole segments that are old or too much, read or not: it knows of no group. The leader deletes below its high watermark, and followers by themselves.",
 		"storage/.../log/UnifiedLog.java, deleteOldSegments; core/.../log/LogManager.scala, cleanupLogs")
-	t.addFix(fmt.Sprintf("a longer retention than %s: longer than the longest outage of a consumer and the time to catch up", retention),
+	ex.addFix(fmt.Sprintf("a longer retention than %s: longer than the longest outage of a consumer and the time to catch up", retention),
 		"disk: the inbound bytes of that time, times the replication_factor", longerRetentionOverrides(topic)...)
-	if group, found := t.groupMissingRecord(id); found {
-		spec := &t.Spec.Groups[group]
-		if sizes := newGroupDemand(t.Spec, spec).largerPodCounts(spec.InitialPods()); len(sizes) > 0 {
-			t.addFix("more members, or faster processing, so that the group keeps up", "machines; and no more members than partitions are of use",
-				newFixContext(t.Spec, spec).groupOverrides("members", spec.MembersValue(sizes[0]))...)
+	if group, found := ex.findGroupThatMissedRecord(id); found {
+		spec := &ex.Spec.Groups[group]
+		if sizes := newConsumerGroupLoad(ex.Spec, spec).largerPodCounts(spec.InitialPodCount()); len(sizes) > 0 {
+			ex.addFix("more members, or faster processing, so that the group keeps up", "machines; and no more members than partitions are of use",
+				newFixContext(ex.Spec, spec).groupOverrides("members", spec.MembersKeyValueForPods(sizes[0]))...)
 		}
 	}
 }
@@ -185,10 +186,10 @@ func longerRetentionOverrides(topic *scenario.Topic) []scenario.Override {
 	var overrides []scenario.Override
 	const growthFactor = 10
 	if c := &topic.Config; c.RetentionTime != scenario.Forever {
-		overrides = append(overrides, topicSetting(topic, "retention.ms", growthFactor*c.RetentionTime))
+		overrides = append(overrides, topicConfigOverride(topic, "retention.ms", growthFactor*c.RetentionTime))
 	}
 	if c := &topic.Config; c.RetentionBytes != scenario.Unbounded {
-		overrides = append(overrides, topicSetting(topic, "retention.bytes", growthFactor*c.RetentionBytes))
+		overrides = append(overrides, topicConfigOverride(topic, "retention.bytes", growthFactor*c.RetentionBytes))
 	}
 	return overrides
 }
@@ -205,12 +206,12 @@ func describeRetention(c *scenario.TopicConfig) string {
 	return "no limit"
 }
 
-// positionAt returns the offset after the last record of a partition that a group had processed by
+// consumerPositionAt returns the offset after the last record of a partition that a group had processed by
 // the given time.
-func (t *explainer) positionAt(group, p int32, at time.Duration) int64 {
+func (ex *explainer) consumerPositionAt(group, p int32, at time.Duration) int64 {
 	next := int64(0)
-	for i := range t.ProcessedRecords {
-		if r := &t.ProcessedRecords[i]; r.At <= at && r.Partition == p && t.Members[r.Member].Group == group {
+	for i := range ex.ProcessedRecords {
+		if r := &ex.ProcessedRecords[i]; r.At <= at && r.Partition == p && ex.Members[r.Member].Group == group {
 			next = max(next, r.Offset+1)
 		}
 	}
@@ -218,77 +219,78 @@ func (t *explainer) positionAt(group, p int32, at time.Duration) int64 {
 }
 
 // explainSkippedRecord explains a record that a group skipped without processing it.
-func (t *explainer) explainSkippedRecord(id int32) {
-	r := &t.Records[id]
-	p := t.Batches[r.Batch].Partition
-	appends := t.appendsOf(r.Batch)
-	t.addAppendSteps(appends, r.Index)
-	t.addAckStep(r.Batch, t.producerOf(id).Config.Acks)
-	group, found := t.groupMissingRecord(id)
+func (ex *explainer) explainSkippedRecord(id int32) {
+	r := &ex.Records[id]
+	p := ex.Batches[r.Batch].Partition
+	appends := ex.leaderAppendsOfBatch(r.Batch)
+	ex.addAppendSteps(appends, r.IndexInBatch)
+	ex.addAckStep(r.Batch, ex.producerOf(id).Config.Acks)
+	group, found := ex.findGroupThatMissedRecord(id)
 	if !found {
 		return
 	}
-	if f := t.findProcessingFailure(id, group); f != nil {
-		t.explainSkippedAfterFailure(f)
+	if f := ex.findProcessingFailure(id, group); f != nil {
+		ex.explainSkippedAfterFailure(f)
 		return
 	}
-	spec := &t.Spec.Groups[group]
-	offset := t.recordOffset(id)
-	delivery, to := t.findFirstDelivery(group, p, offset, r.At)
+	spec := &ex.Spec.Groups[group]
+	offset := ex.recordOffset(id)
+	delivery, to := ex.findFirstDelivery(group, p, offset, r.At)
 	from := r.At
 	if delivery != nil {
 		from = delivery.At
-		t.addStep(delivery.At, "handed to %s, which begins to work on it", t.MemberName(delivery.Member))
+		ex.addTimelineStep(delivery.At, "handed to %s, which begins to work on it", ex.MemberName(delivery.Member))
 	}
-	skip := t.findPositionPastOffset(group, p, offset, from)
+	skip := ex.findPositionPastOffset(group, p, offset, from)
 	until := to
 	if skip != nil {
 		until = max(until, skip.At)
 	}
-	if early := t.findCommitPastOffset(group, p, offset, until); early != nil {
-		t.addStep(early.At, "the group's offset of %s is committed as %s, past the record, by %s", t.Partitions[p].Name, formatCount(early.Offset), t.MemberName(early.Member))
+	if early := ex.findCommitPastOffset(group, p, offset, until); early != nil {
+		ex.addTimelineStep(early.At, "the group's offset of %s is committed as %s, past the record, by %s", ex.Partitions[p].Name, formatCount(early.Offset), ex.MemberName(early.Member))
 	}
-	t.addGroupSteps(group, p, from-time.Second, until)
+	ex.addConsumerGroupSteps(group, p, from-time.Second, until)
 	if delivery == nil {
-		t.explainUndeliveredRecord(id, group, until, skip)
+		ex.explainUndeliveredRecord(id, group, until, skip)
 		return
 	}
-	t.explanation.Class = "committed before it was processed"
-	t.addRule("The group resumes at the committed offset. What was committed when the records were handed out, and was not processed when the member stopped, nobody processes: the next owner begins behind it.",
+	ex.explanation.FailureMode = "committed before it was processed"
+	ex.addKafkaRule("The group resumes at the committed offset. What was committed when the records were handed out, and was not processed when the member stopped, nobody processes: the next owner begins behind it.",
 		"clients/.../consumer/internals/ConsumerCoordinator.java (positions are committed, not results)")
 	tradeOff := "records are processed again after a crash or a move of their partition, those since the last commit"
 	if spec.Commit == scenario.CommitAfterProcessing || spec.Commit == scenario.CommitAfterEachPoll {
-		t.addManualFix("an application that commits what it has processed: the offsets were past that", tradeOff)
+		ex.addManualFix("an application that commits what it has processed: the offsets were past that", tradeOff)
 		return
 	}
-	t.addFix("committing after processing or after each poll, not before: the application commits what is done", tradeOff,
+	ex.addFix("committing after processing or after each poll, not before: the application commits what is done", tradeOff,
 		scenario.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_processing"})
 }
 
 // findFirstDelivery returns the first poll that delivered an offset to a member of a group, and the
 // time of that member's next process event or else the end of the run.
-func (t *explainer) findFirstDelivery(group, p int32, offset int64, after time.Duration) (*eventlog.Poll, time.Duration) {
-	for i := range t.Polls {
-		x := &t.Polls[i]
-		if x.At < after || x.Partition != p || offset < x.From || offset >= x.To || t.Members[x.Member].Group != group {
+func (ex *explainer) findFirstDelivery(group, p int32, offset int64, after time.Duration) (*eventlog.Poll, time.Duration) {
+	for i := range ex.Polls {
+		x := &ex.Polls[i]
+		if x.At < after || x.Partition != p || offset < x.FromOffset || offset >= x.ToOffset || ex.Members[x.Member].Group != group {
 			continue
 		}
-		for k := range t.ProcessEvents {
-			if l := &t.ProcessEvents[k]; l.At >= x.At && l.Node == t.MemberNode(x.Member) {
+		for k := range ex.ProcessEvents {
+			if l := &ex.ProcessEvents[k]; l.At >= x.At && l.Node == ex.MemberNode(x.Member) {
 				return x, l.At
 			}
 		}
-		return x, t.End
+		return x, ex.EndTime
 	}
 	return nil, after
 }
 
-// findCommitPastOffset returns a group's last successful commit beyond an offset up to the time
-// until, or else the first one after it. It returns nil if there is none.
-func (t *explainer) findCommitPastOffset(group, p int32, offset int64, until time.Duration) *eventlog.Commit {
-	var last *eventlog.Commit
-	for i := range t.Commits {
-		if c := &t.Commits[i]; c.Group == group && c.Partition == p && c.Error == "" && c.Offset > offset && (last == nil || c.At <= until) {
+// findCommitPastOffset returns a successful commit by a consumer group of an offset greater than
+// the given one. It prefers the last such commit up to the time until, and otherwise returns the
+// first later one. It returns nil if there is none.
+func (ex *explainer) findCommitPastOffset(group, p int32, offset int64, until time.Duration) *eventlog.OffsetCommit {
+	var last *eventlog.OffsetCommit
+	for i := range ex.Commits {
+		if c := &ex.Commits[i]; c.Group == group && c.Partition == p && c.Error == "" && c.Offset > offset && (last == nil || c.At <= until) {
 			last = c
 		}
 	}
@@ -297,9 +299,9 @@ func (t *explainer) findCommitPastOffset(group, p int32, offset int64, until tim
 
 // findPositionPastOffset returns the first event after the given time in which a group member
 // started reading a partition beyond an offset, or nil.
-func (t *explainer) findPositionPastOffset(group, p int32, offset int64, after time.Duration) *eventlog.PositionChange {
-	for i := range t.PositionChanges {
-		if x := &t.PositionChanges[i]; x.At >= after && x.Partition == p && x.Offset > offset && t.Members[x.Member].Group == group {
+func (ex *explainer) findPositionPastOffset(group, p int32, offset int64, after time.Duration) *eventlog.PositionChange {
+	for i := range ex.PositionChanges {
+		if x := &ex.PositionChanges[i]; x.At >= after && x.Partition == p && x.Offset > offset && ex.Members[x.Member].Group == group {
 			return x
 		}
 	}
@@ -308,37 +310,37 @@ func (t *explainer) findPositionPastOffset(group, p int32, offset int64, after t
 
 // explainUndeliveredRecord explains a skipped record that was never delivered to any member of the
 // group.
-func (t *explainer) explainUndeliveredRecord(id, group int32, until time.Duration, skip *eventlog.PositionChange) {
-	p, from := t.Batches[t.Records[id].Batch].Partition, t.Records[id].At
-	spec, producer := &t.Spec.Groups[group], t.producerOf(id)
-	t.explanation.Class = "position past it"
-	t.addClusterSteps(p, from-t.lookbackDuration(p, from), until, -1)
-	if skip != nil && t.blameClusterSwitch(spec, from, skip.At) {
+func (ex *explainer) explainUndeliveredRecord(id, group int32, until time.Duration, skip *eventlog.PositionChange) {
+	p, from := ex.Batches[ex.Records[id].Batch].Partition, ex.Records[id].At
+	spec, producer := &ex.Spec.Groups[group], ex.producerOf(id)
+	ex.explanation.FailureMode = "position past it"
+	ex.addClusterSteps(p, from-ex.lookbackDuration(p, from), until, -1)
+	if skip != nil && ex.blameClusterSwitch(spec, from, skip.At) {
 		return
 	}
-	if skip != nil && skip.Source != eventlog.FromCommit && skip.Source != eventlog.FromTruncation && skip.Source != eventlog.FromLogStart {
-		t.addRule("A member begins where the group's committed offset says, and where there is none, or it is out of range, where auto.offset.reset says: with latest all that is there is passed over.",
+	if skip != nil && skip.Source != eventlog.FromCommittedOffset && skip.Source != eventlog.FromTruncationOffset && skip.Source != eventlog.FromLogStart {
+		ex.addKafkaRule("A member begins where the group's committed offset says, and where there is none, or it is out of range, where auto.offset.reset says: with latest all that is there is passed over.",
 			"clients/.../consumer/internals/SubscriptionState.java; ConsumerCoordinator.java, refreshCommittedOffsetsIfNeeded")
-		t.addFix("auto.offset.reset=earliest", "records may be read again from the log's start; processing must bear it",
-			groupSetting(spec, "auto.offset.reset", "earliest"))
+		ex.addFix("auto.offset.reset=earliest", "records may be read again from the log's start; processing must bear it",
+			consumerConfigOverride(spec, "auto.offset.reset", "earliest"))
 		return
 	}
-	t.addRule("A group's committed offset is a number. When the log has been cut below it, and grown again, new records stand at offsets that the group has behind it; "+
+	ex.addKafkaRule("A group's committed offset is a number. When the log has been cut below it, and grown again, new records stand at offsets that the group has behind it; "+
 		"an offset that was committed without its leader epoch cannot be told from a good one.",
 		"clients/.../consumer/internals/SubscriptionState.java, maybeCompleteValidation; KIP-320; KAFKA-20507")
-	t.addFix("acks=all with min.insync.replicas of 2 or more, and unclean.leader.election.enable=false: they keep the log from being cut",
+	ex.addFix("acks=all with min.insync.replicas of 2 or more, and unclean.leader.election.enable=false: they keep the log from being cut",
 		"acknowledgements wait for all of the ISR, and a partition without a member of its ISR waits for one",
-		append(t.acksAllOverrides(producer), topicSetting(t.topicOf(p), "unclean.leader.election.enable", false))...)
-	t.addManualFix("a group that is set back by hand after a log was cut (kafka-consumer-groups --reset-offsets)", "records are read again; processing must bear it")
+		append(ex.acksAllOverrides(producer), topicConfigOverride(ex.topicOf(p), "unclean.leader.election.enable", false))...)
+	ex.addManualFix("a group that is set back by hand after a log was cut (kafka-consumer-groups --reset-offsets)", "records are read again; processing must bear it")
 }
 
 // explainDuplicateProcessing explains the first record that a group processed twice. It returns
 // false if there is none.
-func (t *explainer) explainDuplicateProcessing() bool {
+func (ex *explainer) explainDuplicateProcessing() bool {
 	var reread *eventlog.ProcessedRecord
 	n := 0
-	for i := range t.ProcessedRecords {
-		if r := &t.ProcessedRecords[i]; r.IsDuplicate {
+	for i := range ex.ProcessedRecords {
+		if r := &ex.ProcessedRecords[i]; r.IsDuplicate {
 			if reread == nil {
 				reread = r
 			}
@@ -349,11 +351,11 @@ func (t *explainer) explainDuplicateProcessing() bool {
 		return false
 	}
 	id, p := reread.Record, reread.Partition
-	group := t.Members[reread.Member].Group
-	spec := &t.Spec.Groups[group]
+	group := ex.Members[reread.Member].Group
+	spec := &ex.Spec.Groups[group]
 	var firstRead *eventlog.ProcessedRecord
-	for i := range t.ProcessedRecords {
-		if r := &t.ProcessedRecords[i]; r.Record == id && !r.IsDuplicate && t.Members[r.Member].Group == group {
+	for i := range ex.ProcessedRecords {
+		if r := &ex.ProcessedRecords[i]; r.Record == id && !r.IsDuplicate && ex.Members[r.Member].Group == group {
 			firstRead = r
 			break
 		}
@@ -361,71 +363,71 @@ func (t *explainer) explainDuplicateProcessing() bool {
 	if firstRead == nil {
 		return false
 	}
-	t.explanation.Title = fmt.Sprintf("%s was processed twice by group %s: %s processed again in this run.", capitalize(t.recordName(id)), spec.Name, describeFirstOf(n))
-	t.addStep(t.Records[id].At, "generated by the application: %s", t.recordName(id))
-	t.addAppendSteps(t.appendsOf(t.Records[id].Batch), t.Records[id].Index)
-	t.addStep(firstRead.At, "processed by %s: offset %s of %s", t.MemberName(firstRead.Member), formatCount(firstRead.Offset), t.Partitions[p].Name)
+	ex.explanation.Title = fmt.Sprintf("%s was processed twice by group %s: %s processed again in this run.", capitalize(ex.recordName(id)), spec.Name, describeFirstOfNRecords(n))
+	ex.addTimelineStep(ex.Records[id].At, "generated by the application: %s", ex.recordName(id))
+	ex.addAppendSteps(ex.leaderAppendsOfBatch(ex.Records[id].Batch), ex.Records[id].IndexInBatch)
+	ex.addTimelineStep(firstRead.At, "processed by %s: offset %s of %s", ex.MemberName(firstRead.Member), formatCount(firstRead.Offset), ex.Partitions[p].Name)
 	from := firstRead.At - time.Second
-	if overduePoll := t.findOverduePoll(firstRead, reread, &spec.Config); overduePoll != nil {
+	if overduePoll := ex.findOverduePoll(firstRead, reread, &spec.Config); overduePoll != nil {
 		from = min(from, overduePoll.At-time.Second)
-		t.addStep(overduePoll.At, "%s is handed %s in a poll", t.MemberName(overduePoll.Member), pluralize(t.polledRecordCount(overduePoll), "record"))
-		t.addStep(overduePoll.At+spec.Config.MaxPollInterval, "max.poll.interval.ms (%s) is over without another poll: %s leaves the group",
-			formatDuration(spec.Config.MaxPollInterval), t.MemberName(overduePoll.Member))
+		ex.addTimelineStep(overduePoll.At, "%s is handed %s in a poll", ex.MemberName(overduePoll.Member), pluralize(ex.polledRecordCount(overduePoll), "record"))
+		ex.addTimelineStep(overduePoll.At+spec.Config.MaxPollInterval, "max.poll.interval.ms (%s) is over without another poll: %s leaves the group",
+			formatDuration(spec.Config.MaxPollInterval), ex.MemberName(overduePoll.Member))
 	}
-	begin := t.rereadStartTime(reread, firstRead.At)
-	committed, hasCommit := t.addCommitSteps(group, p, begin)
-	t.addStep(reread.At, "processed again, by %s, at offset %s", t.MemberName(reread.Member), formatCount(reread.Offset))
-	t.addGroupSteps(group, p, from, reread.At)
-	t.blameDuplicateProcessing(reread, firstRead, spec, committed, hasCommit)
+	begin := ex.rereadStartTime(reread, firstRead.At)
+	committed, hasCommit := ex.addCommitSteps(group, p, begin)
+	ex.addTimelineStep(reread.At, "processed again, by %s, at offset %s", ex.MemberName(reread.Member), formatCount(reread.Offset))
+	ex.addConsumerGroupSteps(group, p, from, reread.At)
+	ex.blameDuplicateProcessing(reread, firstRead, spec, committed, hasCommit)
 	return true
 }
 
 // rereadStartTime returns when the member that reprocessed a record started reading the record's
 // partition.
-func (t *explainer) rereadStartTime(reread *eventlog.ProcessedRecord, after time.Duration) time.Duration {
+func (ex *explainer) rereadStartTime(reread *eventlog.ProcessedRecord, after time.Duration) time.Duration {
 	at := reread.At
-	for i := range t.PositionChanges {
-		if x := &t.PositionChanges[i]; x.Member == reread.Member && x.Partition == reread.Partition && x.At <= reread.At && x.At >= after {
+	for i := range ex.PositionChanges {
+		if x := &ex.PositionChanges[i]; x.Member == reread.Member && x.Partition == reread.Partition && x.At <= reread.At && x.At >= after {
 			at = x.At
 		}
 	}
 	return at
 }
 
-// blameDuplicateProcessing sets the class and adds the rule and the fixes for a record that was
-// processed twice.
-func (t *explainer) blameDuplicateProcessing(reread, firstRead *eventlog.ProcessedRecord, spec *scenario.Group, committed int64, hasCommit bool) {
+// blameDuplicateProcessing determines why a record was processed twice. It sets the explanation's
+// failure mode and adds the Kafka rule and the fixes.
+func (ex *explainer) blameDuplicateProcessing(reread, firstRead *eventlog.ProcessedRecord, spec *scenario.Group, committed int64, hasCommit bool) {
 	if reread.Offset != firstRead.Offset {
-		t.explanation.Class = "written twice"
-		t.addRule("The record stands in the log twice, and each copy is delivered.", "--explain=duplicated.produced tells how it was")
-		t.suggestIdempotence(reread.Record)
+		ex.explanation.FailureMode = "written twice"
+		ex.addKafkaRule("The record stands in the log twice, and each copy is delivered.", "--explain=duplicated.produced tells how it was")
+		ex.suggestIdempotence(reread.Record)
 		return
 	}
-	if overduePoll := t.findOverduePoll(firstRead, reread, &spec.Config); overduePoll != nil {
-		t.explanation.Class = "too long a poll"
-		t.blameOverduePoll(overduePoll, spec)
+	if overduePoll := ex.findOverduePoll(firstRead, reread, &spec.Config); overduePoll != nil {
+		ex.explanation.FailureMode = "too long a poll"
+		ex.blameOverduePoll(overduePoll, spec)
 		return
 	}
-	if t.blameClusterSwitch(spec, firstRead.At, reread.At) {
+	if ex.blameClusterSwitch(spec, firstRead.At, reread.At) {
 		return
 	}
-	t.explanation.Class = "redelivered"
-	t.blameRedelivery(firstRead, reread, spec)
+	ex.explanation.FailureMode = "redelivered"
+	ex.blameRedelivery(firstRead, reread, spec)
 	where := "no offset was committed yet"
 	if hasCommit {
 		where = "which was " + formatCount(committed)
 	}
-	t.addRule("A partition's new owner begins at the group's committed offset ("+where+"): all that was processed since that commit is delivered once more. "+
+	ex.addKafkaRule("A partition's new owner begins at the group's committed offset ("+where+"): all that was processed since that commit is delivered once more. "+
 		"Kafka promises at least once, and not once.", "clients/.../consumer/internals/ConsumerCoordinator.java; group-coordinator/.../OffsetMetadataManager.java")
 	switch spec.Commit {
 	case scenario.CommitAfterProcessing:
-		t.addFix(fmt.Sprintf("committing after each poll, or a shorter auto.commit.interval.ms than %s", formatDuration(spec.Config.AutoCommitInterval)),
+		ex.addFix(fmt.Sprintf("committing after each poll, or a shorter auto.commit.interval.ms than %s", formatDuration(spec.Config.AutoCommitInterval)),
 			"more commits: each is a write at acks=all to __consumer_offsets, and after_each_poll waits for it",
 			scenario.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_each_poll"})
 	case scenario.CommitAfterEachPoll:
-		t.addFix(fmt.Sprintf("a smaller max.poll.records than %s", formatLimit(spec.Config.MaxPollRecords)), "more polls and commits for as many records",
-			groupSetting(spec, "max.poll.records", max(1, min(spec.Config.MaxPollRecords, 500)/10)))
-	case scenario.CommitBeforeProcessing: // the commit had not succeeded when the partition moved
+		ex.addFix(fmt.Sprintf("a smaller max.poll.records than %s", formatLimit(spec.Config.MaxPollRecords)), "more polls and commits for as many records",
+			consumerConfigOverride(spec, "max.poll.records", max(1, min(spec.Config.MaxPollRecords, 500)/10)))
+	case scenario.CommitBeforeProcessing: // no fix applies: the commit had not yet succeeded when the partition was reassigned
 	}
-	t.addManualFix("processing that may be done twice (idempotent, or with the offset stored beside the result)", "work in the application, and nothing in Kafka")
+	ex.addManualFix("processing that may be done twice (idempotent, or with the offset stored beside the result)", "work in the application, and nothing in Kafka")
 }

@@ -12,22 +12,23 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A ReplayFunc simulates one run again and returns its events. In the flow model these are the events of the
-// run's first broker incident, or nil if it has none.
+// A ReplayFunc simulates one run again and returns its event log. The flow model has no event log
+// of its own, so it returns the log of the run's first broker incident, or nil if the run had no
+// such incident.
 type ReplayFunc func() (*eventlog.Log, error)
 
-// Diagnose finds the root cause of a metric in one run (0-based) of a result. It is the only source
-// of the summary's Why line and of --explain, so the two cannot disagree. It calls replay only if
-// the result does not show the cause. If replay is nil, a cause that only the events show is
-// reported as not determined.
+// Diagnose finds the root cause of a metric's value in one run (0-based) of a simulation result.
+// Both the "Why" line of the summary and the --explain output come from Diagnose, so they cannot
+// disagree. It calls replay only if the stored metrics do not reveal the cause. If replay is nil
+// and the event log would be needed, the cause is reported as not determined.
 //
-// The explanation is nil if the events contain nothing worth explaining, such as a lag of barely a
-// second.
+// The explanation is nil if the event log contains nothing worth explaining, such as a lag of
+// barely a second.
 func Diagnose(set *result.Set, spec *scenario.Spec, metric string, run int, replay ReplayFunc) (*Explanation, error) {
-	e := &runEvidence{set: set, spec: spec, run: run, replay: replay}
-	explanation := e.diagnose(metric)
-	if e.err != nil || explanation == nil {
-		return nil, e.err
+	rd := &runDiagnoser{results: set, spec: spec, runIndex: run, replay: replay}
+	explanation := rd.diagnose(metric)
+	if rd.replayErr != nil || explanation == nil {
+		return nil, rd.replayErr
 	}
 	explanation.Metric, explanation.Replication = metric, run
 	if explanation.eventLog == nil {
@@ -36,41 +37,43 @@ func Diagnose(set *result.Set, spec *scenario.Spec, metric string, run int, repl
 	return explanation, nil
 }
 
-// maxQuickReplayRecords is the largest number of records for which a batch model run can be
-// replayed in a few seconds.
-const maxQuickReplayRecords = 1_000_000
+// maxRecordsForAutomaticReplay is the largest number of records for which a batch model run is
+// simulated again automatically to obtain its event log. A run of this size takes a few seconds.
+const maxRecordsForAutomaticReplay = 1_000_000
 
-// IsQuickToReplay reports whether one run of the batch model is small enough to be replayed
-// automatically.
+// IsQuickToReplay reports whether the runs in a batch model result are small enough that one of
+// them can be simulated again automatically to obtain its event log.
 func IsQuickToReplay(set *result.Set) bool {
-	return maxOverRuns(set, "records.generated") <= maxQuickReplayRecords
+	return maxOverRuns(set, "records.generated") <= maxRecordsForAutomaticReplay
 }
 
-// runEvidence holds the data for diagnosing one run: its scenario, its metrics and time series, and
-// its event log, which is produced on demand.
-type runEvidence struct {
-	set    *result.Set
-	spec   *scenario.Spec
-	run    int
-	replay ReplayFunc
+// A runDiagnoser finds root causes in one simulation run. It holds the run's scenario, its metrics
+// and time series, and its event log, which is produced on demand by simulating the run again.
+type runDiagnoser struct {
+	results  *result.Set
+	spec     *scenario.Spec
+	runIndex int
+	replay   ReplayFunc
 
 	hasReplayed bool
 	eventLog    *eventlog.Log
-	err         error // error returned by replay
+	replayErr   error // error returned by replay
 }
 
-// events returns the event log of the run, or nil if it has none. The first call replays the run.
-func (e *runEvidence) events() *eventlog.Log {
-	if !e.hasReplayed && e.replay != nil {
-		e.eventLog, e.err = e.replay()
+// loadEventLog returns the event log of the run, or nil if it has none. The first call simulates
+// the run again to produce the log.
+func (rd *runDiagnoser) loadEventLog() *eventlog.Log {
+	if !rd.hasReplayed && rd.replay != nil {
+		rd.eventLog, rd.replayErr = rd.replay()
 	}
-	e.hasReplayed = true
-	return e.eventLog
+	rd.hasReplayed = true
+	return rd.eventLog
 }
 
-// explainFromEvents explains a metric from the run's events, or returns nil if they do not contain it.
-func (e *runEvidence) explainFromEvents(metric string) *Explanation {
-	s := e.events()
+// explainFromEvents explains a metric from the run's event log. It returns nil if there is no log
+// or if the log contains nothing that the metric counts.
+func (rd *runDiagnoser) explainFromEvents(metric string) *Explanation {
+	s := rd.loadEventLog()
 	if s == nil {
 		return nil
 	}
@@ -78,22 +81,22 @@ func (e *runEvidence) explainFromEvents(metric string) *Explanation {
 	if !found {
 		return nil
 	}
-	explanation.IsSampledIncident = e.set.Plane != "batch"
+	explanation.IsSampledIncident = rd.results.Plane != "batch"
 	return &explanation
 }
 
-func (e *runEvidence) diagnose(metric string) *Explanation {
+func (rd *runDiagnoser) diagnose(metric string) *Explanation {
 	var explanation *Explanation
 	switch {
 	case metric == MetricLossBound:
-		return e.explainLossBound()
-	case e.set.Plane == "batch":
-		explanation = e.diagnoseBatch(metric)
+		return rd.explainLossBound()
+	case rd.results.Plane == "batch":
+		explanation = rd.diagnoseBatchModel(metric)
 	default:
-		explanation = e.diagnoseFlow(metric)
+		explanation = rd.diagnoseFlowModel(metric)
 	}
-	if explanation != nil && explanation.Class == "retention" { // the root cause is whatever made the group lag
-		if lag := e.diagnose(MetricLag); lag != nil && lag.Class != classUnknown && (lag.Group == explanation.Group || explanation.Group == "") {
+	if explanation != nil && explanation.FailureMode == "retention" { // the root cause is whatever made the group lag
+		if lag := rd.diagnose(MetricLag); lag != nil && lag.FailureMode != failureModeUnknown && (lag.Group == explanation.Group || explanation.Group == "") {
 			explanation.RootCause = lag.RootCause + "; retention then deleted unread records"
 			explanation.Fixes = append(explanation.Fixes, lag.Fixes...)
 		}
@@ -101,96 +104,100 @@ func (e *runEvidence) diagnose(metric string) *Explanation {
 	return explanation
 }
 
-// diagnoseBatch explains a metric of the batch model. It prefers the event log, except in a run so
+// diagnoseBatchModel explains a metric of the batch model. It prefers the event log, except in a run so
 // large that the log may be incomplete or not replayed at all.
-func (e *runEvidence) diagnoseBatch(metric string) *Explanation {
-	if !IsQuickToReplay(e.set) {
-		if explanation := e.diagnoseFromMetrics(metric); explanation != nil {
+func (rd *runDiagnoser) diagnoseBatchModel(metric string) *Explanation {
+	if !IsQuickToReplay(rd.results) {
+		if explanation := rd.diagnoseFromMetrics(metric); explanation != nil {
 			return explanation
 		}
 	}
-	if e.replay == nil {
+	if rd.replay == nil {
 		return &Explanation{
-			Title: e.title(metric), Class: classUnknown,
+			Title: rd.titleForMetric(metric), FailureMode: failureModeUnknown,
 			RootCause: "not determined, because this run takes long to replay; add --explain to analyze it",
 		}
 	}
-	explanation := e.explainFromEvents(metric)
+	explanation := rd.explainFromEvents(metric)
 	if metric == MetricLag {
-		return e.checkUpstreamLag(explanation)
+		return rd.attributeLagToProduceStall(explanation)
 	}
-	if explanation != nil && explanation.RootCause == describeClass(classLoad) {
-		if why := e.describeSaturation(); why != "" {
+	if explanation != nil && explanation.RootCause == describeFailureMode(failureModeLoad) {
+		if why := rd.describeSaturation(); why != "" {
 			explanation.RootCause = why
 		}
 	}
 	return explanation
 }
 
-// diagnoseFromMetrics explains failed writes whose cause is evident from the run's metrics in
-// either model. It returns nil otherwise.
-func (e *runEvidence) diagnoseFromMetrics(metric string) *Explanation {
-	if !slices.Contains([]string{MetricStall, eventlog.LostBuffer.Metric(), eventlog.LostExpired.Metric(), eventlog.LostUnconfirmed.Metric()}, metric) {
+// diagnoseFromMetrics explains failed writes if the run's metrics alone show that the cause is a
+// full disk or an ISR below min.insync.replicas. It returns nil otherwise. It works for both the
+// batch model and the flow model.
+func (rd *runDiagnoser) diagnoseFromMetrics(metric string) *Explanation {
+	if !slices.Contains([]string{MetricStall, eventlog.LostBuffer.MetricName(), eventlog.LostExpired.MetricName(), eventlog.LostUnconfirmed.MetricName()}, metric) {
 		return nil
 	}
-	if explanation := e.explainFullDisk(metric); explanation != nil {
+	if explanation := rd.explainFullDisk(metric); explanation != nil {
 		return explanation
 	}
-	return e.explainBelowMinISR(metric)
+	return rd.explainBelowMinISR(metric)
 }
 
-// checkUpstreamLag attributes the lag to a produce stall if no record waited in the log for even
-// half of the run's lag. The age of a record includes the time that it spent in its producer.
-func (e *runEvidence) checkUpstreamLag(explanation *Explanation) *Explanation {
-	lag := e.metricDuration(MetricLag)
+// attributeLagToProduceStall replaces a lag explanation with that of a produce stall if no record
+// waited for its consumer for even half of the run's lag. Lag is measured as the age of a record,
+// which includes the time that the record spent in its producer.
+func (rd *runDiagnoser) attributeLagToProduceStall(explanation *Explanation) *Explanation {
+	lag := rd.metricDuration(MetricLag)
 	if explanation != nil && 2*explanation.delay >= lag {
 		return explanation
 	}
-	if 2*e.metricDuration(MetricStall) >= lag {
-		if stall := e.diagnose(MetricStall); stall != nil {
+	if 2*rd.metricDuration(MetricStall) >= lag {
+		if stall := rd.diagnose(MetricStall); stall != nil {
 			stall.Title = "Records were already old when they were written. " + stall.Title
 			return stall
 		}
 	}
 	if explanation == nil && lag >= 2*MinReportedDelay {
-		return e.unknownExplanation(MetricLag, "no record waited that long for its consumer")
+		return rd.unknownExplanation(MetricLag, "no record waited that long for its consumer")
 	}
 	return explanation
 }
 
-// explainLossBound explains the worst-case bound on loss, for which there are no events.
-func (e *runEvidence) explainLossBound() *Explanation {
+// explainLossBound explains the worst-case bound on the loss of acknowledged records. The bound is
+// computed rather than simulated, so the explanation has no timeline.
+func (rd *runDiagnoser) explainLossBound() *Explanation {
 	explanation := &Explanation{
-		Title: "Acknowledged records could have been lost.", Class: "at risk",
+		Title: "Acknowledged records could have been lost.", FailureMode: "at risk",
 		RootCause: "the faults can take away every replica that has a record, or let an out-of-sync replica lead",
 	}
-	if p := e.worstProducer(MetricLossBound); p == nil || p.Config.Acks != scenario.AcksAll {
+	if p := rd.producerWithLargestMetric(MetricLossBound); p == nil || p.Config.Acks != scenario.AcksAll {
 		explanation.RootCause = "a producer that does not wait for replicas has records on one broker alone"
 	}
 	return explanation
 }
 
-// classUnknown is the class of an explanation that found no cause.
-const classUnknown = "unknown"
+// failureModeUnknown is the failure mode of an explanation that found no cause.
+const failureModeUnknown = "unknown"
 
 // HasCause reports whether an explanation found the root cause.
-func (t *Explanation) HasCause() bool { return t != nil && t.Class != classUnknown }
+func (e *Explanation) HasCause() bool { return e != nil && e.FailureMode != failureModeUnknown }
 
-// formatUnknownCause is the Why line for an unknown cause. It states what was ruled out.
+// formatUnknownCause returns the root cause text for a problem whose cause was not found. ruledOut
+// lists the causes that were excluded.
 func formatUnknownCause(ruledOut string) string { return "unknown: " + ruledOut }
 
-func (e *runEvidence) unknownExplanation(metric, ruledOut string) *Explanation {
-	return &Explanation{Title: e.title(metric), Class: classUnknown, RootCause: formatUnknownCause(ruledOut)}
+func (rd *runDiagnoser) unknownExplanation(metric, ruledOut string) *Explanation {
+	return &Explanation{Title: rd.titleForMetric(metric), FailureMode: failureModeUnknown, RootCause: formatUnknownCause(ruledOut)}
 }
 
-// title returns a sentence that states the value of a metric in the run.
-func (e *runEvidence) title(metric string) string {
-	records := result.FormatNumber(math.Round(e.metricValue(metric))) + " records"
+// titleForMetric returns a sentence that states the value of a metric in the run.
+func (rd *runDiagnoser) titleForMetric(metric string) string {
+	records := result.FormatNumber(math.Round(rd.metricValue(metric))) + " records"
 	switch metric {
 	case MetricStall:
-		return fmt.Sprintf("Writes to a partition stalled for up to %s.", formatRoundedDuration(e.metricDuration(metric)))
+		return fmt.Sprintf("Writes to a partition stalled for up to %s.", formatRoundedDuration(rd.metricDuration(metric)))
 	case MetricLag:
-		return fmt.Sprintf("Consumers lagged by up to %s.", formatRoundedDuration(e.metricDuration(metric)))
+		return fmt.Sprintf("Consumers lagged by up to %s.", formatRoundedDuration(rd.metricDuration(metric)))
 	case MetricDuplicatedProduced:
 		return records + " were written twice."
 	case MetricDuplicatedConsumed:
@@ -204,24 +211,24 @@ func (e *runEvidence) title(metric string) string {
 
 // metricValue returns the value of a metric in the run, or its maximum if it is a distribution. It
 // returns 0 if the run has no value.
-func (e *runEvidence) metricValue(metric string) float64 {
-	m, found := e.set.Metric(metric)
+func (rd *runDiagnoser) metricValue(metric string) float64 {
+	m, found := rd.results.Metric(metric)
 	if !found {
 		return 0
 	}
-	column := m.Column("max")
+	column := m.PerRunValues("max")
 	if column == nil {
-		column = m.Column("value")
+		column = m.PerRunValues("value")
 	}
-	if e.run >= len(column) || math.IsNaN(column[e.run]) {
+	if rd.runIndex >= len(column) || math.IsNaN(column[rd.runIndex]) {
 		return 0
 	}
-	return column[e.run]
+	return column[rd.runIndex]
 }
 
 // metricDuration returns the value of a metric that is measured in seconds.
-func (e *runEvidence) metricDuration(metric string) time.Duration {
-	return secondsToDuration(e.metricValue(metric))
+func (rd *runDiagnoser) metricDuration(metric string) time.Duration {
+	return secondsToDuration(rd.metricValue(metric))
 }
 
 func secondsToDuration(s float64) time.Duration {
@@ -230,27 +237,27 @@ func secondsToDuration(s float64) time.Duration {
 
 // topicMetricName returns the name of a metric for one topic. The labels include the cluster if
 // several clusters use the topic name.
-func (e *runEvidence) topicMetricName(metric string, topic *scenario.Topic) string {
-	if len(e.spec.Clusters) > 1 {
-		name := metric + "{cluster=" + e.spec.Clusters[topic.Cluster].Name + ",topic=" + topic.Name + "}"
-		if _, found := e.set.Metric(name); found {
+func (rd *runDiagnoser) topicMetricName(metric string, topic *scenario.Topic) string {
+	if len(rd.spec.Clusters) > 1 {
+		name := metric + "{cluster=" + rd.spec.Clusters[topic.Cluster].Name + ",topic=" + topic.Name + "}"
+		if _, found := rd.results.Metric(name); found {
 			return name
 		}
 	}
 	return metric + "{topic=" + topic.Name + "}"
 }
 
-// worstTopic returns the topic with the largest value of a metric in the run, or nil.
-func (e *runEvidence) worstTopic(metric string) *scenario.Topic {
-	return largestBy(e.spec.Topics, func(t *scenario.Topic) float64 { return e.metricValue(e.topicMetricName(metric, t)) })
+// topicWithLargestMetric returns the topic with the largest value of a metric in the run, or nil.
+func (rd *runDiagnoser) topicWithLargestMetric(metric string) *scenario.Topic {
+	return largestBy(rd.spec.Topics, func(t *scenario.Topic) float64 { return rd.metricValue(rd.topicMetricName(metric, t)) })
 }
 
-func (e *runEvidence) worstProducer(metric string) *scenario.Producer {
-	return largestBy(e.spec.Producers, func(p *scenario.Producer) float64 { return e.metricValue(metric + "{producer=" + p.Name + "}") })
+func (rd *runDiagnoser) producerWithLargestMetric(metric string) *scenario.Producer {
+	return largestBy(rd.spec.Producers, func(p *scenario.Producer) float64 { return rd.metricValue(metric + "{producer=" + p.Name + "}") })
 }
 
-func (e *runEvidence) worstGroup(metric string) *scenario.Group {
-	return largestBy(e.spec.Groups, func(g *scenario.Group) float64 { return e.metricValue(metric + "{group=" + g.Name + "}") })
+func (rd *runDiagnoser) groupWithLargestMetric(metric string) *scenario.Group {
+	return largestBy(rd.spec.Groups, func(g *scenario.Group) float64 { return rd.metricValue(metric + "{group=" + g.Name + "}") })
 }
 
 // largestBy returns the first element with the largest size, or nil if no size is positive.
@@ -265,10 +272,10 @@ func largestBy[T any](all []T, size func(*T) float64) (found *T) {
 }
 
 // describeSaturation names a broker resource that was fully used during the run, or returns "".
-func (e *runEvidence) describeSaturation() string {
+func (rd *runDiagnoser) describeSaturation() string {
 	const saturationThreshold = 0.95
 	resources := []string{"disk", "network", "cpu"}
-	peak := func(r *string) float64 { return e.metricValue("broker.utilization.peak{resource=" + *r + "}") }
+	peak := func(r *string) float64 { return rd.metricValue("broker.utilization.peak{resource=" + *r + "}") }
 	if r := largestBy(resources, peak); r != nil && peak(r) >= saturationThreshold {
 		return fmt.Sprintf("the brokers could not keep up with the load: the %s of a broker was saturated", strings.Replace(*r, "cpu", "CPU", 1))
 	}

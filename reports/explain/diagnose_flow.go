@@ -12,100 +12,104 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// diagnoseFlow explains a metric of the flow model. Only broker incidents have events, and they are simulated on a
-// small copy of the cluster. Everything else is concluded from the scenario and the run's metrics.
-func (e *runEvidence) diagnoseFlow(metric string) *Explanation {
+// diagnoseFlowModel explains a metric of a flow model run. An event log exists only for broker
+// incidents, which are simulated separately on a scaled-down cluster. All other causes are inferred
+// from the scenario and the run's metrics.
+func (rd *runDiagnoser) diagnoseFlowModel(metric string) *Explanation {
 	switch metric {
 	case MetricLag:
-		return e.explainFlowLag()
+		return rd.explainFlowLag()
 	case MetricDuplicatedConsumed:
-		return e.explainReprocessedRecords()
-	case UnansweredMetrics()[0], UnansweredMetrics()[1], MetricOpenRequests:
-		title, why := explainUnansweredInFlow(e.set, e.spec)
+		return rd.explainReprocessedRecords()
+	case UnansweredRequestMetrics()[0], UnansweredRequestMetrics()[1], MetricOpenRequests:
+		title, why := explainUnansweredRequestsInFlowModel(rd.results, rd.spec)
 		if why == "" {
-			return e.unknownExplanation(metric, "the result has no time series of requests")
+			return rd.unknownExplanation(metric, "the result has no time series of requests")
 		}
-		return &Explanation{Title: title, Class: "unanswered requests", RootCause: why}
-	case eventlog.LostRetention.Metric():
-		return e.explanationForClass(metric, "retention")
-	case eventlog.LostSkipped.Metric():
-		return e.explainSkippedRecords()
-	case eventlog.LostAcked.Metric(), eventlog.LostUnconfirmed.Metric(), MetricDuplicatedProduced:
-		return e.explainFailoverEffect(metric)
+		return &Explanation{Title: title, FailureMode: "unanswered requests", RootCause: why}
+	case eventlog.LostRetention.MetricName():
+		return rd.explanationForFailureMode(metric, "retention")
+	case eventlog.LostSkipped.MetricName():
+		return rd.explainSkippedRecords()
+	case eventlog.LostAcked.MetricName(), eventlog.LostUnconfirmed.MetricName(), MetricDuplicatedProduced:
+		return rd.explainFailoverLossOrDuplicates(metric)
 	}
-	return e.explainFailedWrites(metric)
+	return rd.explainFailedWrites(metric)
 }
 
-// explanationForClass returns an explanation without steps, whose root cause is the standard
-// description of class.
-func (e *runEvidence) explanationForClass(metric, class string) *Explanation {
-	return &Explanation{Title: e.title(metric), Class: class, RootCause: describeClass(class)}
+// explanationForFailureMode returns an explanation that has no timeline and uses the standard root
+// cause text of the given failure mode.
+func (rd *runDiagnoser) explanationForFailureMode(metric, failureMode string) *Explanation {
+	return &Explanation{Title: rd.titleForMetric(metric), FailureMode: failureMode, RootCause: describeFailureMode(failureMode)}
 }
 
-// explainFailoverEffect explains records that a change of leader lost or duplicated. The flow model estimates them from
-// many sampled incidents, so the one that is replayed may have none.
-func (e *runEvidence) explainFailoverEffect(metric string) *Explanation {
-	if explanation := e.diagnoseFromMetrics(metric); explanation != nil {
+// explainFailoverLossOrDuplicates explains records that a leader change lost or duplicated. The
+// flow model estimates their number from many separately simulated incidents, so the single
+// incident that is replayed may contain no such record.
+func (rd *runDiagnoser) explainFailoverLossOrDuplicates(metric string) *Explanation {
+	if explanation := rd.diagnoseFromMetrics(metric); explanation != nil {
 		return explanation
 	}
-	explanation := e.explainFromEvents(metric)
+	explanation := rd.explainFromEvents(metric)
 	if explanation == nil {
-		explanation = e.explainEstimate(metric)
+		explanation = rd.explainEstimatedLossOrDuplicates(metric)
 	}
-	if at, full := e.diskFullAt(); full && len(e.brokerFaults()) == 0 && explanation.Class != classUnknown {
-		explanation.RootCause = describeFullDisk(e.spec, at) + "; " + explanation.RootCause
+	if at, full := rd.diskFullAt(); full && len(rd.brokerFaults()) == 0 && explanation.FailureMode != failureModeUnknown {
+		explanation.RootCause = describeFullDisk(rd.spec, at) + "; " + explanation.RootCause
 	}
 	return explanation
 }
 
-// explainEstimate explains a loss or duplicate that the replayed incident does not contain.
-func (e *runEvidence) explainEstimate(metric string) *Explanation {
+// explainEstimatedLossOrDuplicates explains losses or duplicates that the flow model estimated
+// statistically but that do not appear in the replayed event log.
+func (rd *runDiagnoser) explainEstimatedLossOrDuplicates(metric string) *Explanation {
 	var explanation *Explanation
-	switch p := e.worstProducer(metric); {
+	switch p := rd.producerWithLargestMetric(metric); {
 	case metric == MetricDuplicatedProduced:
-		explanation = e.explanationForClass(metric, "sent again")
-	case metric == eventlog.LostUnconfirmed.Metric():
-		explanation = e.explanationForClass(metric, "never arrived")
-	case e.metricValue("elections.unclean") > 0:
-		explanation = e.explanationForClass(metric, "unclean election")
+		explanation = rd.explanationForFailureMode(metric, "sent again")
+	case metric == eventlog.LostUnconfirmed.MetricName():
+		explanation = rd.explanationForFailureMode(metric, "never arrived")
+	case rd.metricValue("elections.unclean") > 0:
+		explanation = rd.explanationForFailureMode(metric, "unclean election")
 	case p != nil && p.Config.Acks == scenario.AcksLeader:
-		explanation = e.explanationForClass(metric, "crash tail")
+		explanation = rd.explanationForFailureMode(metric, "crash tail")
 		explanation.RootCause = "with acks=1, the leader was replaced before its followers had the records"
 	default:
-		explanation = e.unknownExplanation(metric, "the sampled incident lost no acknowledged record; try --plane batch on a few minutes around the fault")
+		explanation = rd.unknownExplanation(metric, "the sampled incident lost no acknowledged record; try --plane batch on a few minutes around the fault")
 	}
 	explanation.Title += " This is a statistical estimate, so there is no trace of it."
 	return explanation
 }
 
 // explainFailedWrites explains a stall, or records that producers dropped or failed to deliver.
-func (e *runEvidence) explainFailedWrites(metric string) *Explanation {
-	if explanation := cmp.Or(e.explainRejectedWrites(metric), e.diagnoseFromMetrics(metric), e.explainThrottledWrites(metric), e.blameReReplication(metric)); explanation != nil {
+func (rd *runDiagnoser) explainFailedWrites(metric string) *Explanation {
+	if explanation := cmp.Or(rd.explainRejectedWrites(metric), rd.diagnoseFromMetrics(metric), rd.explainThrottledWrites(metric), rd.blameReReplication(metric)); explanation != nil {
 		return explanation
 	}
-	if explanation := e.explainFromEvents(metric); explanation != nil && metric != MetricStall {
+	if explanation := rd.explainFromEvents(metric); explanation != nil && metric != MetricStall {
 		return explanation
 	}
-	if e.metricDuration(MetricStall) >= MinReportedDelay { // the scaled-down cluster rarely fills its buffers, but it does show the stall
-		if explanation := e.blameLongestStall(metric); explanation != nil {
+	if rd.metricDuration(MetricStall) >= MinReportedDelay { // the replay on a scaled-down cluster rarely fills producer buffers, so explain the stall instead
+		if explanation := rd.blameLongestStall(metric); explanation != nil {
 			return explanation
 		}
 	}
-	if why := e.describeSaturation(); why != "" {
-		return &Explanation{Title: e.title(metric), Class: classLoad, RootCause: why}
+	if why := rd.describeSaturation(); why != "" {
+		return &Explanation{Title: rd.titleForMetric(metric), FailureMode: failureModeLoad, RootCause: why}
 	}
-	return e.unknownExplanation(metric, "no broker incident, quota or full disk accounts for it")
+	return rd.unknownExplanation(metric, "no broker incident, quota or full disk accounts for it")
 }
 
-// blameLongestStall explains a metric by the run's longest stall. If the replayed incident is not the one that caused
-// that stall, it names the fault that did.
-func (e *runEvidence) blameLongestStall(metric string) *Explanation {
-	explanation, stall, faults := e.explainFromEvents(MetricStall), e.metricDuration(MetricStall), e.brokerFaults()
+// blameLongestStall attributes a metric to the run's longest produce stall. Only one broker
+// incident is replayed. If a different injected fault caused the longest stall, the explanation
+// names that fault and has no timeline.
+func (rd *runDiagnoser) blameLongestStall(metric string) *Explanation {
+	explanation, stall, faults := rd.explainFromEvents(MetricStall), rd.metricDuration(MetricStall), rd.brokerFaults()
 	if explanation == nil || len(faults) > 1 && 2*explanation.delay < stall {
-		if f := e.faultBeforeShortfall(faults); f != nil && (explanation == nil || f != faults[0]) {
+		if f := rd.lastFaultBeforeAckRateDrop(faults); f != nil && (explanation == nil || f != faults[0]) {
 			return &Explanation{
-				Title: e.title(metric), Class: "fault",
-				RootCause: fmt.Sprintf("writes stalled for up to %s after %s", formatRoundedDuration(stall), describeFaultWithTime(e.spec, f)),
+				Title: rd.titleForMetric(metric), FailureMode: "fault",
+				RootCause: fmt.Sprintf("writes stalled for up to %s after %s", formatRoundedDuration(stall), describeFaultWithTime(rd.spec, f)),
 			}
 		}
 	}
@@ -116,9 +120,9 @@ func (e *runEvidence) blameLongestStall(metric string) *Explanation {
 }
 
 // brokerFaults returns the scenario's broker faults in chronological order.
-func (e *runEvidence) brokerFaults() (faults []*scenario.Fault) {
-	for i := range e.spec.Faults {
-		if f := &e.spec.Faults[i]; targetsBrokers(f) {
+func (rd *runDiagnoser) brokerFaults() (faults []*scenario.Fault) {
+	for i := range rd.spec.Faults {
+		if f := &rd.spec.Faults[i]; targetsBrokers(f) {
 			faults = append(faults, f)
 		}
 	}
@@ -127,23 +131,23 @@ func (e *runEvidence) brokerFaults() (faults []*scenario.Fault) {
 }
 
 func targetsBrokers(f *scenario.Fault) bool {
-	return f.Kind.Traits().Scope == scenario.AffectsBrokers && f.Target.Kind != scenario.TargetMember && f.Target.Kind != scenario.TargetClients
+	return f.Kind.Traits().Scope == scenario.AffectsBrokers && f.Target.Kind != scenario.TargetGroupMember && f.Target.Kind != scenario.TargetClients
 }
 
-// faultBeforeShortfall returns the last fault before the acknowledgement rate was furthest below
-// the offered rate, or nil.
-func (e *runEvidence) faultBeforeShortfall(faults []*scenario.Fault) (last *scenario.Fault) {
-	shortfall := e.ackShortfall()
+// lastFaultBeforeAckRateDrop finds the time at which the acknowledgement rate was furthest below
+// the rate of generated records. It returns the last injected fault up to that time, or nil.
+func (rd *runDiagnoser) lastFaultBeforeAckRateDrop(faults []*scenario.Fault) (last *scenario.Fault) {
+	shortfall := rd.unackedRateSeries()
 	if len(shortfall) == 0 || slices.ContainsFunc(faults, func(f *scenario.Fault) bool { return f.Process != nil }) {
 		return nil
 	}
 	if len(faults) == 1 {
 		return faults[0]
 	}
-	if slices.Max(shortfall) < 1e-3 { // every stall fell between two samples
+	if slices.Max(shortfall) < 1e-3 { // the stalls were too short to appear in the time series
 		return nil
 	}
-	at := e.set.Grid.At(slices.Index(shortfall, slices.Max(shortfall)))
+	at := rd.results.Grid.At(slices.Index(shortfall, slices.Max(shortfall)))
 	for _, f := range faults {
 		if f.At <= at {
 			last = f
@@ -152,11 +156,11 @@ func (e *runEvidence) faultBeforeShortfall(faults []*scenario.Fault) (last *scen
 	return last
 }
 
-// ackShortfall returns the rate of generated minus acknowledged records at each point of the time
-// series.
-func (e *runEvidence) ackShortfall() []float64 {
-	generated, found := e.set.SeriesByName("records.generated")
-	acked, alsoFound := e.set.SeriesByName("records.acked")
+// unackedRateSeries returns, for each point of the result's time series, the rate of generated
+// records minus the rate of acknowledged records.
+func (rd *runDiagnoser) unackedRateSeries() []float64 {
+	generated, found := rd.results.SeriesByName("records.generated")
+	acked, alsoFound := rd.results.SeriesByName("records.acked")
 	if !found || !alsoFound {
 		return nil
 	}
@@ -180,121 +184,121 @@ func describeFaultWithTime(spec *scenario.Spec, f *scenario.Fault) string {
 }
 
 // explainRejectedWrites explains records that fail without any outage: their transaction times out, or they are too large.
-func (e *runEvidence) explainRejectedWrites(metric string) *Explanation {
-	if metric != eventlog.LostExpired.Metric() {
+func (rd *runDiagnoser) explainRejectedWrites(metric string) *Explanation {
+	if metric != eventlog.LostExpired.MetricName() {
 		return nil
 	}
-	if why := describeTransactionTimeouts(e.spec); why != "" {
-		return &Explanation{Title: "Transactions time out before they are committed.", Class: classTransactionTimeout, RootCause: why}
+	if why := describeTransactionTimeouts(rd.spec); why != "" {
+		return &Explanation{Title: "Transactions time out before they are committed.", FailureMode: failureModeTransactionTimeout, RootCause: why}
 	}
-	p := e.worstProducer(metric)
+	p := rd.producerWithLargestMetric(metric)
 	if p == nil {
 		return nil
 	}
-	topic, label := &e.spec.Topics[p.Topic], "{producer="+p.Name+"}"
+	topic, label := &rd.spec.Topics[p.Topic], "{producer="+p.Name+"}"
 	setting, limit := "max.request.size", p.Config.MaxRequestSize
 	if float64(topic.Config.MaxMessageBytes) < float64(limit)*p.Config.CompressionRatio {
 		setting, limit = "max.message.bytes of topic "+topic.Name, topic.Config.MaxMessageBytes
 	}
-	if 2*guarantee.OversizeShare(p, limit)*e.metricValue("records.generated"+label) < e.metricValue(metric+label) {
+	if 2*guarantee.OversizeFraction(p, limit)*rd.metricValue("records.generated"+label) < rd.metricValue(metric+label) {
 		return nil
 	}
 	return &Explanation{
-		Title: e.title(metric), Class: "too large",
+		Title: rd.titleForMetric(metric), FailureMode: "too large",
 		RootCause: fmt.Sprintf("producer %s sends records that are larger than %s (%s)", p.Name, setting, formatBytes(int64(limit))),
 	}
 }
 
-// explainThrottledWrites explains failed writes of a producer that was throttled for longer than
-// any stall.
-func (e *runEvidence) explainThrottledWrites(metric string) *Explanation {
-	p := cmp.Or(e.worstProducer(metric), e.worstProducer("throttled.time"))
+// explainThrottledWrites attributes failed writes to a quota if brokers throttled the producer for
+// longer than the run's longest produce stall. It returns nil otherwise.
+func (rd *runDiagnoser) explainThrottledWrites(metric string) *Explanation {
+	p := cmp.Or(rd.producerWithLargestMetric(metric), rd.producerWithLargestMetric("throttled.time"))
 	if p == nil {
 		return nil
 	}
-	throttledTime := e.metricDuration("throttled.time{producer=" + p.Name + "}")
-	if throttledTime == 0 || throttledTime < e.metricDuration(MetricStall) || metric == MetricStall && len(e.brokerFaults()) > 0 {
+	throttledTime := rd.metricDuration("throttled.time{producer=" + p.Name + "}")
+	if throttledTime == 0 || throttledTime < rd.metricDuration(MetricStall) || metric == MetricStall && len(rd.brokerFaults()) > 0 {
 		return nil
 	}
 	q := &p.Config.Quota
-	return &Explanation{Title: e.title(metric), Class: classQuota, RootCause: describeThrottling("producer "+p.Name, q), Fixes: suggestDoubledQuota(q)}
+	return &Explanation{Title: rd.titleForMetric(metric), FailureMode: failureModeQuota, RootCause: describeThrottling("producer "+p.Name, q), Fixes: suggestDoubledQuota(q)}
 }
 
 // blameReReplication attributes slow writes to re-replication if their latency was much longer than
 // any failover stall. The flow model counts that delay in produce.latency, not in produce.stall.
-func (e *runEvidence) blameReReplication(metric string) *Explanation {
-	faults, latency := e.brokerFaults(), e.metricDuration("produce.latency")
-	if metric != MetricStall || len(faults) == 0 || latency < 2*e.metricDuration(MetricStall) || e.metricValue("throttled.time") > 0 {
+func (rd *runDiagnoser) blameReReplication(metric string) *Explanation {
+	faults, latency := rd.brokerFaults(), rd.metricDuration("produce.latency")
+	if metric != MetricStall || len(faults) == 0 || latency < 2*rd.metricDuration(MetricStall) || rd.metricValue("throttled.time") > 0 {
 		return nil
 	}
-	f := faults[max(0, slices.IndexFunc(faults, movesData))]
-	if f.Process != nil || !movesData(f) && e.metricValue("under_replicated.time") == 0 {
+	f := faults[max(0, slices.IndexFunc(faults, copiesWholeReplicas))]
+	if f.Process != nil || !copiesWholeReplicas(f) && rd.metricValue("under_replicated.time") == 0 {
 		return nil
 	}
 	explanation := &Explanation{
-		Title: fmt.Sprintf("Acknowledgements took up to %s.", formatRoundedDuration(latency)), Class: classReReplication,
-		RootCause: fmt.Sprintf("live records waited up to %s behind re-replication traffic after %s", formatRoundedDuration(latency), describeFaultWithTime(e.spec, f)),
+		Title: fmt.Sprintf("Acknowledgements took up to %s.", formatRoundedDuration(latency)), FailureMode: failureModeReReplication,
+		RootCause: fmt.Sprintf("live records waited up to %s behind re-replication traffic after %s", formatRoundedDuration(latency), describeFaultWithTime(rd.spec, f)),
 	}
-	explanation.Rules = []Rule{sharedFetcherRule()}
+	explanation.Rules = []KafkaRule{sharedReplicaFetcherRule()}
 	return explanation
 }
 
-// movesData reports whether a fault makes brokers copy whole replicas.
-func movesData(f *scenario.Fault) bool { return f.Move != nil || f.Kind == scenario.DiskLoss }
+// copiesWholeReplicas reports whether a fault makes brokers copy whole replicas.
+func copiesWholeReplicas(f *scenario.Fault) bool { return f.Move != nil || f.Kind == scenario.DiskLoss }
 
 // explainSkippedRecords explains records that a group never processed.
-func (e *runEvidence) explainSkippedRecords() *Explanation {
-	metric, topic := eventlog.LostSkipped.Metric(), e.worstTopic(eventlog.LostSkipped.Metric())
-	for i := range e.spec.Groups {
-		g := &e.spec.Groups[i]
-		reads := topic == nil || slices.ContainsFunc(g.Topics, func(t int) bool { return &e.spec.Topics[t] == topic })
-		if reads && g.Commit == scenario.CommitBeforeProcessing && e.metricValue("rebalances{group="+g.Name+"}") > 0 {
-			return e.explanationForClass(metric, "committed before it was processed")
+func (rd *runDiagnoser) explainSkippedRecords() *Explanation {
+	metric, topic := eventlog.LostSkipped.MetricName(), rd.topicWithLargestMetric(eventlog.LostSkipped.MetricName())
+	for i := range rd.spec.Groups {
+		g := &rd.spec.Groups[i]
+		reads := topic == nil || slices.ContainsFunc(g.Topics, func(t int) bool { return &rd.spec.Topics[t] == topic })
+		if reads && g.Commit == scenario.CommitBeforeProcessing && rd.metricValue("rebalances{group="+g.Name+"}") > 0 {
+			return rd.explanationForFailureMode(metric, "committed before it was processed")
 		}
 	}
-	return cmp.Or(e.explainFromEvents(metric), e.unknownExplanation(metric, "no group lost a consumer that commits before processing"))
+	return cmp.Or(rd.explainFromEvents(metric), rd.unknownExplanation(metric, "no group lost a consumer that commits before processing"))
 }
 
 // explainReprocessedRecords explains records that a group processed twice. In the flow model that happens only when a partition
 // changes its owner.
-func (e *runEvidence) explainReprocessedRecords() *Explanation {
-	g := e.worstGroup(MetricDuplicatedConsumed)
+func (rd *runDiagnoser) explainReprocessedRecords() *Explanation {
+	g := rd.groupWithLargestMetric(MetricDuplicatedConsumed)
 	if g == nil {
-		return e.unknownExplanation(MetricDuplicatedConsumed, "the result does not show which group processed them")
+		return rd.unknownExplanation(MetricDuplicatedConsumed, "the result does not show which group processed them")
 	}
-	rebalances, triggers := int(e.metricValue("rebalances{group="+g.Name+"}")), e.rebalanceTriggers(g)
+	rebalances, triggers := int(rd.metricValue("rebalances{group="+g.Name+"}")), rd.rebalanceTriggers(g)
 	if rebalances == 0 && len(triggers) == 0 {
-		return e.unknownExplanation(MetricDuplicatedConsumed, g.Name+" did not rebalance, and none of its consumers failed")
+		return rd.unknownExplanation(MetricDuplicatedConsumed, g.Name+" did not rebalance, and none of its consumers failed")
 	}
 	explanation := &Explanation{
-		Title: fmt.Sprintf("Group %s processed %s twice, with %s.", g.Name, pluralize(int64(e.metricValue(MetricDuplicatedConsumed+"{group="+g.Name+"}")), "record"), pluralize(rebalances, "rebalance")),
-		Class: "redelivered", Group: g.Name,
+		Title:       fmt.Sprintf("Group %s processed %s twice, with %s.", g.Name, pluralize(int64(rd.metricValue(MetricDuplicatedConsumed+"{group="+g.Name+"}")), "record"), pluralize(rebalances, "rebalance")),
+		FailureMode: "redelivered", Group: g.Name,
 		RootCause: "rebalances moved partitions of " + g.Name + " to consumers that resumed at the last committed offset",
 	}
 	if len(triggers) > 0 {
 		explanation.RootCause = strings.Join(triggers, " and ") + ", and " + explanation.RootCause
 	}
-	explanation.Rules = []Rule{{
+	explanation.Rules = []KafkaRule{{
 		"The new owner of a partition resumes at the group's committed offset, so it processes again everything since that commit.",
 		"clients/.../consumer/internals/ConsumerCoordinator.java",
 	}}
-	if g.Protocol == scenario.Cooperative && !slices.ContainsFunc(e.spec.Faults, func(f scenario.Fault) bool { return e.killsConsumer(&f, g) }) {
+	if g.Protocol == scenario.Cooperative && !slices.ContainsFunc(rd.spec.Faults, func(f scenario.Fault) bool { return rd.killsConsumer(&f, g) }) {
 		explanation.RootCause += "; " + cooperativeDuplicatesCause
-		explanation.Rules, explanation.Fixes = append(explanation.Rules, cooperativeRule()), suggestEagerRebalancing(newFixContext(e.spec, g))
+		explanation.Rules, explanation.Fixes = append(explanation.Rules, cooperativeRebalanceRule()), suggestEagerRebalancing(newFixContext(rd.spec, g))
 	}
 	return explanation
 }
 
 // rebalanceTriggers returns one clause for each reason why a group rebalanced.
-func (e *runEvidence) rebalanceTriggers(g *scenario.Group) (triggers []string) {
-	if slices.ContainsFunc(e.set.Decisions, func(d result.Decision) bool { return d.Group == g.Name && d.From != d.To }) {
+func (rd *runDiagnoser) rebalanceTriggers(g *scenario.Group) (triggers []string) {
+	if slices.ContainsFunc(rd.results.Decisions, func(d result.Decision) bool { return d.Group == g.Name && d.From != d.To }) {
 		triggers = append(triggers, "the autoscaler resized the group")
 	}
-	for i := range e.spec.Faults {
-		f := &e.spec.Faults[i]
+	for i := range rd.spec.Faults {
+		f := &rd.spec.Faults[i]
 		slowPoll := f.Kind == scenario.SlowDownstream && exceedsPollInterval(g, f.Factor)
-		if f.Process == nil && e.targetsGroup(f, g) && (f.Kind != scenario.SlowDownstream || slowPoll) {
-			triggers = append(triggers, describeFaultWithTime(e.spec, f))
+		if f.Process == nil && rd.targetsGroup(f, g) && (f.Kind != scenario.SlowDownstream || slowPoll) {
+			triggers = append(triggers, describeFaultWithTime(rd.spec, f))
 			break
 		}
 	}
@@ -312,14 +316,14 @@ func exceedsPollInterval(g *scenario.Group, factor float64) bool {
 }
 
 // targetsGroup reports whether a fault is aimed at consumers of a group.
-func (e *runEvidence) targetsGroup(f *scenario.Fault, g *scenario.Group) bool {
-	if f.Target.Kind == scenario.TargetMember || f.Kind == scenario.NodeLoss {
-		return e.spec.Groups[f.Target.Group].Name == g.Name
+func (rd *runDiagnoser) targetsGroup(f *scenario.Fault, g *scenario.Group) bool {
+	if f.Target.Kind == scenario.TargetGroupMember || f.Kind == scenario.NodeLoss {
+		return rd.spec.Groups[f.Target.Group].Name == g.Name
 	}
 	return f.Target.IncludesAllClientsOf(g.Cluster) && f.Kind != scenario.ProducerCrash
 }
 
 // killsConsumer reports whether a fault removes a consumer from a group without a final commit.
-func (e *runEvidence) killsConsumer(f *scenario.Fault, g *scenario.Group) bool {
-	return e.targetsGroup(f, g) && (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.ConsumerPause || f.Kind == scenario.NodeLoss)
+func (rd *runDiagnoser) killsConsumer(f *scenario.Fault, g *scenario.Group) bool {
+	return rd.targetsGroup(f, g) && (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.ConsumerPause || f.Kind == scenario.NodeLoss)
 }

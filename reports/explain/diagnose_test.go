@@ -21,7 +21,7 @@ import (
 func diagnose(t *testing.T, set *result.Set, spec *scenario.Spec, metric string) *explain.Explanation {
 	t.Helper()
 	explanation, err := explain.Diagnose(set, spec, metric, 0, func() (*eventlog.Log, error) {
-		events, _, err := models.RecordEvents(t.Context(), spec, models.Options{Plane: set.Plane}, 0)
+		events, _, err := models.RecordEventLog(t.Context(), spec, models.Options{Plane: set.Plane}, 0)
 		if errors.Is(err, models.ErrNoIncident) {
 			err = nil
 		}
@@ -33,7 +33,8 @@ func diagnose(t *testing.T, set *result.Set, spec *scenario.Spec, metric string)
 	return explanation
 }
 
-// diagnoseWithoutReplay explains a metric of a result's first run from the result alone.
+// diagnoseWithoutReplay explains a metric of a result's first run using only the stored metrics,
+// without simulating the run again for its event log.
 func diagnoseWithoutReplay(t *testing.T, set *result.Set, spec *scenario.Spec, metric string) *explain.Explanation {
 	t.Helper()
 	explanation, err := explain.Diagnose(set, spec, metric, 0, nil)
@@ -43,8 +44,8 @@ func diagnoseWithoutReplay(t *testing.T, set *result.Set, spec *scenario.Spec, m
 	return explanation
 }
 
-// runCase simulates one run of a scenario in testdata/causes.
-func runCase(t *testing.T, name, model string, flags ...string) (*scenario.Spec, *result.Set) {
+// simulateTestdataScenario simulates one run of a scenario in testdata/causes.
+func simulateTestdataScenario(t *testing.T, name, model string, flags ...string) (*scenario.Spec, *result.Set) {
 	t.Helper()
 	text, err := os.ReadFile("testdata/causes/" + name + ".yaml")
 	if err != nil {
@@ -142,7 +143,7 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 				if c.name == "a broker that catches up" {
 					effort.SkipUnlessLong(t, "a replaced broker")
 				}
-				spec, set := runCase(t, c.file, model, c.overrides...)
+				spec, set := simulateTestdataScenario(t, c.file, model, c.overrides...)
 				for _, w := range c.want {
 					if maxMetricValue(t, set, w.metric) == 0 {
 						t.Fatalf("%s is 0", w.metric)
@@ -159,12 +160,13 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 // flagsOf returns the overrides of a fix as text.
 func flagsOf(fix explain.Fix) []string { return explain.ToResultFixes([]explain.Fix{fix})[0].Overrides }
 
-func TestOpenTransactionIsNamedAndFixed(t *testing.T) {
+func TestLagFromOpenTransactionIsDiagnosedAndFixed(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	slower := "producers.app.rate=20/s"
-	spec, set := runCase(t, "open-transaction", "batch", slower)
-	// The timeout of 300 s, plus up to 10 s until the coordinator checks it, and the time to deliver.
+	spec, set := simulateTestdataScenario(t, "open-transaction", "batch", slower)
+	// The expected lag is the transaction timeout of 300 s, plus up to 10 s until the coordinator
+	// checks for timeouts, plus the time to deliver the records.
 	if lag := maxMetricValue(t, set, explain.MetricLag); lag < 290 || lag > 325 {
 		t.Errorf("the lag is %v s, want 290 to 325", lag)
 	}
@@ -172,29 +174,31 @@ func TestOpenTransactionIsNamedAndFixed(t *testing.T) {
 	if want := "member 1 of pricing left a transaction open, which blocked ledger until transaction.timeout.ms (5 min) expired"; explanation.RootCause != want {
 		t.Errorf("the cause is %q, want %q", explanation.RootCause, want)
 	}
-	if slices.ContainsFunc(explanation.Rules, func(r explain.Rule) bool { return strings.Contains(r.Description, "more members than partitions") }) {
+	if slices.ContainsFunc(explanation.Rules, func(r explain.KafkaRule) bool { return strings.Contains(r.Description, "more members than partitions") }) {
 		t.Errorf("an unrelated rule is given: %v", explanation.Rules)
 	}
-	// The dead member's partitions still wait for session.timeout.ms, which is 45 s.
-	if _, fixed := runCase(t, "open-transaction", "batch", append(flagsOf(explanation.Fixes[0]), slower)...); maxMetricValue(t, fixed, explain.MetricLag) > 60 {
+	// Even with the fix, the dead consumer's partitions are reassigned only after
+	// session.timeout.ms (45 s).
+	if _, fixed := simulateTestdataScenario(t, "open-transaction", "batch", append(flagsOf(explanation.Fixes[0]), slower)...); maxMetricValue(t, fixed, explain.MetricLag) > 60 {
 		t.Errorf("with %v the lag is %v s, want 60 at most", explanation.Fixes[0].Overrides, maxMetricValue(t, fixed, explain.MetricLag))
 	}
 }
 
-func TestFullDiskIsNamedAndFixed(t *testing.T) {
+func TestFullDiskIsDiagnosedAndFixed(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	spec, set := runCase(t, "full-disk", "flow")
+	spec, set := simulateTestdataScenario(t, "full-disk", "flow")
 	explanation := diagnose(t, set, spec, "records.lost.buffer")
-	if !strings.HasPrefix(explanation.RootCause, "a disk was full at 215 s") || len(explanation.Fixes) != 2 { // 10 GiB / 50 MB/s
+	if !strings.HasPrefix(explanation.RootCause, "a disk was full at 215 s") || len(explanation.Fixes) != 2 { // a 10 GiB disk fills in 215 s at 50 MB/s
 		t.Fatalf("the cause is %q, with the fixes %v", explanation.RootCause, explanation.Fixes)
 	}
 	for _, fix := range explanation.Fixes {
-		if _, fixed := runCase(t, "full-disk", "flow", flagsOf(fix)...); maxMetricValue(t, fixed, "records.lost.buffer") > 0 || maxMetricValue(t, fixed, "disk.used") >= 1 {
+		if _, fixed := simulateTestdataScenario(t, "full-disk", "flow", flagsOf(fix)...); maxMetricValue(t, fixed, "records.lost.buffer") > 0 || maxMetricValue(t, fixed, "disk.used") >= 1 {
 			t.Errorf("the disk still fills with %v", fix.Overrides)
 		}
 	}
-	// A batch run of this size is not replayed, but its cause is still found.
+	// A batch model run of this size is too large to simulate again for an event log, so the cause
+	// must be found from the metrics alone.
 	set.Plane = "batch"
 	if rootCause := diagnoseWithoutReplay(t, set, spec, "records.lost.buffer").RootCause; rootCause != explanation.RootCause {
 		t.Errorf("without a replay the cause is %q, want %q", rootCause, explanation.RootCause)
@@ -211,8 +215,8 @@ topics: [{name: t, partitions: 12, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB}]
 consumers: [{group: h, topics: [t], processing: {time: 1 ms}, autoscaler: {kind: keda, min: 1, max: 4, lag_threshold: 1000}}]
 `)
-	set := newLaggingResult(decisionForGroupH(1, 1, 1, 1, ""))
-	longest := []result.SampleColumn{{Name: "max", Values: []float64{90}}}
+	set := newLaggingResult(newScalingDecision(1, 1, 1, 1, ""))
+	longest := []result.PerRunValues{{Name: "max", Values: []float64{90}}}
 	set.Metrics = []result.Metric{{Name: "lag.time", Samples: longest}, {Name: "lag.time{group=h}", Kind: result.Distribution, Samples: longest}}
 	explanation := diagnoseWithoutReplay(t, set, spec, explain.MetricLag)
 	if !strings.HasPrefix(explanation.RootCause, "unknown: ") || len(explanation.Rules)+len(explanation.Fixes) > 0 {

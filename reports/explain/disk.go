@@ -14,72 +14,76 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// classFullDisk is an outage that began with a broker stopping because its disk was full.
-const classFullDisk = "full disk"
+// failureModeFullDisk is the failure mode of an outage that began when a broker stopped because its
+// disk was full.
+const failureModeFullDisk = "full disk"
 
 func describeFullDisk(spec *scenario.Spec, at time.Duration) string {
-	return fmt.Sprintf("a disk was full at %s, which stopped its broker", result.FormatClock(at, spec.Duration))
+	return fmt.Sprintf("a disk was full at %s, which stopped its broker", result.FormatTimeInRun(at, spec.Duration))
 }
 
-// blameFullDisk sets the root cause, the rule and the fixes for a disk in the given cluster that
-// filled up at the given time.
-func (t *Explanation) blameFullDisk(spec *scenario.Spec, cluster int, at time.Duration) {
-	t.Class, t.RootCause = classFullDisk, describeFullDisk(spec, at)+": retention keeps more data than the disk holds"
-	t.Rules = []Rule{{
+// blameFullDisk sets the explanation's root cause, Kafka rule and fixes for a disk in the given
+// cluster that filled up at the given time.
+func (e *Explanation) blameFullDisk(spec *scenario.Spec, cluster int, at time.Duration) {
+	e.FailureMode, e.RootCause = failureModeFullDisk, describeFullDisk(spec, at)+": retention keeps more data than the disk holds"
+	e.Rules = []KafkaRule{{
 		"Retention limits the age and size of each partition, and ignores free space. When an append fails, the log directory goes offline, and a broker without another directory halts.",
 		"core/.../log/LogManager.scala, handleLogDirFailure",
 	}}
 	usage := estimateDiskUsage(spec, cluster)
-	t.Fixes = append(usage.suggestSmallerRetention(), usage.suggestLargerDisks()...)
+	e.Fixes = append(usage.suggestSmallerRetention(), usage.suggestLargerDisks()...)
 }
 
-// traceToFullDisk replaces the cause of an outage if a full disk stopped a broker of the affected partition.
-func (t *explainer) traceToFullDisk() {
-	// In the outage classes, a broker of the partition was unavailable, and the full disk replaces
-	// the cause. The loss classes keep their own cause in addition.
+// attributeToFullDisk names a full disk as the explanation's root cause if the full disk stopped a
+// broker of the affected partition.
+func (ex *explainer) attributeToFullDisk() {
+	// If the failure mode is an outage, the full disk replaces the root cause. If the failure mode
+	// is a record loss, the full disk is mentioned before the existing root cause.
 	outages := []string{
-		"dead leader", "no leader", classMinISR, "silent follower", "election", "no controller",
+		"dead leader", "no leader", failureModeUnderMinISR, "silent follower", "election", "no controller",
 		"no leader to read from", "silent replica", "no coordinator", "new leader", "not written",
 	}
 	losses := []string{"crash tail", "lagging follower", "unclean election", "no leader at the end", "never arrived", "sent again"}
-	for _, full := range t.FullDisks {
-		_, down := t.outageAt(full.Broker, max(full.At, t.clusterWindow.from))
-		affected := t.explanation.Class == "no controller" || t.explanation.Class == "no coordinator" || t.isReplicaOrController(t.partition, full.Broker)
+	for _, full := range ex.FullDisks {
+		_, down := ex.outageAt(full.Broker, max(full.At, ex.clusterEventWindow.from))
+		affected := ex.explanation.FailureMode == "no controller" || ex.explanation.FailureMode == "no coordinator" || ex.isReplicaOrController(ex.partition, full.Broker)
 		switch {
-		case !down || !affected || full.At > t.clusterWindow.to || t.isUnrelatedFailover(full):
-		case slices.Contains(outages, t.explanation.Class):
-			t.explanation.blameFullDisk(t.Spec, 0, full.At)
+		case !down || !affected || full.At > ex.clusterEventWindow.to || ex.isUnrelatedFailover(full):
+		case slices.Contains(outages, ex.explanation.FailureMode):
+			ex.explanation.blameFullDisk(ex.Spec, 0, full.At)
 			return
-		case slices.Contains(losses, t.explanation.Class) && full.At >= t.clusterWindow.from:
-			t.explanation.RootCause = describeFullDisk(t.Spec, full.At) + "; " + t.explanation.RootCause
+		case slices.Contains(losses, ex.explanation.FailureMode) && full.At >= ex.clusterEventWindow.from:
+			ex.explanation.RootCause = describeFullDisk(ex.Spec, full.At) + "; " + ex.explanation.RootCause
 			return
 		}
 	}
 }
 
-// isUnrelatedFailover reports whether the explained events are the failover of another broker, and
-// the failover caused by the full disk had finished before they began.
-func (t *explainer) isUnrelatedFailover(full eventlog.FullDisk) bool {
-	failover := slices.Contains([]string{"dead leader", "silent follower", "election", "silent replica", "new leader"}, t.explanation.Class)
-	return failover && full.At+t.maxFencingDelay() < t.clusterWindow.from
+// isUnrelatedFailover reports whether the explained problem is a failover that the full disk did
+// not cause. That is the case if the broker with the full disk must already have been fenced when
+// the explained events began.
+func (ex *explainer) isUnrelatedFailover(full eventlog.FullDisk) bool {
+	failover := slices.Contains([]string{"dead leader", "silent follower", "election", "silent replica", "new leader"}, ex.explanation.FailureMode)
+	return failover && full.At+ex.maxFencingDelay() < ex.clusterEventWindow.from
 }
 
 // diskFullAt returns when the first disk filled up in the run, and whether any did.
-func (e *runEvidence) diskFullAt() (at time.Duration, full bool) {
-	at = e.metricDuration("disk.full.after")
+func (rd *runDiagnoser) diskFullAt() (at time.Duration, full bool) {
+	at = rd.metricDuration("disk.full.after")
 	return at, at > 0
 }
 
-// explainFullDisk explains failed writes by a full disk, unless most of them failed before it was full.
-func (e *runEvidence) explainFullDisk(metric string) *Explanation {
-	at, full := e.diskFullAt()
+// explainFullDisk attributes failed writes to a full disk. It returns nil if no disk filled up, or
+// if most of the writes failed before it did.
+func (rd *runDiagnoser) explainFullDisk(metric string) *Explanation {
+	at, full := rd.diskFullAt()
 	if !full {
 		return nil
 	}
-	if slices.ContainsFunc(e.brokerFaults(), func(f *scenario.Fault) bool { return f.At < at }) || e.metricValue("throttled.time") > 0 {
+	if slices.ContainsFunc(rd.brokerFaults(), func(f *scenario.Fault) bool { return f.At < at }) || rd.metricValue("throttled.time") > 0 {
 		before, after := 0.0, 0.0
-		for k, missing := range e.ackShortfall() {
-			if e.set.Grid.At(k) < at {
+		for k, missing := range rd.unackedRateSeries() {
+			if rd.results.Grid.At(k) < at {
 				before += max(0, missing)
 			} else {
 				after += max(0, missing)
@@ -90,40 +94,41 @@ func (e *runEvidence) explainFullDisk(metric string) *Explanation {
 		}
 	}
 	cluster := 0
-	if topic := e.worstTopic(metric); topic != nil {
+	if topic := rd.topicWithLargestMetric(metric); topic != nil {
 		cluster = topic.Cluster
 	}
-	if e.spec.Clusters[cluster].Brokers[0].Hardware.Disk == 0 && len(e.spec.Clusters) > 1 {
-		return nil // the disk is in another cluster
+	if rd.spec.Clusters[cluster].Brokers[0].Hardware.Disk == 0 && len(rd.spec.Clusters) > 1 {
+		return nil // this cluster has no disk size limit, so the full disk is in another cluster
 	}
-	explanation := &Explanation{Title: e.title(metric), Steps: []Step{{at, "the first disk is full, and its broker stops", true}}}
-	explanation.blameFullDisk(e.spec, cluster, at)
+	explanation := &Explanation{Title: rd.titleForMetric(metric), Steps: []TimelineStep{{at, "the first disk is full, and its broker stops", true}}}
+	explanation.blameFullDisk(rd.spec, cluster, at)
 	return explanation
 }
 
 // diskUsage estimates how much each topic of a cluster stores on one broker.
 type diskUsage struct {
-	spec      *scenario.Spec
-	cluster   *scenario.Cluster
-	diskBytes float64 // size of the smallest disk
-	topics    []topicUsage
+	spec              *scenario.Spec
+	cluster           *scenario.Cluster
+	smallestDiskBytes float64 // capacity of the cluster's smallest broker disk
+	usageByTopic      []topicDiskUsage
 }
 
-type topicUsage struct {
+type topicDiskUsage struct {
 	*scenario.Topic
-	replicasPerBroker float64 // on the broker with the most replicas of the topic
+	replicasPerBroker float64 // number of the topic's replicas on the broker that hosts the most
 	bytesPerSecond    float64 // write rate of one partition
-	retainedBytes     float64 // per broker, at the retention limit or, without one, at the end of the run
+	retainedBytes     float64 // bytes stored per broker at the retention limit, or at the end of the run if there is no limit
 }
 
-// targetDiskUtilization is the share of a disk that a fix plans to use. The rest absorbs uneven partitions and traffic peaks.
+// targetDiskUtilization is the fraction of a disk that a suggested retention limit or disk size is
+// designed to fill. The remaining space absorbs uneven partitions and traffic peaks.
 const targetDiskUtilization = 0.7
 
 func estimateDiskUsage(spec *scenario.Spec, cluster int) *diskUsage {
-	u := &diskUsage{spec: spec, cluster: &spec.Clusters[cluster], diskBytes: math.Inf(1)}
+	u := &diskUsage{spec: spec, cluster: &spec.Clusters[cluster], smallestDiskBytes: math.Inf(1)}
 	for i := range u.cluster.Brokers {
 		if h := u.cluster.Brokers[i].Hardware; h != nil && h.Disk > 0 {
-			u.diskBytes = min(u.diskBytes, float64(h.Disk))
+			u.smallestDiskBytes = min(u.smallestDiskBytes, float64(h.Disk))
 		}
 	}
 	for i := range spec.Topics {
@@ -131,35 +136,35 @@ func estimateDiskUsage(spec *scenario.Spec, cluster int) *diskUsage {
 		if topic.Cluster != cluster {
 			continue
 		}
-		x := topicUsage{Topic: topic, replicasPerBroker: float64(ceilDiv(topic.Partitions*topic.ReplicationFactor, len(u.cluster.Brokers)))}
-		for _, f := range guarantee.Feeds(spec, i) {
-			x.bytesPerSecond += f.Records(0, spec.Duration) * f.RecordSize / spec.Duration.Seconds() / float64(topic.Partitions)
+		x := topicDiskUsage{Topic: topic, replicasPerBroker: float64(ceilDiv(topic.Partitions*topic.ReplicationFactor, len(u.cluster.Brokers)))}
+		for _, f := range guarantee.TrafficIntoTopic(spec, i) {
+			x.bytesPerSecond += f.RecordsBetween(0, spec.Duration) * f.RecordSize / spec.Duration.Seconds() / float64(topic.Partitions)
 		}
 		horizon := 100 * scenario.Year
 		if topic.Config.RetentionTime == scenario.Forever && topic.Config.RetentionBytes == scenario.Unbounded {
 			horizon = spec.Duration
 		}
 		x.retainedBytes = x.replicasPerBroker * (spec.RetainedBytes(i, x.bytesPerSecond, horizon, 1) + x.bytesPerSecond*topic.Config.FileDeleteDelay.Seconds())
-		u.topics = append(u.topics, x)
+		u.usageByTopic = append(u.usageByTopic, x)
 	}
 	return u
 }
 
 func (u *diskUsage) totalBytes() (sum float64) {
-	for i := range u.topics {
-		sum += u.topics[i].retainedBytes
+	for i := range u.usageByTopic {
+		sum += u.usageByTopic[i].retainedBytes
 	}
 	return sum
 }
 
 // suggestLargerDisks suggests disks that are large enough for all retained data.
 func (u *diskUsage) suggestLargerDisks() []Fix {
-	if math.IsInf(u.diskBytes, 1) {
+	if math.IsInf(u.smallestDiskBytes, 1) {
 		return nil
 	}
-	gib := int64(math.Ceil(max(2*u.diskBytes, u.totalBytes()/targetDiskUtilization) / float64(unit.GiB)))
+	gib := int64(math.Ceil(max(2*u.smallestDiskBytes, u.totalBytes()/targetDiskUtilization) / float64(unit.GiB)))
 	return []Fix{{
-		Description: fmt.Sprintf("disks of %s instead of %s, which hold all that retention keeps", formatBytes(gib*int64(unit.GiB)), formatBytes(int64(u.diskBytes))),
+		Description: fmt.Sprintf("disks of %s instead of %s, which hold all that retention keeps", formatBytes(gib*int64(unit.GiB)), formatBytes(int64(u.smallestDiskBytes))),
 		TradeOff:    "the additional storage",
 		Overrides:   []scenario.Override{clusterOverride(u.cluster, "hardware.disk", fmt.Sprintf("%dGiB", gib))},
 	}}
@@ -168,47 +173,48 @@ func (u *diskUsage) suggestLargerDisks() []Fix {
 // suggestSmallerRetention suggests a retention.bytes that fits the disks. Small topics keep all
 // their data, and the others share the remaining space in proportion to their traffic.
 func (u *diskUsage) suggestSmallerRetention() []Fix {
-	freeBytes, inflow := targetDiskUtilization*u.diskBytes, 0.0
-	var large []topicUsage
-	for _, x := range u.topics {
-		if x.retainedBytes <= targetDiskUtilization*u.diskBytes/float64(2*len(u.topics)) {
+	freeBytes, inflow := targetDiskUtilization*u.smallestDiskBytes, 0.0
+	var large []topicDiskUsage
+	for _, x := range u.usageByTopic {
+		if x.retainedBytes <= targetDiskUtilization*u.smallestDiskBytes/float64(2*len(u.usageByTopic)) {
 			freeBytes -= x.retainedBytes
 		} else {
 			large, inflow = append(large, x), inflow+x.replicasPerBroker*x.bytesPerSecond
 		}
 	}
-	if len(large) == 0 || u.totalBytes() <= targetDiskUtilization*u.diskBytes {
+	if len(large) == 0 || u.totalBytes() <= targetDiskUtilization*u.smallestDiskBytes {
 		return nil
 	}
-	// A log exceeds retention.bytes by up to one segment, and by what arrives until the next check and the deletion.
+	// A log can exceed retention.bytes by up to one segment, plus the data that arrives before the
+	// next retention check and during the file deletion delay.
 	const shortCheckInterval, segmentsPerLog = 10 * time.Second, 8
-	retainedSeconds, check := freeBytes/inflow, u.cluster.Config.RetentionCheckInterval // seconds of traffic that fit on the disk
-	var set, broker []scenario.Override
-	if check > shortCheckInterval && check.Seconds() > retainedSeconds/4 {
-		check = shortCheckInterval
-		broker = append(broker, clusterOverride(u.cluster, "config.log.retention.check.interval.ms", check))
+	retainedSeconds, checkInterval := freeBytes/inflow, u.cluster.Config.RetentionCheckInterval // seconds of traffic that fit on the disk
+	var topicOverrides, brokerOverrides []scenario.Override
+	if checkInterval > shortCheckInterval && checkInterval.Seconds() > retainedSeconds/4 {
+		checkInterval = shortCheckInterval
+		brokerOverrides = append(brokerOverrides, clusterOverride(u.cluster, "config.log.retention.check.interval.ms", checkInterval))
 	}
 	for _, x := range large {
 		space := x.bytesPerSecond * retainedSeconds
 		segment := min(float64(x.Config.SegmentBytes), max(float64(unit.MiB), space/segmentsPerLog))
-		keep := int64(space-segment-x.bytesPerSecond*(check+x.Config.FileDeleteDelay).Seconds()) / int64(unit.MiB) * int64(unit.MiB)
+		keep := int64(space-segment-x.bytesPerSecond*(checkInterval+x.Config.FileDeleteDelay).Seconds()) / int64(unit.MiB) * int64(unit.MiB)
 		if keep <= 0 {
 			return nil
 		}
 		if x.Config.RetentionBytes == scenario.Unbounded || keep < x.Config.RetentionBytes {
-			set = append(set, topicSetting(x.Topic, "retention.bytes", keep))
+			topicOverrides = append(topicOverrides, topicConfigOverride(x.Topic, "retention.bytes", keep))
 		}
 		if segment < float64(x.Config.SegmentBytes) {
-			set = append(set, topicSetting(x.Topic, "segment.bytes", int64(segment)/int64(unit.MiB)*int64(unit.MiB)))
+			topicOverrides = append(topicOverrides, topicConfigOverride(x.Topic, "segment.bytes", int64(segment)/int64(unit.MiB)*int64(unit.MiB)))
 		}
 	}
-	if len(set)+len(broker) == 0 {
+	if len(topicOverrides)+len(brokerOverrides) == 0 {
 		return nil
 	}
 	return []Fix{{
-		Description: describeRetentionFix(set, broker),
+		Description: describeRetentionFix(topicOverrides, brokerOverrides),
 		TradeOff:    fmt.Sprintf("logs hold less than %s of traffic, and a consumer that lags further loses records", formatRoundedDuration(secondsToDuration(retainedSeconds))),
-		Overrides:   append(set, broker...),
+		Overrides:   append(topicOverrides, brokerOverrides...),
 	}}
 }
 

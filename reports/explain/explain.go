@@ -1,7 +1,8 @@
 // Package explain describes why a run lost a record, duplicated a record or stalled. An explanation
 // lists the events with their simulated times, the Kafka rules that caused the outcome, and the
 // fixes that would have prevented it, each with its trade-off. The package only reads the event log
-// (models/result/eventlog); the outcome of each record is determined by the ledger.
+// (models/result/eventlog), in which the simulation has already recorded the outcome of each
+// record.
 package explain
 
 import (
@@ -34,7 +35,7 @@ func LossMetrics() []string {
 	outcomes := eventlog.LossOutcomes()
 	names := make([]string, 0, len(outcomes))
 	for _, e := range outcomes {
-		names = append(names, e.Metric())
+		names = append(names, e.MetricName())
 	}
 	return names
 }
@@ -53,148 +54,151 @@ func ExplainableMetrics() []string {
 type Explanation struct {
 	Metric            string
 	Replication       int
-	Title             string // one sentence on what happened
-	Class             string // short name of the failure mode
-	RootCause         string // shown in the summary's Why line
-	Group             string // the affected consumer group, or ""
-	Steps             []Step // in chronological order
-	Rules             []Rule
+	Title             string         // one-sentence summary of the loss, duplicate or delay
+	FailureMode       string         // short identifier of the cause, such as "dead leader"
+	RootCause         string         // the cause in words, printed after "Why" in the run summary
+	Group             string         // the affected consumer group, or ""
+	Steps             []TimelineStep // the timeline of events, in chronological order
+	Rules             []KafkaRule
 	Fixes             []Fix
 	UsesClockTime     bool // print times as hh:mm:ss, for runs of an hour or more
-	IsSampledIncident bool // the steps come from one incident on a scaled-down cluster
+	IsSampledIncident bool // the timeline comes from a separate simulation of one incident on a scaled-down cluster
 
-	eventLog *eventlog.Log // source of the steps, or nil
+	eventLog *eventlog.Log // the log that the timeline was built from, or nil
 	delay    time.Duration // length of the stall or lag in eventLog
 }
 
-// A Step is one event in an explanation. At is measured from the start of the scenario.
-type Step struct {
+// A TimelineStep is one event in the timeline of an explanation. At is measured from the start of
+// the scenario.
+type TimelineStep struct {
 	At          time.Duration
 	Description string
 
-	isPrimary bool // concerns the explained record or stall, not the surrounding cluster
+	isAboutRecordOrStall bool // false for background events in the cluster, which may be omitted
 }
 
-// A Rule describes the Kafka behavior that caused an outcome, and cites where it is implemented or
-// specified.
-type Rule struct{ Description, Source string }
+// A KafkaRule describes the Kafka behavior that caused a loss, duplicate or delay. Source cites
+// where the behavior is implemented or specified.
+type KafkaRule struct{ Description, Source string }
 
-// Explain explains the first record in s that metric counts, or the longest stall or lag. It
-// returns false if there is nothing to explain.
-func Explain(s *eventlog.Log, metric string) (Explanation, bool) {
-	t := &explainer{Log: s, explanation: Explanation{Metric: metric, Replication: s.Replication, eventLog: s}}
+// Explain explains why a metric has its value in the run that log describes. For a loss or
+// duplicate metric it explains the first affected record, and for a stall or lag metric the longest
+// delay. It returns false if there is nothing to explain.
+func Explain(log *eventlog.Log, metric string) (Explanation, bool) {
+	ex := &explainer{Log: log, explanation: Explanation{Metric: metric, Replication: log.RunIndex, eventLog: log}}
 	found := false
 	switch metric {
 	case MetricDuplicatedProduced:
-		found = t.explainDuplicateWrite()
+		found = ex.explainDuplicateWrite()
 	case MetricDuplicatedConsumed:
-		found = t.explainDuplicateProcessing()
+		found = ex.explainDuplicateProcessing()
 	case MetricStall:
-		found = t.explainStall()
+		found = ex.explainStall()
 	case MetricLag:
-		found = t.explainLag()
-	case UnansweredMetrics()[0], UnansweredMetrics()[1], MetricOpenRequests:
-		t.explainUnansweredRequests()
+		found = ex.explainLag()
+	case UnansweredRequestMetrics()[0], UnansweredRequestMetrics()[1], MetricOpenRequests:
+		ex.explainUnansweredRequests()
 		found = true
 	default:
 		for _, e := range eventlog.LossOutcomes() {
-			if e.Metric() == metric {
-				found = t.explainLoss(e)
+			if e.MetricName() == metric {
+				found = ex.explainLoss(e)
 			}
 		}
 	}
 	if !found {
-		return t.explanation, false
+		return ex.explanation, false
 	}
-	t.explanation.RootCause = cmp.Or(t.explanation.RootCause, describeClass(t.explanation.Class))
-	if t.explanation.RootCause == "" {
-		t.explanation.Class, t.explanation.RootCause = classUnknown, formatUnknownCause("the events of the run match no known cause")
+	ex.explanation.RootCause = cmp.Or(ex.explanation.RootCause, describeFailureMode(ex.explanation.FailureMode))
+	if ex.explanation.RootCause == "" {
+		ex.explanation.FailureMode, ex.explanation.RootCause = failureModeUnknown, formatUnknownCause("the events of the run match no known cause")
 	}
-	t.traceToFullDisk()
-	if s.Incomplete {
-		t.addRule("The run was too long to be followed whole: what is told here may lack its end.", "this program")
+	ex.attributeToFullDisk()
+	if log.Incomplete {
+		ex.addKafkaRule("The run was too long to be followed whole: what is told here may lack its end.", "this program")
 	}
-	if len(t.explanation.Fixes) == 0 && metric != MetricLag && t.explanation.Class != classUnknown {
-		t.addManualFix("no setting that is known here; an application that has a second way out, such as a standby cluster, goes on",
+	if len(ex.explanation.Fixes) == 0 && metric != MetricLag && ex.explanation.FailureMode != failureModeUnknown {
+		ex.addManualFix("no setting that is known here; an application that has a second way out, such as a standby cluster, goes on",
 			"another cluster, and records whose order is kept in each of the two only")
 	}
-	t.sortAndTrimSteps()
-	return t.explanation, true
+	ex.sortAndTrimTimeline()
+	return ex.explanation, true
 }
 
 // An explainer builds an Explanation from the event log of one run.
 type explainer struct {
 	*eventlog.Log
-	explanation Explanation
-	causeTimes  []time.Duration // start times of the blamed faults; steps at these times are never omitted
+	explanation           Explanation
+	blamedFaultStartTimes []time.Duration // timeline steps at these times are never omitted
 
-	// The partition and the time window for which cluster events were most recently added.
-	partition     int32
-	clusterWindow timeWindow
+	// partition and clusterEventWindow hold the arguments of the latest call to addClusterSteps:
+	// the partition and the period whose cluster events were added to the timeline.
+	partition          int32
+	clusterEventWindow timeWindow
 }
 
-// addStep adds an event that concerns the explained record or stall.
-func (t *explainer) addStep(at time.Duration, format string, args ...any) {
-	t.explanation.Steps = append(t.explanation.Steps, Step{at, fmt.Sprintf(format, args...), true})
+// addTimelineStep adds an event that concerns the explained record or stall.
+func (ex *explainer) addTimelineStep(at time.Duration, format string, args ...any) {
+	ex.explanation.Steps = append(ex.explanation.Steps, TimelineStep{at, fmt.Sprintf(format, args...), true})
 }
 
-// addContextStep adds an event in the surrounding cluster. Such steps may be omitted from a long
-// explanation.
-func (t *explainer) addContextStep(at time.Duration, format string, args ...any) {
-	t.explanation.Steps = append(t.explanation.Steps, Step{at, fmt.Sprintf(format, args...), false})
+// addBackgroundStep adds to the timeline a cluster event that does not directly concern the
+// explained record or stall. Such events may be omitted from a long explanation.
+func (ex *explainer) addBackgroundStep(at time.Duration, format string, args ...any) {
+	ex.explanation.Steps = append(ex.explanation.Steps, TimelineStep{at, fmt.Sprintf(format, args...), false})
 }
 
-func (t *explainer) addRule(words, source string) {
-	t.explanation.Rules = append(t.explanation.Rules, Rule{words, source})
+func (ex *explainer) addKafkaRule(description, source string) {
+	ex.explanation.Rules = append(ex.explanation.Rules, KafkaRule{description, source})
 }
 
-// maxContextSteps is the maximum number of cluster events in an explanation. If there are more,
+// maxBackgroundSteps is the maximum number of cluster events in an explanation. If there are more,
 // those in the middle are omitted.
-const maxContextSteps = 24
+const maxBackgroundSteps = 24
 
-// sortAndTrimSteps sorts the steps by time and omits the middle of a long series of cluster events.
-func (t *explainer) sortAndTrimSteps() {
-	steps := t.explanation.Steps
-	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
-	contextSteps := 0
+// sortAndTrimTimeline sorts the steps by time and omits the middle of a long series of cluster events.
+func (ex *explainer) sortAndTrimTimeline() {
+	steps := ex.explanation.Steps
+	slices.SortStableFunc(steps, func(a, b TimelineStep) int { return cmp.Compare(a.At, b.At) })
+	backgroundSteps := 0
 	for i := range steps {
-		if !steps[i].isPrimary {
-			contextSteps++
+		if !steps[i].isAboutRecordOrStall {
+			backgroundSteps++
 		}
 	}
-	if contextSteps <= maxContextSteps {
+	if backgroundSteps <= maxBackgroundSteps {
 		return
 	}
-	kept := make([]Step, 0, len(steps))
-	seen, omitted, gap := 0, contextSteps-maxContextSteps, -1
+	kept := make([]TimelineStep, 0, len(steps))
+	seen, omitted, gap := 0, backgroundSteps-maxBackgroundSteps, -1
 	for _, s := range steps {
-		if s.isPrimary {
+		if s.isAboutRecordOrStall {
 			kept = append(kept, s)
 			continue
 		}
 		seen++
 		switch {
-		case seen <= maxContextSteps/2 || seen > contextSteps-maxContextSteps/2:
+		case seen <= maxBackgroundSteps/2 || seen > backgroundSteps-maxBackgroundSteps/2:
 			kept = append(kept, s)
-		case slices.Contains(t.causeTimes, s.At):
+		case slices.Contains(ex.blamedFaultStartTimes, s.At):
 			kept, omitted = append(kept, s), omitted-1
 		case gap < 0:
-			gap, kept = len(kept), append(kept, Step{At: s.At})
+			gap, kept = len(kept), append(kept, TimelineStep{At: s.At})
 		}
 	}
 	if gap >= 0 {
 		kept[gap].Description = fmt.Sprintf("… and %d more changes in the cluster, which are left out here", omitted)
 	}
-	t.explanation.Steps = kept
+	ex.explanation.Steps = kept
 }
 
-// firstRecordWithOutcome returns the first record with the given outcome, or -1, and the number of
-// such records. Records that a consumer group forwards or retries are skipped, because the ledger
-// counts the original record.
-func (t *explainer) firstRecordWithOutcome(outcome eventlog.RecordOutcome) (id int32, count int) {
+// firstRecordWithOutcome returns the ID of the first record with the given outcome, or -1, and the
+// number of such records. It skips records that a consumer group produced by forwarding or retrying
+// another record, because the loss metrics count only the original record.
+func (ex *explainer) firstRecordWithOutcome(outcome eventlog.RecordOutcome) (id int32, count int) {
 	id = -1
-	for i := range t.Records {
-		if t.Records[i].Outcome != outcome || t.Producers[t.Records[i].Producer].IsForwarder {
+	for i := range ex.Records {
+		if ex.Records[i].Outcome != outcome || ex.Producers[ex.Records[i].Producer].IsForwarder {
 			continue
 		}
 		if id < 0 {
@@ -207,14 +211,14 @@ func (t *explainer) firstRecordWithOutcome(outcome eventlog.RecordOutcome) (id i
 
 // recordName describes a record by its producer and its 1-based position among that producer's
 // records.
-func (t *explainer) recordName(id int32) string {
+func (ex *explainer) recordName(id int32) string {
 	number := 0
-	for i := range t.Records[:id+1] {
-		if t.Records[i].Producer == t.Records[id].Producer {
+	for i := range ex.Records[:id+1] {
+		if ex.Records[i].Producer == ex.Records[id].Producer {
 			number++
 		}
 	}
-	return fmt.Sprintf("record %s of %s", formatCount(number), t.ProducerName(t.Records[id].Producer))
+	return fmt.Sprintf("record %s of %s", formatCount(number), ex.ProducerName(ex.Records[id].Producer))
 }
 
 // formatCount formats an integer for display.
@@ -228,9 +232,9 @@ func pluralize[N int | int32 | int64](n N, noun string) string {
 	return formatCount(n) + " " + noun + "s"
 }
 
-// describeFirstOf returns the start of a clause that presents a record as the first, or the only
-// one, of n records with the same outcome.
-func describeFirstOf[N int | int64](n N) string {
+// describeFirstOfNRecords returns "the first of n records that were", or "the only one that was" if
+// n is 1. The caller appends the outcome, such as "lost".
+func describeFirstOfNRecords[N int | int64](n N) string {
 	if n == 1 {
 		return "the only one that was"
 	}
@@ -242,8 +246,8 @@ func formatDuration(d time.Duration) string { return result.FormatQuantity(d.Sec
 
 // formatTimestamp formats the time of a step, as hh:mm:ss if UsesClockTime is set and otherwise in
 // seconds with microsecond precision.
-func (t *Explanation) formatTimestamp(at time.Duration) string {
-	if t.UsesClockTime {
+func (e *Explanation) formatTimestamp(at time.Duration) string {
+	if e.UsesClockTime {
 		s := int(at.Seconds())
 		return fmt.Sprintf("%02d:%02d:%02d", s/3600, s/60%60, s%60)
 	}

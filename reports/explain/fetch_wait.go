@@ -7,12 +7,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// classFetchWait is lag caused by brokers that hold fetches until they have fetch.min.bytes.
-const classFetchWait = "fetch wait"
+// failureModeFetchWait is the failure mode of lag caused by brokers that delay fetch responses
+// until fetch.min.bytes are available.
+const failureModeFetchWait = "fetch wait"
 
-// describeFetchWaitLag explains a group's lag by its fetch wait, or returns "" if that does not account for it.
+// describeFetchWaitLag returns a root cause text that attributes a consumer group's lag to
+// fetch.min.bytes and fetch.max.wait.ms. It returns "" if those settings cannot account for the
+// lag.
 func describeFetchWaitLag(spec *scenario.Spec, g *scenario.Group, members int, lag time.Duration) string {
-	// A record that does not fit into one response waits for the next one, and then for processing.
+	// Fetch settings can explain a lag of up to three fetch waits: a record that does not fit into
+	// one fetch response must wait for the next response, and then be processed.
 	const maxFetchWaits = 3
 	w := spec.EstimateFetchWait(g, members)
 	if !w.LimitsThroughput && lag > maxFetchWaits*w.Wait || w.Wait == 0 {
@@ -27,26 +31,26 @@ func describeFetchWaitLag(spec *scenario.Spec, g *scenario.Group, members int, l
 }
 
 // blameFetchWait reports whether a record waited mainly because of its group's fetch settings.
-func (t *explainer) blameFetchWait(w *recordWait, group int32) bool {
-	why := describeFetchWaitLag(t.Spec, &t.Spec.Groups[group], len(t.partitionsPerMember(group, w.to)), w.to-w.from)
+func (ex *explainer) blameFetchWait(w *recordWait, group int32) bool {
+	why := describeFetchWaitLag(ex.Spec, &ex.Spec.Groups[group], len(ex.partitionsPerMember(group, w.to)), w.to-w.from)
 	if why == "" {
 		return false
 	}
-	t.explanation.RootCause = why
-	t.addRule("A broker answers a fetch when it has fetch.min.bytes, or else after fetch.max.wait.ms.", "core/.../server/DelayedFetch.scala, tryComplete")
+	ex.explanation.RootCause = why
+	ex.addKafkaRule("A broker answers a fetch when it has fetch.min.bytes, or else after fetch.max.wait.ms.", "core/.../server/DelayedFetch.scala, tryComplete")
 	return true
 }
 
 // suggestShorterFetchWait suggests Kafka's default fetch.max.wait.ms for a group whose fetches wait
 // much longer.
-func suggestShorterFetchWait(s *fixContext) []Fix {
-	const defaultFetchWait = 500 * time.Millisecond // ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS
-	if s.group == nil || s.spec.EstimateFetchWait(s.group, s.group.Members).Wait < 2*defaultFetchWait {
+func suggestShorterFetchWait(fc *fixContext) []Fix {
+	const defaultFetchWait = 500 * time.Millisecond // the Java consumer's default (ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS)
+	if fc.group == nil || fc.spec.EstimateFetchWait(fc.group, fc.group.Members).Wait < 2*defaultFetchWait {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("fetch.max.wait.ms of %s for %s instead of %s", formatDuration(defaultFetchWait), s.group.Name, formatDuration(s.group.Config.FetchMaxWait)),
+		Description: fmt.Sprintf("fetch.max.wait.ms of %s for %s instead of %s", formatDuration(defaultFetchWait), fc.group.Name, formatDuration(fc.group.Config.FetchMaxWait)),
 		TradeOff:    "more fetch requests, each with fewer records",
-		Overrides:   []scenario.Override{groupSetting(s.group, "fetch.max.wait.ms", defaultFetchWait)},
+		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "fetch.max.wait.ms", defaultFetchWait)},
 	}}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// Both models show the lag from a long fetch wait and report that cause, except for a group that is
-// too slow anyway.
+// Both the batch model and the flow model report a long fetch.max.wait.ms as the cause of lag,
+// unless the consumers are too slow to keep up anyway.
 func TestLongFetchWaitIsReportedAsCauseOfLag(t *testing.T) {
 	effort.SkipIfShort(t)
 	const scenario = `scenario: long-fetch-wait
@@ -28,7 +28,7 @@ consumers: [{group: readers, topics: [events], members: 2, processing: {time: %s
 		if err != nil {
 			t.Fatal(err)
 		}
-		events, _, err := models.RecordEvents(t.Context(), spec, models.Options{}, 0)
+		events, _, err := models.RecordEventLog(t.Context(), spec, models.Options{}, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -37,9 +37,10 @@ consumers: [{group: readers, topics: [events], members: 2, processing: {time: %s
 				t.Errorf("%s model, %s per record: %s", model, processing, why)
 			}
 		}
-		// Expect one fetch wait, within 20 %: lag is sampled, and a response takes time to process.
-		if lag, _ := set.Metric(explain.MetricLag); wantFetchWait && (lag.Column("max")[0] < 12 || lag.Column("max")[0] > 18) {
-			t.Errorf("the flow model's lag is %v s, want about 15", lag.Column("max"))
+		// The lag should equal fetch.max.wait.ms (15 s). The tolerance is 20 %, because lag is
+		// measured only at intervals and a fetch response takes time to process.
+		if lag, _ := set.Metric(explain.MetricLag); wantFetchWait && (lag.PerRunValues("max")[0] < 12 || lag.PerRunValues("max")[0] > 18) {
+			t.Errorf("the flow model's lag is %v s, want about 15", lag.PerRunValues("max"))
 		}
 	}
 }

@@ -16,27 +16,28 @@ type Fix struct {
 	TradeOff    string
 }
 
-// addFix adds a fix and its trade-off. The description must be a literal at the call site, because
-// a test finds it in the source and checks that every such fix has an effect.
-func (t *explainer) addFix(description, tradeOff string, overrides ...scenario.Override) {
-	t.explanation.Fixes = append(t.explanation.Fixes, Fix{description, overrides, tradeOff})
+// addFix adds a fix and its trade-off to the explanation. The description must be a string literal
+// at the call site, because a test scans the source for these descriptions and checks that every
+// fix has an effect.
+func (ex *explainer) addFix(description, tradeOff string, overrides ...scenario.Override) {
+	ex.explanation.Fixes = append(ex.explanation.Fixes, Fix{description, overrides, tradeOff})
 }
 
 // addCommonFixes adds the fixes that the given functions suggest. group is the affected consumer
 // group, or nil.
-func (t *explainer) addCommonFixes(group *scenario.Group, suggesters ...func(*fixContext) []Fix) {
+func (ex *explainer) addCommonFixes(group *scenario.Group, suggesters ...func(*fixContext) []Fix) {
 	for _, suggest := range suggesters {
-		t.explanation.Fixes = append(t.explanation.Fixes, suggest(newFixContext(t.Spec, group))...)
+		ex.explanation.Fixes = append(ex.explanation.Fixes, suggest(newFixContext(ex.Spec, group))...)
 	}
 }
 
 // addManualFix adds a fix that is neither a Kafka setting nor part of a scenario, such as a change
 // to the application. Its effect cannot be simulated.
-func (t *explainer) addManualFix(description, tradeOff string) {
-	t.explanation.Fixes = append(t.explanation.Fixes, Fix{Description: description, TradeOff: tradeOff})
+func (ex *explainer) addManualFix(description, tradeOff string) {
+	ex.explanation.Fixes = append(ex.explanation.Fixes, Fix{Description: description, TradeOff: tradeOff})
 }
 
-// clusterOverride returns an override for a key of a cluster.
+// clusterOverride returns a scenario override that sets a key of a cluster.
 func clusterOverride(c *scenario.Cluster, key string, value any) scenario.Override {
 	path := "cluster."
 	if c.Name != "" {
@@ -45,39 +46,39 @@ func clusterOverride(c *scenario.Cluster, key string, value any) scenario.Overri
 	return scenario.Override{Path: path + key, Value: formatSettingValue(value)}
 }
 
-// brokerSetting returns an override for a Kafka setting of all brokers.
-func (t *explainer) brokerSetting(name string, value any) scenario.Override {
-	return clusterOverride(&t.Spec.Clusters[0], "config."+name, value)
+// brokerConfigOverride returns an override for a Kafka setting of all brokers.
+func (ex *explainer) brokerConfigOverride(name string, value any) scenario.Override {
+	return clusterOverride(&ex.Spec.Clusters[0], "config."+name, value)
 }
 
 // topicOf returns the topic whose settings apply to a partition, or nil for an internal partition.
-func (t *explainer) topicOf(p int32) *scenario.Topic {
-	if topic := t.Partitions[p].Topic; int(topic) < len(t.Spec.Topics) {
-		return &t.Spec.Topics[topic]
+func (ex *explainer) topicOf(p int32) *scenario.Topic {
+	if topic := ex.Partitions[p].Topic; int(topic) < len(ex.Spec.Topics) {
+		return &ex.Spec.Topics[topic]
 	}
-	return t.Partitions[p].RetrySourceTopic
+	return ex.Partitions[p].RetrySourceTopic
 }
 
-// topicSetting returns an override for a Kafka setting of a topic.
-func topicSetting(topic *scenario.Topic, name string, value any) scenario.Override {
+// topicConfigOverride returns an override for a Kafka setting of a topic.
+func topicConfigOverride(topic *scenario.Topic, name string, value any) scenario.Override {
 	return scenario.Override{Path: "topics." + topic.Name + ".config." + name, Value: formatSettingValue(value)}
 }
 
-// producerSetting returns an override for a Kafka setting of a producer.
-func producerSetting(p *scenario.Producer, name string, value any) scenario.Override {
+// producerConfigOverride returns an override for a Kafka setting of a producer.
+func producerConfigOverride(p *scenario.Producer, name string, value any) scenario.Override {
 	return scenario.Override{Path: "producers." + p.Name + ".config." + name, Value: formatSettingValue(value)}
 }
 
-// franzGoOption returns an override for a producer option that is specific to franz-go.
-func franzGoOption(p *scenario.Producer, name string, value any) scenario.Override {
+// franzGoOptionOverride returns an override for a producer option that is specific to franz-go.
+func franzGoOptionOverride(p *scenario.Producer, name string, value any) scenario.Override {
 	if d, ok := value.(time.Duration); ok {
 		value = formatSettingValue(d) + " ms"
 	}
 	return scenario.Override{Path: "producers." + p.Name + ".client_options." + name, Value: fmt.Sprint(value)}
 }
 
-// groupSetting returns an override for a Kafka setting of a group's consumers.
-func groupSetting(g *scenario.Group, name string, value any) scenario.Override {
+// consumerConfigOverride returns an override for a Kafka setting of a group's consumers.
+func consumerConfigOverride(g *scenario.Group, name string, value any) scenario.Override {
 	return scenario.Override{Path: "consumers." + g.Name + ".config." + name, Value: formatSettingValue(value)}
 }
 
@@ -93,18 +94,18 @@ func formatSettingValue(value any) string {
 // library.
 func requestTimeoutOverride(p *scenario.Producer, d time.Duration) scenario.Override {
 	if p.Client == scenario.FranzGo {
-		return franzGoOption(p, "produce_request_timeout", d)
+		return franzGoOptionOverride(p, "produce_request_timeout", d)
 	}
-	return producerSetting(p, "request.timeout.ms", d)
+	return producerConfigOverride(p, "request.timeout.ms", d)
 }
 
 // deliveryTimeoutOverride returns the override that sets a producer's delivery timeout in its
 // client library.
 func deliveryTimeoutOverride(p *scenario.Producer, d time.Duration) scenario.Override {
 	if p.Client == scenario.FranzGo {
-		return franzGoOption(p, "record_delivery_timeout", d)
+		return franzGoOptionOverride(p, "record_delivery_timeout", d)
 	}
-	return producerSetting(p, "delivery.timeout.ms", d)
+	return producerConfigOverride(p, "delivery.timeout.ms", d)
 }
 
 // maxTimeout is the longest timeout that a 32-bit Kafka setting can hold.
@@ -112,12 +113,12 @@ const maxTimeout = math.MaxInt32 * time.Millisecond
 
 // replicationFactorOverrides returns the overrides that set a topic's replication factor and add
 // brokers if necessary. It returns nil if the scenario assigns the replicas explicitly.
-func (t *explainer) replicationFactorOverrides(topic *scenario.Topic, factor int) []scenario.Override {
+func (ex *explainer) replicationFactorOverrides(topic *scenario.Topic, factor int) []scenario.Override {
 	if topic == nil || topic.Assignment != nil {
 		return nil
 	}
 	overrides := []scenario.Override{{Path: "topics." + topic.Name + ".replication_factor", Value: fmt.Sprint(factor)}}
-	if c := &t.Spec.Clusters[topic.Cluster]; len(c.Brokers) < factor {
+	if c := &ex.Spec.Clusters[topic.Cluster]; len(c.Brokers) < factor {
 		overrides = append(overrides, clusterOverride(c, "brokers", factor))
 	}
 	return overrides
@@ -125,41 +126,41 @@ func (t *explainer) replicationFactorOverrides(topic *scenario.Topic, factor int
 
 // durabilityOverrides returns the overrides that add a replica to a topic, for a total of at least
 // three, and set min.insync.replicas to one less than the replication factor.
-func (t *explainer) durabilityOverrides(topic *scenario.Topic) []scenario.Override {
+func (ex *explainer) durabilityOverrides(topic *scenario.Topic) []scenario.Override {
 	factor := max(safeReplicationFactor, topic.ReplicationFactor+1)
-	overrides := t.replicationFactorOverrides(topic, factor)
+	overrides := ex.replicationFactorOverrides(topic, factor)
 	if overrides == nil {
 		return nil
 	}
-	return append(overrides, topicSetting(topic, "min.insync.replicas", factor-1))
+	return append(overrides, topicConfigOverride(topic, "min.insync.replicas", factor-1))
 }
 
 // acks1Overrides returns the overrides that change a producer from acks=all to acks=1. Idempotence
 // requires acks=all, so it is disabled if it was enabled explicitly or the client is franz-go.
 func acks1Overrides(p *scenario.Producer) []scenario.Override {
-	overrides := []scenario.Override{producerSetting(p, "acks", 1)}
+	overrides := []scenario.Override{producerConfigOverride(p, "acks", 1)}
 	isExplicit := slices.ContainsFunc(p.Settings, func(s scenario.Setting) bool { return s.Name == "enable.idempotence" })
 	if p.Config.Idempotence && (isExplicit || p.Client == scenario.FranzGo) {
-		overrides = append(overrides, producerSetting(p, "enable.idempotence", false))
+		overrides = append(overrides, producerConfigOverride(p, "enable.idempotence", false))
 	}
 	return overrides
 }
 
 // acksAllOverrides returns the overrides that set acks=all for a producer, and raise the
 // replication factor and min.insync.replicas of its topics enough to make that effective.
-func (t *explainer) acksAllOverrides(p *scenario.Producer) []scenario.Override {
-	overrides := []scenario.Override{producerSetting(p, "acks", "all")}
+func (ex *explainer) acksAllOverrides(p *scenario.Producer) []scenario.Override {
+	overrides := []scenario.Override{producerConfigOverride(p, "acks", "all")}
 	for _, index := range p.TopicIndexes() {
-		topic := &t.Spec.Topics[index]
+		topic := &ex.Spec.Topics[index]
 		if topic.ReplicationFactor < safeReplicationFactor {
-			more := t.replicationFactorOverrides(topic, safeReplicationFactor)
+			more := ex.replicationFactorOverrides(topic, safeReplicationFactor)
 			if more == nil {
 				return nil
 			}
 			overrides = append(overrides, more...)
 		}
 		if topic.Config.MinInsyncReplicas < safeReplicationFactor-1 {
-			overrides = append(overrides, topicSetting(topic, "min.insync.replicas", safeReplicationFactor-1))
+			overrides = append(overrides, topicConfigOverride(topic, "min.insync.replicas", safeReplicationFactor-1))
 		}
 	}
 	return overrides

@@ -35,13 +35,13 @@ func TestEveryFixReducesItsMetric(t *testing.T) {
 			}
 			ran++
 			explanation, runs := firstExplanation(t, &x)
-			before := sumMetric(t, &x, runs, nil)
+			before := simulateAndSumMetric(t, &x, runs, nil)
 			for _, c := range explanation.Fixes {
 				if len(c.Overrides) == 0 {
 					continue
 				}
-				markSuggested(sites, c.Description)
-				after := sumMetric(t, &x, runs, c.Overrides)
+				markCallSiteSuggested(sites, c.Description)
+				after := simulateAndSumMetric(t, &x, runs, c.Overrides)
 				t.Logf("%s = %.4g, with %s %.4g", x.metric, before, c.Description, after)
 				if after >= before {
 					t.Errorf("%s = %.4g, and %.4g with the cure %q, %v", x.metric, before, after, c.Description, c.Overrides)
@@ -50,17 +50,19 @@ func TestEveryFixReducesItsMetric(t *testing.T) {
 		})
 	}
 	for _, o := range sites {
-		if !o.wasSuggested && ran == len(all) { // only if no case was skipped
-			t.Errorf("%s: no scenario of testdata is offered %q, so nobody has tried it", o.position, o.text)
+		if !o.wasSuggested && ran == len(all) { // coverage can be checked only if no test case was skipped
+			t.Errorf("%s: no scenario of testdata is offered %q, so nobody has tried it", o.position, o.descriptionFormat)
 		}
 	}
 }
 
-// A fixTestCase is a scenario with the metric and the class whose fixes are tested.
-type fixTestCase struct{ name, metric, class, scenario string }
+// A fixTestCase is a scenario, together with the metric and the failure mode whose suggested fixes
+// are tested.
+type fixTestCase struct{ name, metric, failureMode, scenario string }
 
-// readFixTestCases parses a file in testdata. Each case starts with a line that names a metric and
-// a class, followed by a scenario that ends at a line of dashes or at the end of the file.
+// readFixTestCases parses a file in testdata. Each test case starts with a line of the form
+// "metric=NAME class=FAILURE-MODE", followed by a scenario that ends at a line of dashes or at the
+// end of the file.
 func readFixTestCases(t *testing.T, file string) []fixTestCase {
 	t.Helper()
 	source, err := os.ReadFile(file)
@@ -71,35 +73,36 @@ func readFixTestCases(t *testing.T, file string) []fixTestCase {
 	var found []fixTestCase
 	for _, part := range regexp.MustCompile(`(?m)^.*metric=`).Split(string(source), -1)[1:] {
 		head, rest, _ := strings.Cut(part, "\n")
-		metric, class, _ := strings.Cut(head, " class=")
+		metric, failureMode, _ := strings.Cut(head, " class=")
 		scenario, _, _ := strings.Cut(rest, "\n----")
-		found = append(found, fixTestCase{name, metric, class, scenario})
+		found = append(found, fixTestCase{name, metric, failureMode, scenario})
 	}
 	return found
 }
 
-// firstExplanation returns the first explanation with the test case's class, and the number of runs
-// in which to test its fixes. These runs include the explained one.
+// firstExplanation simulates runs until one is explained by the test case's failure mode. It
+// returns that explanation and the number of runs in which to test its fixes, which is large enough
+// to include the explained run.
 func firstExplanation(t *testing.T, x *fixTestCase) (explanation explain.Explanation, runs int) {
 	t.Helper()
 	minRuns := effort.ByTestMode(2, 4, 4)
 	spec := mustParse(t, x.scenario)
 	for n := range maxRunsToSearch {
-		events, _, err := models.RecordEvents(t.Context(), spec, models.Options{}, n)
+		events, _, err := models.RecordEventLog(t.Context(), spec, models.Options{}, n)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if explanation, found := explain.Explain(events, x.metric); found && strings.ReplaceAll(explanation.Class, " ", "-") == x.class {
+		if explanation, found := explain.Explain(events, x.metric); found && strings.ReplaceAll(explanation.FailureMode, " ", "-") == x.failureMode {
 			return explanation, max(minRuns, n+1)
 		}
 	}
-	t.Fatalf("none of %d replications tells of %s, %s", maxRunsToSearch, x.metric, x.class)
+	t.Fatalf("none of %d replications tells of %s, %s", maxRunsToSearch, x.metric, x.failureMode)
 	return explain.Explanation{}, 0
 }
 
-// sumMetric simulates the test case with the given overrides and returns the sum of its metric over
+// simulateAndSumMetric simulates the test case with the given overrides and returns the sum of its metric over
 // all runs.
-func sumMetric(t *testing.T, x *fixTestCase, runs int, overrides []scenario.Override) float64 {
+func simulateAndSumMetric(t *testing.T, x *fixTestCase, runs int, overrides []scenario.Override) float64 {
 	t.Helper()
 	overrides = append([]scenario.Override{{Path: "replications", Value: strconv.Itoa(runs)}}, overrides...)
 	spec, problems := scenarios.Parse("cure.yaml", []byte(x.scenario), overrides)
@@ -116,7 +119,7 @@ func sumMetric(t *testing.T, x *fixTestCase, runs int, overrides []scenario.Over
 		t.Fatalf("there is no metric %s", x.metric)
 	}
 	sum := 0.0
-	for _, v := range m.Column("value") {
+	for _, v := range m.PerRunValues("value") {
 		sum += v
 	}
 	return sum
@@ -124,10 +127,10 @@ func sumMetric(t *testing.T, x *fixTestCase, runs int, overrides []scenario.Over
 
 // A fixCallSite is a call of explainer.addFix in the package's source.
 type fixCallSite struct {
-	position     token.Position
-	text         string
-	pattern      *regexp.Regexp
-	wasSuggested bool
+	position           token.Position
+	descriptionFormat  string
+	descriptionPattern *regexp.Regexp
+	wasSuggested       bool
 }
 
 // findFixCallSites returns every call of explainer.addFix, with the description that it passes.
@@ -154,12 +157,12 @@ func findFixCallSites(t *testing.T) []*fixCallSite {
 	return found
 }
 
-// markSuggested marks the call site that produced a fix description. If several match, it picks the
+// markCallSiteSuggested marks the call site that produced a fix description. If several match, it picks the
 // one with the longest text.
-func markSuggested(sites []*fixCallSite, description string) {
+func markCallSiteSuggested(sites []*fixCallSite, description string) {
 	var best *fixCallSite
 	for _, o := range sites {
-		if o.pattern.MatchString(description) && (best == nil || len(o.text) > len(best.text)) {
+		if o.descriptionPattern.MatchString(description) && (best == nil || len(o.descriptionFormat) > len(best.descriptionFormat)) {
 			best = o
 		}
 	}
@@ -186,5 +189,5 @@ func parseFixCallSite(t *testing.T, at token.Position, arg ast.Expr) *fixCallSit
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &fixCallSite{position: at, text: text, pattern: regexp.MustCompile("^" + formatVerbPattern.ReplaceAllString(regexp.QuoteMeta(text), ".*") + "$")}
+	return &fixCallSite{position: at, descriptionFormat: text, descriptionPattern: regexp.MustCompile("^" + formatVerbPattern.ReplaceAllString(regexp.QuoteMeta(text), ".*") + "$")}
 }

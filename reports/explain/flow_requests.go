@@ -7,9 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// explainUnansweredInFlow finds the period of a flow model run with the most unanswered requests,
+// explainUnansweredRequestsInFlowModel finds the period of a flow model run with the most unanswered requests,
 // and the fault that was active then.
-func explainUnansweredInFlow(set *result.Set, spec *scenario.Spec) (title, why string) {
+func explainUnansweredRequestsInFlowModel(set *result.Set, spec *scenario.Spec) (title, why string) {
 	total, _ := set.SeriesByName("requests.total")
 	answered, found := set.SeriesByName("requests.answered")
 	if !found {

@@ -15,7 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// maxRunsToSearch is the number of runs that are searched for an explanation of the wanted class.
+// maxRunsToSearch is the maximum number of runs that a test simulates while looking for the
+// expected failure mode.
 const maxRunsToSearch = 200
 
 func mustParse(t *testing.T, text string) *scenario.Spec {
@@ -45,19 +46,19 @@ func observedValue(t *testing.T, rep result.Replication, name string) float64 {
 //	explain metric=NAME class=WORDS
 //	the scenario
 //	----
-//	the run number, the ledger's count in that run, and the explanation
+//	the run number, the metric's value in that run, and the explanation
 //
-// The class is the one that the scenario is designed to trigger. The test uses the first run whose
-// explanation has that class. Pass -rewrite to update the files.
+// The class argument names the failure mode that the scenario is designed to trigger. The test uses
+// the first run with that failure mode. Pass -rewrite to update the files.
 func TestExplanationsMatchGoldenFiles(t *testing.T) {
 	for _, path := range globFiles(t, "testdata/*.txt") {
 		t.Run(strings.TrimSuffix(filepath.Base(path), ".txt"), func(t *testing.T) {
 			datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 				t.Helper()
-				var metric, class string
+				var metric, failureMode string
 				d.ScanArgs(t, "metric", &metric)
-				d.ScanArgs(t, "class", &class)
-				return renderExplanation(t, mustParse(t, d.Input), metric, class)
+				d.ScanArgs(t, "class", &failureMode)
+				return renderExplanation(t, mustParse(t, d.Input), metric, failureMode)
 			})
 		})
 	}
@@ -77,12 +78,12 @@ func globFiles(t *testing.T, patterns ...string) []string {
 	return all
 }
 
-// renderExplanation returns the text of the explanation for the first run in which the metric has
-// the given class.
-func renderExplanation(t *testing.T, spec *scenario.Spec, metric, class string) string {
+// renderExplanation returns the text of the explanation for the first run in which the metric is
+// explained by the given failure mode.
+func renderExplanation(t *testing.T, spec *scenario.Spec, metric, failureMode string) string {
 	t.Helper()
 	for n := range maxRunsToSearch {
-		events, rep, err := models.RecordEvents(t.Context(), spec, models.Options{}, n)
+		events, rep, err := models.RecordEventLog(t.Context(), spec, models.Options{}, n)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -90,7 +91,7 @@ func renderExplanation(t *testing.T, spec *scenario.Spec, metric, class string) 
 		if counted := observedValue(t, rep, metric); found && counted == 0 {
 			t.Fatalf("replication %d has a story, and the ledger counts none", n+1)
 		}
-		if !found || strings.ReplaceAll(explanation.Class, " ", "-") != class {
+		if !found || strings.ReplaceAll(explanation.FailureMode, " ", "-") != failureMode {
 			continue
 		}
 		var text strings.Builder
@@ -100,5 +101,5 @@ func renderExplanation(t *testing.T, spec *scenario.Spec, metric, class string) 
 		}
 		return text.String()
 	}
-	return fmt.Sprintf("in %d replications nothing of %s (%s) happened\n", maxRunsToSearch, metric, class)
+	return fmt.Sprintf("in %d replications nothing of %s (%s) happened\n", maxRunsToSearch, metric, failureMode)
 }

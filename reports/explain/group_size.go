@@ -7,58 +7,60 @@ import (
 )
 
 // maxPartitionsPerConsumer returns the number of partitions that the busiest consumer gets in a group of the given size.
-func (d *groupDemand) maxPartitionsPerConsumer(consumers int) (most int) {
+func (load *consumerGroupLoad) maxPartitionsPerConsumer(consumers int) (most int) {
 	consumers = max(1, consumers)
-	if d.group.Config.Assignor != scenario.RangeAssignor || d.group.HasWarmups() {
-		return ceilDiv(d.partitions, consumers)
+	if load.group.Config.Assignor != scenario.RangeAssignor || load.group.UsesWarmupReplicas() {
+		return ceilDiv(load.partitionCount, consumers)
 	}
-	for _, topic := range d.group.Topics { // the range assignor starts each topic with the same consumer
-		most += ceilDiv(d.spec.Topics[topic].Partitions, consumers)
+	for _, topic := range load.group.Topics { // the range assignor gives the first consumer the largest share of every topic
+		most += ceilDiv(load.spec.Topics[topic].Partitions, consumers)
 	}
 	return most
 }
 
 // maxPartitionsForPods returns the number of partitions that the busiest consumer gets in a group
 // with the given number of pods.
-func (d *groupDemand) maxPartitionsForPods(pods int) int {
-	return d.maxPartitionsPerConsumer(pods * d.group.ConsumersPerPod())
+func (load *consumerGroupLoad) maxPartitionsForPods(pods int) int {
+	return load.maxPartitionsPerConsumer(pods * load.group.ConsumersPerPod())
 }
 
-// fewestPods returns the smallest number of pods in which no consumer has more than the given number of
-// partitions. If that is impossible, it returns the smallest number that comes closest.
-func (d *groupDemand) fewestPods(partitions int) int {
-	partitions = max(partitions, d.maxPartitionsPerConsumer(d.partitions))
-	return 1 + sort.Search(d.partitions, func(i int) bool { return d.maxPartitionsForPods(i+1) <= partitions })
+// minPodsForPartitionLimit returns the smallest number of pods with which no consumer is assigned
+// more than the given number of partitions. If the limit cannot be met, it returns the smallest
+// number of pods that comes closest.
+func (load *consumerGroupLoad) minPodsForPartitionLimit(partitions int) int {
+	partitions = max(partitions, load.maxPartitionsPerConsumer(load.partitionCount))
+	return 1 + sort.Search(load.partitionCount, func(i int) bool { return load.maxPartitionsForPods(i+1) <= partitions })
 }
 
-// largerPodCounts returns the pod counts above the given one that are worth trying, in ascending order. Each is the
-// smallest count for its number of partitions per consumer. The first keeps up with the scenario's traffic if
-// any does, and each further one halves the partitions per consumer.
-func (d *groupDemand) largerPodCounts(pods int) (sizes []int) {
-	current := d.maxPartitionsForPods(pods)
+// largerPodCounts returns the pod counts above the given one that are worth trying, in ascending
+// order. The first count is enough to keep up with the scenario's traffic, if any count is. Each
+// further count halves the number of partitions per consumer, using as few pods as possible.
+func (load *consumerGroupLoad) largerPodCounts(pods int) (sizes []int) {
+	current := load.maxPartitionsForPods(pods)
 	most := sort.Search(current-1, func(i int) bool {
-		part := float64(i+1) / float64(d.partitions)
-		return d.worstOverload(consumerThroughput(d.group), d.spec.Duration, func(int) float64 { return part }).lag >= MinReportedDelay
+		part := float64(i+1) / float64(load.partitionCount)
+		return load.worstOverload(consumerThroughput(load.group), load.spec.Duration, func(int) float64 { return part }).lag >= MinReportedDelay
 	})
 	for {
-		size := d.fewestPods(most)
-		if d.maxPartitionsForPods(size) >= current {
+		size := load.minPodsForPartitionLimit(most)
+		if load.maxPartitionsForPods(size) >= current {
 			return sizes
 		}
-		sizes, current = append(sizes, size), d.maxPartitionsForPods(size)
+		sizes, current = append(sizes, size), load.maxPartitionsForPods(size)
 		most = current / 2
 	}
 }
 
-// largerAutoscalerMin returns a minimum for the group's autoscaler that gives the busiest consumer fewer partitions,
-// and is at most twice the current minimum if possible. It returns 0 if the maximum allows none.
-func (d *groupDemand) largerAutoscalerMin() int {
-	a := d.group.Autoscaler
+// largerAutoscalerMin returns a higher minimum pod count for the group's autoscaler, at which the
+// busiest consumer has fewer partitions. If possible, the result is at most twice the current
+// minimum. It returns 0 if no such count fits under the autoscaler's maximum.
+func (load *consumerGroupLoad) largerAutoscalerMin() int {
+	a := load.group.Autoscaler
 	if a.Min == 0 {
-		return d.fewestPods(d.maxPartitionsForPods(min(2, a.Max)))
+		return load.minPodsForPartitionLimit(load.maxPartitionsForPods(min(2, a.Max)))
 	}
-	current := d.maxPartitionsForPods(a.Min)
-	size := d.fewestPods(min(current-1, d.maxPartitionsForPods(min(2*a.Min, a.Max))))
+	current := load.maxPartitionsForPods(a.Min)
+	size := load.minPodsForPartitionLimit(min(current-1, load.maxPartitionsForPods(min(2*a.Min, a.Max))))
 	if size <= a.Min || size > a.Max {
 		return 0
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-func TestSuggestedGroupSizesAreMinimal(t *testing.T) {
+func TestSuggestedConsumerGroupSizesAreMinimal(t *testing.T) {
 	t.Parallel()
 	const pods = "concurrency: 5, "
 	for _, c := range []struct {
@@ -51,7 +51,7 @@ consumers: [{group: g, processing: {time: 1 ms}, %s}]
 	}
 }
 
-func TestUnevenAssignmentIsExplainedWithItsRates(t *testing.T) {
+func TestUnevenPartitionAssignmentExplanationIncludesRecordRates(t *testing.T) {
 	effort.SkipIfShort(t)
 	for members, want := range map[string]string{
 		"14": "the 36 partitions are also assigned unevenly, so a consumer with 3 of them gets 33.3/s and handles 20/s",
@@ -60,7 +60,7 @@ func TestUnevenAssignmentIsExplainedWithItsRates(t *testing.T) {
 		for model, duration := range map[string]string{"batch": "2 min", "flow": "1 h"} {
 			t.Run(members+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				spec, set := runCase(t, "uneven", model, "consumers.g.members="+members, "duration="+duration)
+				spec, set := simulateTestdataScenario(t, "uneven", model, "consumers.g.members="+members, "duration="+duration)
 				if why := diagnose(t, set, spec, explain.MetricLag).RootCause; !strings.Contains(why, want) {
 					t.Errorf("the cause is %q, want one with %q", why, want)
 				}

@@ -23,7 +23,7 @@ func TestLagDiagnosisNamesRootCause(t *testing.T) {
 		"netflix-incident-cured": "the replication factor of playback (2) equals min.insync.replicas",
 		"never-woken":            "readers had no member for 300 s",
 		"poison-record":          "fails each time it is processed",
-		// The remaining scenarios use the flow model.
+		// The scenarios from here on run in the flow model instead of the batch model.
 		"emptied-at-once":            "readers had 0 members when it fell behind at 30.",
 		"one-hot-partition":          "of the records to one hot partition",
 		"stuck-below-the-partitions": "KEDA kept readers at 22 members for 24 partitions",

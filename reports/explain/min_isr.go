@@ -9,15 +9,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// classMinISR is the class of a partition with fewer in-sync replicas than min.insync.replicas.
-const classMinISR = "too small an ISR"
+// failureModeUnderMinISR is the failure mode in which a partition has fewer in-sync replicas than
+// min.insync.replicas.
+const failureModeUnderMinISR = "too small an ISR"
 
 // isUnreplicated reports whether a topic has no follower that could replace a leader.
 func isUnreplicated(topic *scenario.Topic) bool {
 	return topic != nil && topic.ReplicationFactor == 1
 }
 
-// describeNoSpareReplica explains the outage of a topic that lacks a spare replica.
+// describeNoSpareReplica returns the root cause text for a topic whose replication factor does not
+// exceed min.insync.replicas, so that losing any replica causes an outage. effect describes the
+// outage.
 func describeNoSpareReplica(topic *scenario.Topic, effect string) string {
 	relation := "equals min.insync.replicas"
 	if minISR := topic.Config.MinInsyncReplicas; minISR > topic.ReplicationFactor {
@@ -28,12 +31,12 @@ func describeNoSpareReplica(topic *scenario.Topic, effect string) string {
 
 // Clauses that describe the effects of an ISR that is smaller than min.insync.replicas.
 const (
-	writesRejected = "writes with acks=all are rejected"
-	readsBlocked   = "consumers get no new records"
+	writesRejectedText = "writes with acks=all are rejected"
+	readsBlockedText   = "consumers get no new records"
 )
 
-func minISRRule() Rule {
-	return Rule{
+func minISRRule() KafkaRule {
+	return KafkaRule{
 		"With fewer than min.insync.replicas members in the ISR a write at acks=all is refused (NOT_ENOUGH_REPLICAS), and no high watermark moves, whatever the acks: " +
 			"a request that waits already waits on, until its timeout.",
 		"core/.../cluster/Partition.scala, appendRecordsToLeader and maybeIncrementLeaderHW; KAFKA-15583",
@@ -42,55 +45,55 @@ func minISRRule() Rule {
 
 // explainBelowMinISR attributes failed writes to an ISR below min.insync.replicas if that lasted
 // for at least a quarter of the longest stall. It returns nil otherwise.
-func (e *runEvidence) explainBelowMinISR(metric string) *Explanation {
-	topic := e.worstTopic(metric)
-	if topic == nil || metric == eventlog.LostUnconfirmed.Metric() || !e.hasAcksAllProducer(topic) {
+func (rd *runDiagnoser) explainBelowMinISR(metric string) *Explanation {
+	topic := rd.topicWithLargestMetric(metric)
+	if topic == nil || metric == eventlog.LostUnconfirmed.MetricName() || !rd.hasAcksAllProducer(topic) {
 		return nil
 	}
-	stall := e.metricDuration(e.topicMetricName(MetricStall, topic))
-	if stall < MinReportedDelay || 4*e.timeBelowMinISR(topic) < stall {
+	stall := rd.metricDuration(rd.topicMetricName(MetricStall, topic))
+	if stall < MinReportedDelay || 4*rd.timeBelowMinISR(topic) < stall {
 		return nil
 	}
-	return e.blameMinISR(metric, topic, writesRejected)
+	return rd.blameUnderMinISR(metric, topic, writesRejectedText)
 }
 
 // hasAcksAllProducer reports whether any client writes to a topic with acks=all.
-func (e *runEvidence) hasAcksAllProducer(topic *scenario.Topic) bool {
-	isTopic := func(t int) bool { return &e.spec.Topics[t] == topic }
-	return slices.ContainsFunc(e.spec.Producers, func(p scenario.Producer) bool {
+func (rd *runDiagnoser) hasAcksAllProducer(topic *scenario.Topic) bool {
+	isTopic := func(topicIndex int) bool { return &rd.spec.Topics[topicIndex] == topic }
+	return slices.ContainsFunc(rd.spec.Producers, func(p scenario.Producer) bool {
 		return p.Config.Acks == scenario.AcksAll && slices.ContainsFunc(p.TopicIndexes(), isTopic)
-	}) || slices.ContainsFunc(e.spec.Groups, func(g scenario.Group) bool {
+	}) || slices.ContainsFunc(rd.spec.Groups, func(g scenario.Group) bool {
 		return g.Writer != nil && g.Forward != nil && g.Writer.Config.Acks == scenario.AcksAll && isTopic(*g.Forward)
 	})
 }
 
 // timeBelowMinISR estimates for how long an affected partition of a topic had a leader but too few in-sync
 // replicas. It is 0 if the partitions were mostly without a leader.
-func (e *runEvidence) timeBelowMinISR(topic *scenario.Topic) time.Duration {
-	below, leaderless := e.metricValue(e.topicMetricName("under_min_isr.time", topic)), e.metricValue(e.topicMetricName("leaderless.time", topic))
-	if below <= 2*leaderless && !topic.LacksSpareReplica() || below <= 1.1*leaderless {
+func (rd *runDiagnoser) timeBelowMinISR(topic *scenario.Topic) time.Duration {
+	below, leaderless := rd.metricValue(rd.topicMetricName("under_min_isr.time", topic)), rd.metricValue(rd.topicMetricName("leaderless.time", topic))
+	if below <= 2*leaderless && !topic.NeedsAllReplicasForMinISR() || below <= 1.1*leaderless {
 		return 0
 	}
-	// A partition falls below the minimum after this many of its replicas have left the ISR.
+	// shrinksEach is the number of ISR shrinks that take one partition below min.insync.replicas.
 	shrinksEach := float64(topic.ReplicationFactor - topic.EffectiveMinISR() + 1)
-	affected := min(float64(topic.Partitions), e.metricValue(e.topicMetricName("isr.shrinks", topic))/shrinksEach)
+	affected := min(float64(topic.Partitions), rd.metricValue(rd.topicMetricName("isr.shrinks", topic))/shrinksEach)
 	return secondsToDuration(below / max(1, affected))
 }
 
-// blameMinISR attributes a metric to a topic whose ISRs were smaller than min.insync.replicas.
-func (e *runEvidence) blameMinISR(metric string, topic *scenario.Topic, effect string) *Explanation {
-	t := &explainer{Log: &eventlog.Log{Spec: e.spec}, explanation: Explanation{Title: e.title(metric), Class: classMinISR, Rules: []Rule{minISRRule()}}}
-	if topic.LacksSpareReplica() {
-		t.explanation.RootCause = describeNoSpareReplica(topic, effect)
+// blameUnderMinISR attributes a metric to a topic whose ISRs were smaller than min.insync.replicas.
+func (rd *runDiagnoser) blameUnderMinISR(metric string, topic *scenario.Topic, effect string) *Explanation {
+	ex := &explainer{Log: &eventlog.Log{Spec: rd.spec}, explanation: Explanation{Title: rd.titleForMetric(metric), FailureMode: failureModeUnderMinISR, Rules: []KafkaRule{minISRRule()}}}
+	if topic.NeedsAllReplicasForMinISR() {
+		ex.explanation.RootCause = describeNoSpareReplica(topic, effect)
 	} else {
-		t.explanation.RootCause = fmt.Sprintf("several replicas of %s were down at once, and %s with fewer than min.insync.replicas (%d) in sync", topic.Name, effect, topic.EffectiveMinISR())
+		ex.explanation.RootCause = fmt.Sprintf("several replicas of %s were down at once, and %s with fewer than min.insync.replicas (%d) in sync", topic.Name, effect, topic.EffectiveMinISR())
 	}
-	for _, f := range e.brokerFaults() {
+	for _, f := range rd.brokerFaults() {
 		if f.Process == nil && f.Target.Cluster == topic.Cluster {
-			t.addContextStep(f.At, "%s", describeFault(e.spec, f))
+			ex.addBackgroundStep(f.At, "%s", describeFault(rd.spec, f))
 		}
 	}
-	t.suggestExtraReplica(topic)
-	t.sortAndTrimSteps()
-	return &t.explanation
+	ex.suggestExtraReplica(topic)
+	ex.sortAndTrimTimeline()
+	return &ex.explanation
 }

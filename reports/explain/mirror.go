@@ -9,8 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// describeForwardingStop describes why a forwarding group stopped for good, or returns "" if it did
-// not. sawOversizedRecord is true if one of its members read a record that is too large to forward.
+// describeForwardingStop describes why a consumer group that forwards records to another topic
+// stopped permanently, or returns "" if it did not stop. sawOversizedRecord is true if one of its
+// members read a record that is too large to forward.
 func describeForwardingStop(spec *scenario.Spec, g *scenario.Group, sawOversizedRecord bool) string {
 	record, _ := spec.UnforwardableRecordSize(g)
 	switch {
@@ -22,40 +23,43 @@ func describeForwardingStop(spec *scenario.Spec, g *scenario.Group, sawOversized
 	return ""
 }
 
-// hasOversizedForward reports whether any record was too large for a forwarding group's producer or
+// hasRecordTooLargeToForward reports whether any record was too large for a forwarding group's producer or
 // for its destination topic.
-func (t *explainer) hasOversizedForward(g *scenario.Group) bool {
+func (ex *explainer) hasRecordTooLargeToForward(g *scenario.Group) bool {
 	belongsToGroup := func(producer int32) bool {
-		return g.Forward != nil && t.Spec.Producers[t.Producers[producer].SpecIndex].Name == g.Name
+		return g.Forward != nil && ex.Spec.Producers[ex.Producers[producer].SpecIndex].Name == g.Name
 	}
-	return slices.ContainsFunc(t.Drops, func(d eventlog.Drop) bool { return d.Reason == eventlog.TooLarge && belongsToGroup(d.Producer) }) ||
-		slices.ContainsFunc(t.ProduceResponses, func(a eventlog.ProduceResponse) bool {
-			b := &t.Batches[a.Batch]
-			return a.Error == "MESSAGE_TOO_LARGE" && b.Count == 1 && belongsToGroup(b.Producer)
+	return slices.ContainsFunc(ex.DroppedRecords, func(d eventlog.DroppedRecord) bool {
+		return d.Reason == eventlog.TooLarge && belongsToGroup(d.Producer)
+	}) ||
+		slices.ContainsFunc(ex.ProduceResponses, func(a eventlog.ProduceResponse) bool {
+			b := &ex.Batches[a.Batch]
+			return a.Error == "MESSAGE_TOO_LARGE" && b.RecordCount == 1 && belongsToGroup(b.Producer)
 		})
 }
 
-// blameForwarding attributes a wait to a forwarding group that stopped reading because it could not
-// write. It returns "" if the group could write, or if another cause, whose duration is longest,
-// delayed it more.
-func (t *explainer) blameForwarding(w *recordWait, g *scenario.Group, longest time.Duration) (class string) {
-	if why := describeForwardingStop(t.Spec, g, t.hasOversizedForward(g)); why != "" {
-		t.explanation.RootCause = why
+// blameBlockedForwarding handles the lag of a consumer group that forwards records to another topic
+// and stopped reading because it could not write. It returns the failure mode, or "" if the group
+// could write or was blocked for no longer than longestOtherCause, the duration of the main
+// competing cause.
+func (ex *explainer) blameBlockedForwarding(w *recordWait, g *scenario.Group, longestOtherCause time.Duration) (failureMode string) {
+	if why := describeForwardingStop(ex.Spec, g, ex.hasRecordTooLargeToForward(g)); why != "" {
+		ex.explanation.RootCause = why
 		return "never written"
 	}
 	blockedPartition := int32(0)
-	for p := range t.Partitions {
-		if g.Forward == nil || int(t.Partitions[p].Topic) != *g.Forward {
+	for p := range ex.Partitions {
+		if g.Forward == nil || int(ex.Partitions[p].Topic) != *g.Forward {
 			continue
 		}
-		b := t.measureStallCauses(int32(p), w.from, w.to)
-		if outage := max(b.leaderless, b.leaderCrashed, b.leaderPaused, b.leaderUnreachable, b.belowMinISR, b.followerStall()); outage > longest {
-			longest, class, blockedPartition = outage, "not written", int32(p)
-			t.explanation.RootCause = fmt.Sprintf("%s took no writes for %s, and %s reads nothing while the buffer of its producer is full", t.Partitions[p].Name, formatDuration(outage), g.Name)
+		b := ex.measureStallCauses(int32(p), w.from, w.to)
+		if outage := max(b.timeLeaderless, b.timeLeaderCrashed, b.timeLeaderPaused, b.timeLeaderUnreachable, b.timeBelowMinISR, b.timeFollowerStalled()); outage > longestOtherCause {
+			longestOtherCause, failureMode, blockedPartition = outage, "not written", int32(p)
+			ex.explanation.RootCause = fmt.Sprintf("%s took no writes for %s, and %s reads nothing while the buffer of its producer is full", ex.Partitions[p].Name, formatDuration(outage), g.Name)
 		}
 	}
-	if class != "" {
-		t.addClusterSteps(blockedPartition, w.from-t.lookbackDuration(blockedPartition, w.from), w.to, -1)
+	if failureMode != "" {
+		ex.addClusterSteps(blockedPartition, w.from-ex.lookbackDuration(blockedPartition, w.from), w.to, -1)
 	}
-	return class
+	return failureMode
 }

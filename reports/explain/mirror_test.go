@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// The diagnosis of a forwarding group's lag names what kept it from writing the records that it had
-// read.
-func TestForwardingGroupLagNamesRootCause(t *testing.T) {
+// If a consumer group that forwards records to another topic lags, the diagnosis names what kept it
+// from writing to that topic.
+func TestMirroringConsumerLagDiagnosisNamesRootCause(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: mirror
 duration: 40 s
@@ -33,7 +33,7 @@ consumers: [{group: g, topics: [source], members: 1, processing: {time: 0.1 ms},
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		events, _, err := models.RecordEvents(t.Context(), spec, models.Options{Plane: "batch"}, 0)
+		events, _, err := models.RecordEventLog(t.Context(), spec, models.Options{Plane: "batch"}, 0)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,14 +11,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// classQuota is the class of a delay caused by brokers throttling a client.
-const classQuota = "quota"
+// failureModeQuota is the failure mode of a delay caused by brokers throttling a client.
+const failureModeQuota = "quota"
 
 // wasThrottled reports whether brokers throttled a client with quota q for most of the time between
 // from and to.
-func (t *explainer) wasThrottled(q *scenario.Quota, from, to time.Duration) bool {
+func (ex *explainer) wasThrottled(q *scenario.Quota, from, to time.Duration) bool {
 	total, until := time.Duration(0), from
-	for _, x := range t.Throttles {
+	for _, x := range ex.Throttles {
 		if end := min(x.At+x.Duration, to); x.Quota == q.Of && end > max(until, x.At) {
 			total, until = total+end-max(until, x.At), end
 		}
@@ -26,13 +26,14 @@ func (t *explainer) wasThrottled(q *scenario.Quota, from, to time.Duration) bool
 	return total > (to-from)/2
 }
 
-// blameQuota attributes a delay to the throttling of a client under quota q, and returns the class.
-func (t *explainer) blameQuota(client string, q *scenario.Quota) string {
-	t.explanation.RootCause = describeThrottling(client, q)
-	t.addRule("A broker answers a client that is beyond its quota with a throttle time, and reads nothing of its connection for so long. It refuses nothing.",
+// blameQuota attributes a delay to the throttling of a client under quota q, and returns the
+// failure mode.
+func (ex *explainer) blameQuota(client string, q *scenario.Quota) string {
+	ex.explanation.RootCause = describeThrottling(client, q)
+	ex.addKafkaRule("A broker answers a client that is beyond its quota with a throttle time, and reads nothing of its connection for so long. It refuses nothing.",
 		"core/.../server/KafkaApis.scala, ClientQuotaManager; KIP-219")
-	t.explanation.Fixes = append(t.explanation.Fixes, suggestDoubledQuota(q)...)
-	return classQuota
+	ex.explanation.Fixes = append(ex.explanation.Fixes, suggestDoubledQuota(q)...)
+	return failureModeQuota
 }
 
 func describeThrottling(client string, q *scenario.Quota) string {
@@ -42,16 +43,17 @@ func describeThrottling(client string, q *scenario.Quota) string {
 	return "brokers throttled " + client + ", which wanted more than the quota of " + q.Of
 }
 
-// explainThrottledRecord explains the record that throttling kept in its producer the longest, and
-// reports whether it did. It applies only if that delay exceeds longestWait, the longest wait for a
-// consumer, because the record's age then determines the lag.
-func (t *explainer) explainThrottledRecord(longestWait time.Duration) bool {
-	if len(t.Throttles) == 0 {
+// explainThrottledRecord attributes a lag to quota throttling that held a record in its producer,
+// and reports whether it did so. Lag is measured as the age of a record, so this applies only if
+// the record was held for longer than longestRecordWait, the longest time that any record waited
+// for a consumer.
+func (ex *explainer) explainThrottledRecord(longestWait time.Duration) bool {
+	if len(ex.Throttles) == 0 {
 		return false
 	}
-	appended, oldest := t.appendTimes(), int32(-1)
-	for id := range t.Records {
-		r := &t.Records[id]
+	appended, oldest := ex.firstAppendTimeByBatch(), int32(-1)
+	for id := range ex.Records {
+		r := &ex.Records[id]
 		if at, isAppended := appended[r.Batch]; isAppended && at-r.At > max(longestWait, MinReportedDelay) {
 			oldest, longestWait = int32(id), at-r.At
 		}
@@ -59,20 +61,20 @@ func (t *explainer) explainThrottledRecord(longestWait time.Duration) bool {
 	if oldest < 0 {
 		return false
 	}
-	r, producer := &t.Records[oldest], t.producerOf(oldest)
-	if !t.wasThrottled(&producer.Config.Quota, r.At, r.At+longestWait) {
+	r, producer := &ex.Records[oldest], ex.producerOf(oldest)
+	if !ex.wasThrottled(&producer.Config.Quota, r.At, r.At+longestWait) {
 		return false
 	}
-	t.explanation.Title = fmt.Sprintf("Records were old when consumers got them: the one of %s waited in its producer for %s.", formatSeconds(r.At), formatDuration(longestWait))
-	t.addStep(r.At, "%s is generated", t.recordName(oldest))
-	t.addStep(r.At+longestWait, "it stands in %s", t.Partitions[t.Batches[r.Batch].Partition].Name)
-	t.explanation.delay, t.explanation.Class = longestWait, t.blameQuota("producer "+producer.Name, &producer.Config.Quota)
+	ex.explanation.Title = fmt.Sprintf("Records were old when consumers got them: the one of %s waited in its producer for %s.", formatSeconds(r.At), formatDuration(longestWait))
+	ex.addTimelineStep(r.At, "%s is generated", ex.recordName(oldest))
+	ex.addTimelineStep(r.At+longestWait, "it stands in %s", ex.Partitions[ex.Batches[r.Batch].Partition].Name)
+	ex.explanation.delay, ex.explanation.FailureMode = longestWait, ex.blameQuota("producer "+producer.Name, &producer.Config.Quota)
 	return true
 }
 
-// describeFlowThrottling describes which client the flow model throttled for longer than
+// describeFlowModelThrottling describes which client the flow model throttled for longer than
 // minDuration: the group or one of its producers. It returns "" if there is none.
-func describeFlowThrottling(set *result.Set, spec *scenario.Spec, g *scenario.Group, minDuration time.Duration) string {
+func describeFlowModelThrottling(set *result.Set, spec *scenario.Spec, g *scenario.Group, minDuration time.Duration) string {
 	isThrottled := func(label string) bool {
 		m, found := set.Metric("throttled.time{" + label + "}")
 		return found && set.EstimateMax(m).Value > minDuration.Seconds()
@@ -83,7 +85,7 @@ func describeFlowThrottling(set *result.Set, spec *scenario.Spec, g *scenario.Gr
 		}
 		return describeThrottling("group "+g.Name, q)
 	}
-	for _, p := range producersFor(spec, g) {
+	for _, p := range producersFeedingGroup(spec, g) {
 		if isThrottled("producer=" + p.Name) {
 			return describeThrottling("producer "+p.Name, &p.Config.Quota)
 		}
@@ -91,11 +93,11 @@ func describeFlowThrottling(set *result.Set, spec *scenario.Spec, g *scenario.Gr
 	return ""
 }
 
-// producersFor returns the producers whose records a group reads, or all producers if g is nil.
-func producersFor(spec *scenario.Spec, g *scenario.Group) (all []*scenario.Producer) {
+// producersFeedingGroup returns the producers whose records a group reads, or all producers if g is nil.
+func producersFeedingGroup(spec *scenario.Spec, g *scenario.Group) (all []*scenario.Producer) {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		if g == nil || slices.ContainsFunc(p.TopicIndexes(), func(t int) bool { return slices.Contains(g.Topics, t) }) {
+		if g == nil || slices.ContainsFunc(p.TopicIndexes(), func(topicIndex int) bool { return slices.Contains(g.Topics, topicIndex) }) {
 			all = append(all, p)
 		}
 	}
@@ -103,11 +105,11 @@ func producersFor(spec *scenario.Spec, g *scenario.Group) (all []*scenario.Produ
 }
 
 // suggestLargerQuotas suggests doubling the quotas of the affected group and its producers.
-func suggestLargerQuotas(s *fixContext) (all []Fix) {
-	if s.group != nil {
-		all = suggestDoubledQuota(&s.group.Config.Quota)
+func suggestLargerQuotas(fc *fixContext) (all []Fix) {
+	if fc.group != nil {
+		all = suggestDoubledQuota(&fc.group.Config.Quota)
 	}
-	for _, p := range producersFor(s.spec, s.group) {
+	for _, p := range producersFeedingGroup(fc.spec, fc.group) {
 		all = append(all, suggestDoubledQuota(&p.Config.Quota)...)
 	}
 	return all
@@ -131,27 +133,29 @@ func suggestDoubledQuota(q *scenario.Quota) []Fix {
 	return []Fix{fix}
 }
 
-// suggestSpareNodes suggests spare nodes, so that new consumers can start immediately.
-func suggestSpareNodes(s *fixContext) (all []Fix) {
-	if s.group == nil || s.group.Nodes == nil {
+// suggestSpareNodes suggests keeping spare machines in the group's node pool, so that new consumer
+// pods can start immediately.
+func suggestSpareNodes(fc *fixContext) (all []Fix) {
+	if fc.group == nil || fc.group.Nodes == nil {
 		return nil
 	}
-	g, n := s.group, s.group.Nodes
-	if shares := s.spec.SharesNodePool(slices.IndexFunc(s.spec.Groups, func(x scenario.Group) bool { return x.Name == g.Name })); shares && n.Spare > 0 && !n.Reserved {
+	g, n := fc.group, fc.group.Nodes
+	if shares := fc.spec.SharesNodePool(slices.IndexFunc(fc.spec.Groups, func(x scenario.Group) bool { return x.Name == g.Name })); shares && n.Spare > 0 && !n.Reserved {
 		all = append(all, Fix{
-			Description: "the spare room of " + g.Name + " reserved for it", TradeOff: "other groups wait for nodes more often", Overrides: s.groupOverrides("nodes.reserved", true),
+			Description: "the spare room of " + g.Name + " reserved for it", TradeOff: "other groups wait for nodes more often", Overrides: fc.groupOverrides("nodes.reserved", true),
 		})
 	}
 	for _, spare := range []int{n.Spare + 1, 4 * (n.Spare + 1)} {
 		all = append(all, Fix{
 			Description: fmt.Sprintf("%s for %s instead of %d", pluralize(spare, "spare node"), g.Name, n.Spare),
-			TradeOff:    "those nodes, around the clock", Overrides: s.groupOverrides("nodes.spare", spare),
+			TradeOff:    "those nodes, around the clock", Overrides: fc.groupOverrides("nodes.spare", spare),
 		})
 	}
 	return all
 }
 
-// waitedForNodes reports whether new consumers of an autoscaled group had to wait for nodes.
+// waitedForNodes reports whether new consumer pods of an autoscaled group had to wait for machines
+// to be added to the node pool.
 func waitedForNodes(set *result.Set, g *scenario.Group) bool {
 	wait, found := set.Metric("nodes.wait{group=" + g.Name + "}")
 	return found && g.Autoscaler != nil && set.EstimateMax(wait).Value > 0

@@ -11,25 +11,25 @@ import (
 // sequence number.
 const outOfOrderSequenceError = "OUT_OF_ORDER_SEQUENCE_NUMBER"
 
-// classOutOfOrder is the class of a batch that was rejected because the leader had accepted a later
-// batch first.
-const classOutOfOrder = "overtaken"
+// failureModeOutOfOrder is the failure mode in which a batch is rejected because the leader had
+// accepted a later batch first.
+const failureModeOutOfOrder = "overtaken"
 
 // findSequenceGap reports whether a batch was rejected because a leader with no state for its
 // producer had accepted a later batch first, and returns that event. Only the Java client is
 // affected, because it keeps retrying the batch; franz-go starts over with a new epoch.
-func (t *explainer) findSequenceGap(batch int32, until time.Duration) (eventlog.SequenceGap, bool) {
-	b := &t.Batches[batch]
-	if t.Spec.Producers[t.Producers[b.Producer].SpecIndex].Client != scenario.Java {
+func (ex *explainer) findSequenceGap(batch int32, until time.Duration) (eventlog.SequenceGap, bool) {
+	b := &ex.Batches[batch]
+	if ex.Spec.Producers[ex.Producers[b.Producer].SpecIndex].Client != scenario.Java {
 		return eventlog.SequenceGap{}, false
 	}
-	for i := range t.ProduceResponses {
-		a := &t.ProduceResponses[i]
+	for i := range ex.ProduceResponses {
+		a := &ex.ProduceResponses[i]
 		if a.Batch != batch || a.Error != outOfOrderSequenceError || a.At > until {
 			continue
 		}
-		for k := range t.SequenceGaps {
-			if g := &t.SequenceGaps[k]; g.At <= a.At && g.Broker == a.Broker && g.Partition == b.Partition && t.Batches[g.Batch].Producer == b.Producer {
+		for k := range ex.SequenceGaps {
+			if g := &ex.SequenceGaps[k]; g.At <= a.At && g.Broker == a.Broker && g.Partition == b.Partition && ex.Batches[g.Batch].Producer == b.Producer {
 				return *g, true
 			}
 		}
@@ -38,21 +38,22 @@ func (t *explainer) findSequenceGap(batch int32, until time.Duration) (eventlog.
 	return eventlog.SequenceGap{}, false
 }
 
-// blameBatchDelay determines why a batch was delayed between from and to, and returns the class. It
-// checks for a sequence gap and otherwise calls blameProduceStall.
-func (t *explainer) blameBatchDelay(batch int32, from, to time.Duration) string {
-	b := &t.Batches[batch]
-	producer := &t.Spec.Producers[t.Producers[b.Producer].SpecIndex]
-	gap, found := t.findSequenceGap(batch, to)
+// blameBatchDelay determines why a batch was delayed between from and to, and returns the failure
+// mode. It checks for a gap in the producer's sequence numbers and otherwise calls
+// blameProduceStall.
+func (ex *explainer) blameBatchDelay(batch int32, from, to time.Duration) string {
+	b := &ex.Batches[batch]
+	producer := &ex.Spec.Producers[ex.Producers[b.Producer].SpecIndex]
+	gap, found := ex.findSequenceGap(batch, to)
 	if !found {
-		return t.blameProduceStall(b.Partition, producer, from, to)
+		return ex.blameProduceStall(b.Partition, producer, from, to)
 	}
-	t.addStep(gap.At, "broker %d appends a later batch of %s first: it knows none of that producer's in %s, and takes any sequence number",
-		gap.Broker+1, t.ProducerName(b.Producer), t.Partitions[b.Partition].Name)
-	t.addRule("A leader that knows nothing of an idempotent producer takes any sequence number from it. When a later batch arrives first, every earlier one is out of order: "+
+	ex.addTimelineStep(gap.At, "broker %d appends a later batch of %s first: it knows none of that producer's in %s, and takes any sequence number",
+		gap.Broker+1, ex.ProducerName(b.Producer), ex.Partitions[b.Partition].Name)
+	ex.addKafkaRule("A leader that knows nothing of an idempotent producer takes any sequence number from it. When a later batch arrives first, every earlier one is out of order: "+
 		"it is refused at each attempt, until delivery.timeout.ms ends it (KAFKA-14359).", "storage/.../log/ProducerAppendInfo.java, checkSequence")
-	t.addFix("max.in.flight.requests.per.connection=1: a partition's next batch waits for the answer to the one before",
+	ex.addFix("max.in.flight.requests.per.connection=1: a partition's next batch waits for the answer to the one before",
 		"one request at a time to each broker: less throughput, the more so the longer a round trip takes",
-		producerSetting(producer, "max.in.flight.requests.per.connection", 1))
-	return classOutOfOrder
+		producerConfigOverride(producer, "max.in.flight.requests.per.connection", 1))
+	return failureModeOutOfOrder
 }

@@ -12,56 +12,60 @@ import (
 // AffectedResources names the producers, topics and groups in which a problem occurs, the worst first.
 type AffectedResources struct{ Producers, Topics, Groups []string }
 
-// A Proposal is an untested change, extended to every producer, topic or group that has the same problem
-// and a setting that the change would improve.
-type Proposal struct {
-	// Parts holds the flags for each producer, topic or group. The fix was originally suggested for
-	// the first one. A cluster-wide change has a single part without a name.
-	Parts []ProposalPart
-	// IsGuess is true for a change that often helps, but that the diagnosis did not suggest.
-	IsGuess bool
+// A FixProposal is a fix that has not been simulated yet. It is extended to every producer, topic
+// or consumer group that has the same problem and whose settings the fix would improve.
+type FixProposal struct {
+	// FlagsByResource holds the --set flags for each producer, topic or consumer group. The fix was
+	// originally suggested for the first entry. A cluster-wide change has a single entry without a
+	// name.
+	FlagsByResource []ResourceFlags
+	// IsGenericSuggestion is true for a fix that often helps, but that the root cause analysis did
+	// not suggest.
+	IsGenericSuggestion bool
 
-	fix          result.Fix // the original fix, which covers only the first part
+	originalFix  result.Fix // the fix as first suggested, for a single producer, topic or group
 	resourceKind string     // "producer", "topic" or "group"
-	// needsNames is true if the scenario has several resources of this kind, so that a description
-	// must name them.
-	needsNames bool
-	// otherTopics lists the additional topics that the flags of the first part change.
-	otherTopics []string
+	// mustNameResources is true if the scenario has several resources of the kind resourceKind, so
+	// that the fix's description must say which ones it changes.
+	mustNameResources bool
+	// otherChangedTopicNames lists the topics that the original fix changes in addition to its main
+	// topic.
+	otherChangedTopicNames []string
 }
 
-// A ProposalPart holds the flags of a Proposal for one producer, topic or group.
-type ProposalPart struct {
+// ResourceFlags holds the --set flags that a FixProposal applies to one producer, topic or consumer
+// group.
+type ResourceFlags struct {
 	Name  string
-	Flags []string // each in the form PATH=VALUE
+	Flags []string // --set flags, each in the form PATH=VALUE
 }
 
 // ProposeFixes returns the changes that a diagnosis suggested, followed by those that often reduce the metric.
-func ProposeFixes(spec *scenario.Spec, metric string, diagnosed []result.Fix, affected AffectedResources) []Proposal {
+func ProposeFixes(spec *scenario.Spec, metric string, diagnosed []result.Fix, affected AffectedResources) []FixProposal {
 	e := newFixExtender(spec, metric, affected)
-	var all []Proposal
-	covered := map[string]bool{} // paths for which no guess is needed
+	var all []FixProposal
+	covered := map[string]bool{} // setting paths that an earlier proposal already changes
 	for _, fix := range diagnosed {
 		if len(fix.Overrides) == 0 {
 			continue
 		}
-		p := e.extend(fix)
-		for _, part := range p.Parts {
+		p := e.extendToAffectedResources(fix)
+		for _, part := range p.FlagsByResource {
 			covered[FlagPath(part.Flags[0])] = true
 		}
 		all = append(all, p)
 	}
 	var worst *scenario.Group
 	if metric == MetricLag && len(affected.Groups) > 0 {
-		worst = e.groups[affected.Groups[0]]
+		worst = e.groupsByName[affected.Groups[0]]
 	}
 	for _, fix := range ToResultFixes(CommonFixes(spec, metric, worst)) {
-		if len(fix.Overrides) == 0 || covered[FlagPath(fix.Overrides[0])] || e.targetsUnaffected(fix) {
+		if len(fix.Overrides) == 0 || covered[FlagPath(fix.Overrides[0])] || e.targetsUnaffectedResource(fix) {
 			continue
 		}
-		p := e.extend(fix)
-		p.IsGuess = true
-		for _, part := range p.Parts[1:] {
+		p := e.extendToAffectedResources(fix)
+		p.IsGenericSuggestion = true
+		for _, part := range p.FlagsByResource[1:] {
 			covered[FlagPath(part.Flags[0])] = true
 		}
 		all = append(all, p)
@@ -69,17 +73,19 @@ func ProposeFixes(spec *scenario.Spec, metric string, diagnosed []result.Fix, af
 	return all
 }
 
-// IsForGroups reports whether the parts are consumer groups.
-func (p *Proposal) IsForGroups() bool { return p.resourceKind == groupNoun }
+// TargetsConsumerGroups reports whether the proposal changes consumer groups rather than producers,
+// topics or the cluster.
+func (p *FixProposal) TargetsConsumerGroups() bool { return p.resourceKind == resourceKindGroup }
 
-// MergedFix returns one fix with the flags of all parts and a description that names them.
-func (p *Proposal) MergedFix() result.Fix {
-	fix := p.fix
+// MergedFix returns the proposal as a single fix. The fix has the flags of all affected producers,
+// topics or groups, and its description names them.
+func (p *FixProposal) MergedFix() result.Fix {
+	fix := p.originalFix
 	var names, flags []string
-	for _, part := range p.Parts {
+	for _, part := range p.FlagsByResource {
 		names, flags = append(names, part.Name), append(flags, part.Flags...)
 	}
-	for _, name := range p.otherTopics {
+	for _, name := range p.otherChangedTopicNames {
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -87,7 +93,7 @@ func (p *Proposal) MergedFix() result.Fix {
 	fix.Overrides = MergeFlags(flags)
 	headline := fix.Headline()
 	explanation := strings.TrimPrefix(fix.Setting, headline)
-	if p.needsNames {
+	if p.mustNameResources {
 		words := strings.FieldsFunc(headline, func(r rune) bool { return r == ' ' || r == ',' })
 		switch start, endsWithName := strings.CutSuffix(headline, p.resourceKind+" "+names[0]); {
 		case endsWithName:
@@ -98,20 +104,20 @@ func (p *Proposal) MergedFix() result.Fix {
 			headline += ", and likewise for " + p.formatNames(names[1:])
 		}
 	}
-	if topics := replicatedTopics(fix.Overrides); len(topics) > 0 && !strings.Contains(headline, "replication_factor") && p.resourceKind == producerNoun {
-		headline += ", with more replicas for " + result.FormatNames(topicNoun, topics)
-		fix.Cost += "; each added replica takes the topic's disk space and inbound traffic once more"
+	if topics := topicsWithChangedReplicationFactor(fix.Overrides); len(topics) > 0 && !strings.Contains(headline, "replication_factor") && p.resourceKind == resourceKindProducer {
+		headline += ", with more replicas for " + result.FormatNames(resourceKindTopic, topics)
+		fix.TradeOff += "; each added replica takes the topic's disk space and inbound traffic once more"
 	}
 	fix.Setting = headline + explanation
 	return fix
 }
 
-func (p *Proposal) formatNames(names []string) string {
+func (p *FixProposal) formatNames(names []string) string {
 	return result.FormatNames(p.resourceKind, slices.Sorted(slices.Values(names)))
 }
 
-// replicatedTopics returns the topics whose replication factor the flags set.
-func replicatedTopics(flags []string) []string {
+// topicsWithChangedReplicationFactor returns the topics whose replication factor the flags set.
+func topicsWithChangedReplicationFactor(flags []string) []string {
 	var topics []string
 	for _, flag := range flags {
 		if topic, found := strings.CutSuffix(FlagPath(flag), ".replication_factor"); found {
@@ -127,8 +133,9 @@ func FlagPath(flag string) string {
 	return path
 }
 
-// MergeFlags keeps one flag for each path, at the position of the first. Of several numbers it keeps the
-// largest, because flags only collide where several clients need a minimum, such as a number of brokers.
+// MergeFlags removes duplicate PATH=VALUE flags, keeping each path at the position where it first
+// occurs. If the values are numbers it keeps the largest, because flags share a path only when
+// several clients each need a minimum, such as a number of brokers.
 func MergeFlags(flags []string) []string {
 	var merged []string
 	position := map[string]int{}

@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-func TestRetentionFixNamesEverythingThatItChanges(t *testing.T) {
+func TestRetentionFixDescriptionNamesAllChangedSettingsAndTopics(t *testing.T) {
 	t.Parallel()
 	spec, problems := scenarios.Parse("disk.yaml", []byte(`scenario: disk
 duration: 3 h

@@ -24,24 +24,25 @@ func newLaggingResult(decisions ...result.Decision) *result.Set {
 	return set
 }
 
-// decisionForGroupH returns an autoscaler decision for group h at the given minute.
-func decisionForGroupH(minute, from, to, wanted int, limitReason string) result.Decision {
+// newScalingDecision returns an autoscaler decision at the given minute for the consumer group
+// named "h".
+func newScalingDecision(minute, from, to, wanted int, limitReason string) result.Decision {
 	return result.Decision{At: time.Duration(minute) * time.Minute, Group: "h", From: from, To: to, Wanted: wanted, Metric: "lag", Saw: 5000, Held: limitReason}
 }
 
-// The explanation covers the group with the largest lag, and names what kept it from getting the
-// members that it needed.
+// The explanation covers the consumer group with the largest lag, and names what kept its
+// autoscaler from adding enough members.
 func TestExplainScalingListsDecisionsAroundPeakLag(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		decisions []result.Decision
 		wantText  string
 	}{
-		{[]result.Decision{decisionForGroupH(20, 4, 8, 8, ""), decisionForGroupH(29, 8, 8, 20, "maximum"), decisionForGroupH(40, 8, 6, 6, "")}, "more members than it may have"},
-		{[]result.Decision{decisionForGroupH(20, 4, 8, 8, ""), decisionForGroupH(29, 8, 8, 20, "cool-down"), decisionForGroupH(40, 8, 6, 6, "")}, "leaves the group alone for its cool-down"},
-		{[]result.Decision{decisionForGroupH(20, 4, 23, 24, "policy"), decisionForGroupH(25, 23, 23, 30, "tolerance of KEDA's HPA"), decisionForGroupH(29, 23, 23, 40, "tolerance of KEDA's HPA"), decisionForGroupH(40, 8, 6, 6, "")}, "The HPA's tolerance, 10 %"},
-		{[]result.Decision{decisionForGroupH(20, 8, 4, 4, ""), decisionForGroupH(29, 4, 8, 8, ""), decisionForGroupH(40, 8, 6, 6, "")}, "took members away and added some again soon after"},
-		{[]result.Decision{decisionForGroupH(5, 8, 4, 4, ""), decisionForGroupH(29, 4, 8, 8, ""), decisionForGroupH(40, 8, 6, 6, "")}, "had the members that it wanted"},
+		{[]result.Decision{newScalingDecision(20, 4, 8, 8, ""), newScalingDecision(29, 8, 8, 20, "maximum"), newScalingDecision(40, 8, 6, 6, "")}, "more members than it may have"},
+		{[]result.Decision{newScalingDecision(20, 4, 8, 8, ""), newScalingDecision(29, 8, 8, 20, "cool-down"), newScalingDecision(40, 8, 6, 6, "")}, "leaves the group alone for its cool-down"},
+		{[]result.Decision{newScalingDecision(20, 4, 23, 24, "policy"), newScalingDecision(25, 23, 23, 30, "tolerance of KEDA's HPA"), newScalingDecision(29, 23, 23, 40, "tolerance of KEDA's HPA"), newScalingDecision(40, 8, 6, 6, "")}, "The HPA's tolerance, 10 %"},
+		{[]result.Decision{newScalingDecision(20, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "took members away and added some again soon after"},
+		{[]result.Decision{newScalingDecision(5, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "had the members that it wanted"},
 	} {
 		explanation, found := explain.ExplainScaling(newLaggingResult(c.decisions...), nil)
 		if !found {
@@ -72,8 +73,8 @@ func TestExplainScalingListsDecisionsAroundPeakLag(t *testing.T) {
 // tolerance and not on late scaling.
 func TestFlowLagIsBlamedOnHPATolerance(t *testing.T) {
 	t.Parallel()
-	set := newLaggingResult(decisionForGroupH(20, 20, 23, 23, ""), decisionForGroupH(25, 23, 23, 30, "tolerance of KEDA's HPA"))
-	longest := []result.SampleColumn{{Name: "max", Values: []float64{90}}}
+	set := newLaggingResult(newScalingDecision(20, 20, 23, 23, ""), newScalingDecision(25, 23, 23, 30, "tolerance of KEDA's HPA"))
+	longest := []result.PerRunValues{{Name: "max", Values: []float64{90}}}
 	set.Metrics = []result.Metric{{Name: "lag.time", Samples: longest}, {Name: "lag.time{group=h}", Samples: longest}}
 	spec := &scenario.Spec{
 		Topics: []scenario.Topic{{Name: "events", Partitions: 24}},

@@ -24,7 +24,7 @@ func SelectRun(set *result.Set, metric string, onlyRun int) int {
 		column, threshold = "max", MinReportedDelay.Seconds()
 	}
 	best, largestValue := -1, 0.0
-	for i, v := range m.Column(column) {
+	for i, v := range m.PerRunValues(column) {
 		if (onlyRun == 0 || i == onlyRun-1) && v > 0 && v >= threshold && (best < 0 || threshold > 0 && v > largestValue) {
 			best, largestValue = i, v
 		}
@@ -41,19 +41,20 @@ func MetricsByPriority(set *result.Set) []string {
 			metrics = append(metrics, underlyingMetrics(o.Metric)...)
 		}
 	}
-	metrics = append(append(metrics, LossMetrics()...), UnansweredMetrics()...)
+	metrics = append(append(metrics, LossMetrics()...), UnansweredRequestMetrics()...)
 	if result.TooManyInFlight(maxOverRuns(set, MetricOpenRequests), maxOverRuns(set, "requests.total")) {
 		metrics = append(metrics, MetricOpenRequests)
 	}
-	if maxOverRuns(set, MetricLag) > lagPriorityFactor*maxOverRuns(set, MetricStall) {
+	if maxOverRuns(set, MetricLag) > minLagToStallRatio*maxOverRuns(set, MetricStall) {
 		metrics = append(metrics, MetricLag)
 	}
 	return append(append(append(metrics, MetricStall), DuplicateMetrics()...), MetricLag)
 }
 
-// lagPriorityFactor is the factor by which the lag must exceed the longest stall to be explained
-// first. A lost leader causes both.
-const lagPriorityFactor = 3
+// minLagToStallRatio is the factor by which consumer lag must exceed the longest produce stall for
+// the lag to be explained first. A leader failure causes both, so a lag of similar size is probably
+// just a result of the stall.
+const minLagToStallRatio = 3
 
 // maxOverRuns returns the greatest value of a metric over all runs, or 0 if the metric is missing.
 func maxOverRuns(set *result.Set, metric string) float64 {
@@ -64,23 +65,24 @@ func maxOverRuns(set *result.Set, metric string) float64 {
 	return set.EstimateMax(m).Value
 }
 
-// AffectsObjective reports whether a metric that can be explained contributes to the metric of an objective.
+// AffectsObjective reports whether metric, such as a loss, stall or lag metric, contributes to
+// objectiveMetric, the metric that an objective checks.
 func AffectsObjective(metric, objectiveMetric string) bool {
 	return slices.Contains(underlyingMetrics(objectiveMetric), metric)
 }
 
 // underlyingMetrics returns the explainable metrics that determine the given metric.
 func underlyingMetrics(metric string) []string {
-	name, _ := result.SplitName(metric)
+	name, _ := result.SplitMetricName(metric)
 	switch family, _, _ := strings.Cut(name, "."); {
 	case slices.Contains(ExplainableMetrics(), name):
 		return []string{name}
 	case name == "durability.end_to_end", name == "durability.end_to_end.nines":
 		return LossMetrics()
 	case family == "requests":
-		return UnansweredMetrics()
+		return UnansweredRequestMetrics()
 	case family == "durability", family == "loss":
-		return []string{eventlog.LostAcked.Metric(), MetricLossBound}
+		return []string{eventlog.LostAcked.MetricName(), MetricLossBound}
 	case family == "lag", family == "rebalance", name == "delivery.latency", name == "view.age":
 		return []string{MetricLag}
 	case family == "produce", family == "leaderless", family == "leader", strings.HasPrefix(family, "under_"):
@@ -89,8 +91,9 @@ func underlyingMetrics(metric string) []string {
 	return nil
 }
 
-// LargestMetric returns the one of metrics with the largest mean, or "" if no mean is positive.
-func LargestMetric(set *result.Set, metrics []string) string {
+// MetricWithLargestMean returns the name in metrics whose mean over all runs is largest, or "" if
+// no mean is positive.
+func MetricWithLargestMean(set *result.Set, metrics []string) string {
 	best, largestValue := "", 0.0
 	for _, name := range metrics {
 		if m, found := set.Metric(name); found && m.Mean > largestValue {

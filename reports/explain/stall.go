@@ -10,47 +10,47 @@ import (
 
 // explainStall explains the longest period in which a partition acknowledged nothing although
 // records were waiting. It returns false if no stall was long enough to report.
-func (t *explainer) explainStall() bool {
+func (ex *explainer) explainStall() bool {
 	p := int32(-1)
 	longest := time.Duration(0)
-	for i := range t.Stalls {
-		if d := t.Stalls[i].To - t.Stalls[i].From; d > longest && !t.Partitions[i].Internal {
+	for i := range ex.LongestStallByPartition {
+		if d := ex.LongestStallByPartition[i].To - ex.LongestStallByPartition[i].From; d > longest && !ex.Partitions[i].Internal {
 			p, longest = int32(i), d
 		}
 	}
 	if p < 0 || longest < MinReportedDelay {
 		return false
 	}
-	s := t.Stalls[p]
-	t.explanation.delay = longest
-	name := t.Partitions[p].Name
-	t.explanation.Title = fmt.Sprintf("%s acknowledged nothing for %s (from %s to %s) although records waited: the longest stall of this run.",
+	s := ex.LongestStallByPartition[p]
+	ex.explanation.delay = longest
+	name := ex.Partitions[p].Name
+	ex.explanation.Title = fmt.Sprintf("%s acknowledged nothing for %s (from %s to %s) although records waited: the longest stall of this run.",
 		name, formatDuration(longest), formatSeconds(s.From), formatSeconds(s.To))
-	id, waitingCount := t.waitingRecords(p, s)
-	t.addStallStartStep(p, s)
+	id, waitingCount := ex.recordsWaitingAtStallEnd(p, s)
+	ex.addStallStartStep(p, s)
 	if id >= 0 {
-		r := &t.Records[id]
+		r := &ex.Records[id]
 		which := "the oldest of the " + pluralize(waitingCount, "record") + " that wait at the end"
 		if waitingCount == 1 {
 			which = "the one record that waits at the end"
 		}
-		t.addStep(r.At, "%s is generated: %s", which, t.recordName(id))
-		t.addSendSteps(r.Batch, s.To)
-		t.addAppendSteps(t.appendsUntil(r.Batch, s.To), r.Index)
+		ex.addTimelineStep(r.At, "%s is generated: %s", which, ex.recordName(id))
+		ex.addSendSteps(r.Batch, s.To)
+		ex.addAppendSteps(ex.appendsUntil(r.Batch, s.To), r.IndexInBatch)
 	}
-	t.addClusterSteps(p, s.From-t.lookbackDuration(p, s.From), s.To, -1)
-	t.addStallEndStep(p, s)
+	ex.addClusterSteps(p, s.From-ex.lookbackDuration(p, s.From), s.To, -1)
+	ex.addStallEndStep(p, s)
 	if id >= 0 {
-		t.explanation.Class = t.blameBatchDelay(t.Records[id].Batch, s.From, s.To)
+		ex.explanation.FailureMode = ex.blameBatchDelay(ex.Records[id].Batch, s.From, s.To)
 	} else {
-		t.explanation.Class = t.blameProduceStall(p, t.anyProducerOf(p), s.From, s.To)
+		ex.explanation.FailureMode = ex.blameProduceStall(p, ex.anyProducerOf(p), s.From, s.To)
 	}
 	return true
 }
 
 // appendsUntil returns the appends of a batch up to the given time.
-func (t *explainer) appendsUntil(batch int32, until time.Duration) []eventlog.Append {
-	all := t.appendsOf(batch)
+func (ex *explainer) appendsUntil(batch int32, until time.Duration) []eventlog.LeaderAppend {
+	all := ex.leaderAppendsOfBatch(batch)
 	for i := range all {
 		if all[i].At > until {
 			return all[:i]
@@ -60,29 +60,29 @@ func (t *explainer) appendsUntil(batch int32, until time.Duration) []eventlog.Ap
 }
 
 // anyProducerOf returns a producer of the partition's topic, or else the scenario's first producer.
-func (t *explainer) anyProducerOf(p int32) *scenario.Producer {
-	for i := range t.Spec.Producers {
-		if int32(t.Spec.Producers[i].Topic) == t.Partitions[p].Topic {
-			return &t.Spec.Producers[i]
+func (ex *explainer) anyProducerOf(p int32) *scenario.Producer {
+	for i := range ex.Spec.Producers {
+		if int32(ex.Spec.Producers[i].Topic) == ex.Partitions[p].Topic {
+			return &ex.Spec.Producers[i]
 		}
 	}
-	return &t.Spec.Producers[0]
+	return &ex.Spec.Producers[0]
 }
 
-// waitingRecords returns the oldest record that was still waiting at the end of a stall, or -1, and
+// recordsWaitingAtStallEnd returns the oldest record that was still waiting at the end of a stall, or -1, and
 // the number of such records.
-func (t *explainer) waitingRecords(p int32, s eventlog.Stall) (oldest int32, n int) {
+func (ex *explainer) recordsWaitingAtStallEnd(p int32, s eventlog.ProduceStall) (oldest int32, n int) {
 	ended := map[int32]time.Duration{}
-	for i := range t.BatchCompletions {
-		ended[t.BatchCompletions[i].Batch] = t.BatchCompletions[i].At
+	for i := range ex.BatchCompletions {
+		ended[ex.BatchCompletions[i].Batch] = ex.BatchCompletions[i].At
 	}
 	oldest = -1
-	for i := range t.Records {
-		r := &t.Records[i]
+	for i := range ex.Records {
+		r := &ex.Records[i]
 		if r.At >= s.To {
 			break
 		}
-		if r.Batch < 0 || t.Batches[r.Batch].Partition != p {
+		if r.Batch < 0 || ex.Batches[r.Batch].Partition != p {
 			continue
 		}
 		if end, ok := ended[r.Batch]; ok && end < s.To {
@@ -97,37 +97,37 @@ func (t *explainer) waitingRecords(p int32, s eventlog.Stall) (oldest int32, n i
 }
 
 // addStallStartStep adds the event that marks the start of a stall.
-func (t *explainer) addStallStartStep(p int32, s eventlog.Stall) {
-	for i := range t.BatchCompletions {
-		if e := &t.BatchCompletions[i]; e.At == s.From && e.Outcome == eventlog.Acked && t.Batches[e.Batch].Partition == p {
-			t.addStep(s.From, "the last acknowledgement of %s before the stall", t.Partitions[p].Name)
+func (ex *explainer) addStallStartStep(p int32, s eventlog.ProduceStall) {
+	for i := range ex.BatchCompletions {
+		if e := &ex.BatchCompletions[i]; e.At == s.From && e.Outcome == eventlog.Acked && ex.Batches[e.Batch].Partition == p {
+			ex.addTimelineStep(s.From, "the last acknowledgement of %s before the stall", ex.Partitions[p].Name)
 			return
 		}
 	}
-	if s.From == t.Spec.Warmup {
-		t.addStep(s.From, "the warm-up ends, and the stall begins to count")
+	if s.From == ex.Spec.Warmup {
+		ex.addTimelineStep(s.From, "the warm-up ends, and the stall begins to count")
 		return
 	}
-	t.addStep(s.From, "a record waits for %s, and nothing is acknowledged from here on", t.Partitions[p].Name)
+	ex.addTimelineStep(s.From, "a record waits for %s, and nothing is acknowledged from here on", ex.Partitions[p].Name)
 }
 
 // addStallEndStep adds the event that ended a stall.
-func (t *explainer) addStallEndStep(p int32, s eventlog.Stall) {
+func (ex *explainer) addStallEndStep(p int32, s eventlog.ProduceStall) {
 	failed := false
-	for i := range t.BatchCompletions {
-		e := &t.BatchCompletions[i]
-		if e.At != s.To || t.Batches[e.Batch].Partition != p {
+	for i := range ex.BatchCompletions {
+		e := &ex.BatchCompletions[i]
+		if e.At != s.To || ex.Batches[e.Batch].Partition != p {
 			continue
 		}
 		if e.Outcome == eventlog.Acked {
-			t.addStep(s.To, "%s is acknowledged again, and the stall is over", t.Partitions[p].Name)
+			ex.addTimelineStep(s.To, "%s is acknowledged again, and the stall is over", ex.Partitions[p].Name)
 			return
 		}
 		failed = true
 	}
 	if failed {
-		t.addStep(s.To, "the last record that waited is given up: nobody waits any more")
+		ex.addTimelineStep(s.To, "the last record that waited is given up: nobody waits any more")
 		return
 	}
-	t.addStep(s.To, "the run ends, and nothing was acknowledged until then")
+	ex.addTimelineStep(s.To, "the run ends, and nothing was acknowledged until then")
 }

@@ -2,25 +2,26 @@ package explain
 
 import "github.com/kafkasim/kafkasim/models/result/eventlog"
 
-// lostRecordTopics returns the topic of the record that is used to explain a loss metric, or all
-// topics of its producer if the record has no partition yet. It returns nil for any other metric.
+// lostRecordTopics returns the topic of the lost record that Explain picks for a loss metric. If
+// that record had not been assigned to a partition, it returns all topics of the record's producer.
+// It returns nil if metric is not a loss metric.
 func lostRecordTopics(s *eventlog.Log, metric string) []string {
-	t := explainer{Log: s}
+	ex := explainer{Log: s}
 	for _, outcome := range eventlog.LossOutcomes() {
-		if outcome.Metric() != metric {
+		if outcome.MetricName() != metric {
 			continue
 		}
-		id, _ := t.firstRecordWithOutcome(outcome)
+		id, _ := ex.firstRecordWithOutcome(outcome)
 		if id < 0 {
 			return nil
 		}
-		if batch := s.Records[id].Batch; batch != eventlog.None {
-			if topic := t.topicOf(s.Batches[batch].Partition); topic != nil {
+		if batch := s.Records[id].Batch; batch != eventlog.NoIndex {
+			if topic := ex.topicOf(s.Batches[batch].Partition); topic != nil {
 				return []string{topic.Name}
 			}
 		}
 		var names []string
-		for _, topic := range t.producerOf(id).TopicIndexes() {
+		for _, topic := range ex.producerOf(id).TopicIndexes() {
 			names = append(names, s.Spec.Topics[topic].Name)
 		}
 		return names

@@ -12,33 +12,33 @@ import (
 )
 
 // Write writes an explanation as text, wrapped at width columns.
-func Write(to io.Writer, t *Explanation, width int) error {
+func Write(to io.Writer, e *Explanation, width int) error {
 	w := &wrappingWriter{bufio.NewWriter(to), max(width, 60)}
-	w.writeParagraph("", "", t.Title)
-	if t.RootCause != "" {
-		w.writeParagraph("Root cause: ", "  ", t.RootCause)
+	w.writeParagraph("", "", e.Title)
+	if e.RootCause != "" {
+		w.writeParagraph("Root cause: ", "  ", e.RootCause)
 	}
-	if len(t.Steps) > 0 {
+	if len(e.Steps) > 0 {
 		w.writeLine("")
 	}
 	columns := 0
-	for i := range t.Steps {
-		columns = max(columns, utf8.RuneCountInString(t.formatTimestamp(t.Steps[i].At)))
+	for i := range e.Steps {
+		columns = max(columns, utf8.RuneCountInString(e.formatTimestamp(e.Steps[i].At)))
 	}
-	for i := range t.Steps {
-		s := &t.Steps[i]
-		w.writeParagraph(fmt.Sprintf("  %*s  ", columns, t.formatTimestamp(s.At)), strings.Repeat(" ", columns+4), s.Description)
+	for i := range e.Steps {
+		s := &e.Steps[i]
+		w.writeParagraph(fmt.Sprintf("  %*s  ", columns, e.formatTimestamp(s.At)), strings.Repeat(" ", columns+4), s.Description)
 	}
-	for i := range t.Rules {
-		w.writeHeading(i, "Why")
-		w.writeParagraph("  - ", "    ", t.Rules[i].Description)
-		w.writeParagraph("    ", "    ", "("+t.Rules[i].Source+")")
+	for i := range e.Rules {
+		w.writeHeadingBeforeFirstItem(i, "Why")
+		w.writeParagraph("  - ", "    ", e.Rules[i].Description)
+		w.writeParagraph("    ", "    ", "("+e.Rules[i].Source+")")
 	}
-	for i := range t.Fixes {
-		w.writeHeading(i, fixesHeading(t.Metric))
-		w.writeParagraph("  - ", "    ", t.Fixes[i].Description)
-		w.writeParagraph("    Trade-off: ", "    ", t.Fixes[i].TradeOff)
-		w.writeFlags(t.Fixes[i].Overrides)
+	for i := range e.Fixes {
+		w.writeHeadingBeforeFirstItem(i, fixesHeading(e.Metric))
+		w.writeParagraph("  - ", "    ", e.Fixes[i].Description)
+		w.writeParagraph("    Trade-off: ", "    ", e.Fixes[i].TradeOff)
+		w.writeFlags(e.Fixes[i].Overrides)
 	}
 	return w.Flush()
 }
@@ -48,7 +48,7 @@ func fixesHeading(metric string) string {
 	switch metric {
 	case MetricStall:
 		return "What would have prevented or shortened it"
-	case AutoscalerSubject:
+	case AutoscalerPseudoMetric:
 		return "What may help"
 	}
 	return "What would have prevented it"
@@ -60,9 +60,9 @@ type wrappingWriter struct {
 	width int
 }
 
-// writeHeading writes a heading if i is the first index of a list. Write errors are reported by
-// Flush.
-func (w *wrappingWriter) writeHeading(i int, title string) {
+// writeHeadingBeforeFirstItem writes a heading before the first item of a list, that is, only if
+// the item index i is 0. Write errors are reported by Flush.
+func (w *wrappingWriter) writeHeadingBeforeFirstItem(i int, title string) {
 	if i == 0 {
 		w.writeLine("")
 		w.writeLine(title)

@@ -11,22 +11,22 @@ import (
 
 // evaluateAlert evaluates the objectives alert(NAME) < TIME and alert(NAME) == none. Like max(),
 // both must hold in every run.
-func (j *evaluation) evaluateAlert() outcome {
-	o := j.objective.Alert
-	named := slices.DeleteFunc(slices.Clone(j.set.Alerts), func(a result.Alert) bool { return a.Rule != o.Rule })
+func (ev *objectiveEvaluator) evaluateAlert() objectiveOutcome {
+	o := ev.objective.Alert
+	named := slices.DeleteFunc(slices.Clone(ev.results.Alerts), func(a result.Alert) bool { return a.Rule != o.Rule })
 	switch {
-	case j.set.Origin == result.Measured || j.set.Years != nil:
-		return outcome{reason: "alert rules are evaluated in simulated seconds and days alone"}
-	case len(j.set.Alerts) == 0:
-		return outcome{reason: "there are no alert rules; name their file with --alerts, or under alerts:"}
+	case ev.results.Origin == result.Measured || ev.results.Years != nil:
+		return objectiveOutcome{reason: "alert rules are evaluated in simulated seconds and days alone"}
+	case len(ev.results.Alerts) == 0:
+		return objectiveOutcome{reason: "there are no alert rules; name their file with --alerts, or under alerts:"}
 	case len(named) == 0 && o.Never:
-		return outcome{reason: "no rule is called " + o.Rule}
+		return objectiveOutcome{reason: "no rule is called " + o.Rule}
 	case len(named) == 0:
-		return outcome{verdict: result.Fail, reason: "no rule is called " + o.Rule}
+		return objectiveOutcome{verdict: result.Fail, reason: "no rule is called " + o.Rule}
 	}
 	rule := result.MergeAlertsByName(named)[0]
 	if rule.Blind {
-		return outcome{reason: "no series matches " + rule.DescribeUnknown()}
+		return objectiveOutcome{reason: "no series matches " + rule.DescribeUnmatchedSelectors()}
 	}
 	a := result.Alert{Runs: rule.Runs, Faulted: rule.Faulted}
 	if matching := slices.DeleteFunc(named, func(a result.Alert) bool {
@@ -37,22 +37,22 @@ func (j *evaluation) evaluateAlert() outcome {
 	a.Error = rule.Error
 	switch {
 	case !o.Never:
-		return j.evaluateAlertDelay(&a)
+		return ev.evaluateAlertDelay(&a)
 	case a.Fired > 0:
-		return outcome{verdict: result.Fail, reason: fmt.Sprintf("it fired in %d of %s", a.Fired, result.Plural(a.Runs, "run"))}
+		return objectiveOutcome{verdict: result.Fail, reason: fmt.Sprintf("it fired in %d of %s", a.Fired, result.FormatCount(a.Runs, "run"))}
 	case rule.Error != "":
-		return outcome{reason: "the rule cannot be evaluated: " + rule.Error}
+		return objectiveOutcome{reason: "the rule cannot be evaluated: " + rule.Error}
 	}
-	return j.heldInEveryRun(result.Estimate{Value: math.NaN(), CI95: result.UnknownInterval(), Replications: a.Runs}, result.MinRunsForQuantiles)
+	return ev.outcomeIfHeldInEveryRun(result.Estimate{Value: math.NaN(), CI95: result.UnknownInterval(), RunCount: a.Runs}, result.MinRunsForQuantileInterval)
 }
 
 // evaluateAlertDelay checks whether an alert fires soon enough after the first fault in every run
 // that has a fault.
-func (j *evaluation) evaluateAlertDelay(a *result.Alert) outcome {
+func (ev *objectiveEvaluator) evaluateAlertDelay(a *result.Alert) objectiveOutcome {
 	if a.Faulted == 0 {
-		return outcome{reason: "no fault is injected, so there is no time to count from"}
+		return objectiveOutcome{reason: "no fault is injected, so there is no time to count from"}
 	}
-	isInTime := func(after float64) bool { return satisfies(after, j.objective.Op, j.objective.Value) }
+	isInTime := func(after float64) bool { return satisfiesLimit(after, ev.objective.Op, ev.objective.Value) }
 	late, pending := a.Faulted, 0
 	for run, after := range a.Times {
 		switch {
@@ -64,33 +64,33 @@ func (j *evaluation) evaluateAlertDelay(a *result.Alert) outcome {
 			late, pending = late-1, pending+1
 		}
 	}
-	e := result.Estimate{Value: float64(a.After.Max), CI95: result.UnknownInterval(), Replications: a.Faulted}
-	runs := result.Plural(a.Faulted, "run")
-	switch missed := a.Faulted - a.DetectedRuns() - pending; {
-	case missed > 0 && (a.False > 0 || a.DescribeTrouble() != ""):
-		return outcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("the fault did not set it off in %d of %s; %s", missed, runs, describeUnrelatedFiring(a))}
+	e := result.Estimate{Value: float64(a.After.Max), CI95: result.UnknownInterval(), RunCount: a.Faulted}
+	runs := result.FormatCount(a.Faulted, "run")
+	switch missed := a.Faulted - a.RunsWithFaultDetected() - pending; {
+	case missed > 0 && (a.False > 0 || a.DescribeProblemsWithoutFault() != ""):
+		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("the fault did not set it off in %d of %s; %s", missed, runs, describeUnrelatedAlertFiring(a))}
 	case missed > 0 && a.Error != "":
-		return outcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s", missed, runs, a.Error)}
+		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s", missed, runs, a.Error)}
 	case missed > 0:
-		return outcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s", missed, runs)}
+		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s", missed, runs)}
 	case late > 0:
-		return outcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("too late in %d of %s", late, runs)}
+		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("too late in %d of %s", late, runs)}
 	case pending > 0:
-		return outcome{verdict: result.Inconclusive, reason: fmt.Sprintf("it was still pending when the load ended in %d of %s; a longer duration would settle it", pending, runs)}
+		return objectiveOutcome{verdict: result.Inconclusive, reason: fmt.Sprintf("it was still pending when the load ended in %d of %s; a longer duration would settle it", pending, runs)}
 	}
-	return j.heldInEveryRun(e, result.MinRunsForQuantiles)
+	return ev.outcomeIfHeldInEveryRun(e, result.MinRunsForQuantileInterval)
 }
 
-// describeUnrelatedFiring names an alert instance that fired but does not count as detecting the
+// describeUnrelatedAlertFiring names an alert instance that fired but does not count as detecting the
 // fault, and gives the reason.
-func describeUnrelatedFiring(a *result.Alert) string {
-	if names := a.InstanceNames(result.ScenarioTrouble); len(names) > 0 {
-		return a.InstanceTitle(names[0]) + " " + a.DescribeTrouble()
+func describeUnrelatedAlertFiring(a *result.Alert) string {
+	if names := a.InstanceNames(result.CausedByOtherProblem); len(names) > 0 {
+		return a.InstanceTitle(names[0]) + " " + a.DescribeProblemsWithoutFault()
 	}
 	for _, cause := range result.FalseAlarmCauses() {
 		if names := a.InstanceNames(cause); len(names) > 0 {
-			return a.InstanceTitle(names[0]) + " is a false alarm: " + cause.Reason()
+			return a.InstanceTitle(names[0]) + " is a false alarm: " + cause.FalseAlarmReason()
 		}
 	}
-	return result.NothingBroken.Reason() // the result was stored without alert instances
+	return result.FiredWhileHealthy.FalseAlarmReason() // the result was stored without alert instances
 }

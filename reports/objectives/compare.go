@@ -7,10 +7,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func noObservation() (float64, result.Interval) { return math.NaN(), result.UnknownInterval() }
+func unknownValueAndInterval() (float64, result.Interval) {
+	return math.NaN(), result.UnknownInterval()
+}
 
-// satisfies reports whether `value op limit` is true.
-func satisfies(value float64, op scenario.Op, limit float64) bool {
+// satisfiesLimit reports whether `value op limit` is true.
+func satisfiesLimit(value float64, op scenario.ComparisonOp, limit float64) bool {
 	switch op {
 	case scenario.OpLess:
 		return value < limit
@@ -31,7 +33,7 @@ func satisfies(value float64, op scenario.Op, limit float64) bool {
 // intervalVerdict evaluates `x op limit` for an x in the interval. It returns Pass if the
 // comparison is true for the whole interval, Fail if it is true for no part of it, and otherwise
 // Inconclusive. An unknown bound is treated as infinite.
-func intervalVerdict(i result.Interval, op scenario.Op, limit float64) result.Verdict {
+func intervalVerdict(i result.Interval, op scenario.ComparisonOp, limit float64) result.Verdict {
 	low, high := i.Low, i.High
 	if math.IsNaN(low) {
 		low = math.Inf(-1)
@@ -47,7 +49,7 @@ func intervalVerdict(i result.Interval, op scenario.Op, limit float64) result.Ve
 		all, none = limit < low || limit > high, low == limit && high == limit
 	case scenario.OpLess, scenario.OpLessEqual, scenario.OpGreater, scenario.OpGreaterEqual:
 		// One-sided comparisons are monotonic, so checking both bounds is enough.
-		atLow, atHigh := satisfies(low, op, limit), satisfies(high, op, limit)
+		atLow, atHigh := satisfiesLimit(low, op, limit), satisfiesLimit(high, op, limit)
 		all, none = atLow && atHigh, !atLow && !atHigh
 	}
 	switch {

@@ -7,26 +7,26 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// recordCoverage holds which producers generated records and which topics were written and read. A
+// trafficCoverage holds which producers generated records and which topics were written and read. A
 // metric that no record contributed to cannot be evaluated, because the absence of loss or delay
 // then proves nothing.
-type recordCoverage struct {
-	spec        *scenario.Spec
-	hasProduced []bool // indexed by producer
-	isWritten   []bool // indexed by topic
-	isRead      []bool // indexed by topic
+type trafficCoverage struct {
+	spec                  *scenario.Spec
+	hasProducedByProducer []bool // whether each producer generated records, by index into Spec.Producers
+	isWrittenByTopic      []bool // whether records were written to each topic, by index into Spec.Topics
+	isReadByTopic         []bool // whether a consumer group reads each topic, by index into Spec.Topics
 }
 
-func newRecordCoverage(set *result.Set, spec *scenario.Spec) recordCoverage {
-	c := recordCoverage{spec: spec, hasProduced: make([]bool, len(spec.Producers)), isRead: make([]bool, len(spec.Topics))}
+func newTrafficCoverage(set *result.Set, spec *scenario.Spec) trafficCoverage {
+	c := trafficCoverage{spec: spec, hasProducedByProducer: make([]bool, len(spec.Producers)), isReadByTopic: make([]bool, len(spec.Topics))}
 	for i := range spec.Producers {
 		m, found := set.Metric("records.generated{producer=" + spec.Producers[i].Name + "}")
-		c.hasProduced[i] = !found || m.Mean > 0
+		c.hasProducedByProducer[i] = !found || m.Mean > 0
 	}
-	c.isWritten = spec.WrittenTopics(func(producer int) bool { return c.hasProduced[producer] })
+	c.isWrittenByTopic = spec.TopicsReceivingRecords(func(producer int) bool { return c.hasProducedByProducer[producer] })
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
-			c.isRead[t] = true
+			c.isReadByTopic[t] = true
 		}
 	}
 	return c
@@ -36,40 +36,40 @@ func newRecordCoverage(set *result.Set, spec *scenario.Spec) recordCoverage {
 type metricScope struct{ cluster, topic, producer, group string }
 
 func parseMetricScope(labels string) metricScope {
-	var p metricScope
+	var scope metricScope
 	for pair := range strings.SplitSeq(strings.Trim(labels, "{}"), ",") {
 		key, value, _ := strings.Cut(pair, "=")
 		switch key {
 		case "cluster":
-			p.cluster = value
+			scope.cluster = value
 		case "topic":
-			p.topic = value
+			scope.topic = value
 		case "producer":
-			p.producer = value
+			scope.producer = value
 		case "group":
-			p.group = value
+			scope.group = value
 		}
 	}
-	return p
+	return scope
 }
 
-// topicsIn returns the indexes of the topics in a scope.
-func (c *recordCoverage) topicsIn(p metricScope) []int {
+// topicsInScope returns the indexes of the topics that a metric's labels select.
+func (c *trafficCoverage) topicsInScope(scope metricScope) []int {
 	inScope := make([]bool, len(c.spec.Topics))
 	for t := range c.spec.Topics {
 		topic := &c.spec.Topics[t]
-		inScope[t] = p.producer == "" && p.group == "" && (p.topic == "" || p.topic == topic.Name) &&
-			(p.cluster == "" || p.cluster == c.spec.Clusters[topic.Cluster].Name)
+		inScope[t] = scope.producer == "" && scope.group == "" && (scope.topic == "" || scope.topic == topic.Name) &&
+			(scope.cluster == "" || scope.cluster == c.spec.Clusters[topic.Cluster].Name)
 	}
 	for i := range c.spec.Producers {
-		if c.spec.Producers[i].Name == p.producer {
+		if c.spec.Producers[i].Name == scope.producer {
 			for _, t := range c.spec.Producers[i].TopicIndexes() {
 				inScope[t] = true
 			}
 		}
 	}
 	for i := range c.spec.Groups {
-		if c.spec.Groups[i].Name == p.group {
+		if c.spec.Groups[i].Name == scope.group {
 			for _, t := range c.spec.Groups[i].Topics {
 				inScope[t] = true
 			}
@@ -84,16 +84,17 @@ func (c *recordCoverage) topicsIn(p metricScope) []int {
 	return topics
 }
 
-// activeProducersIn returns the producers in a scope that generated records.
-func (c *recordCoverage) activeProducersIn(p metricScope) []*scenario.Producer {
+// activeProducersInScope returns the producers that a metric's labels select and that generated
+// records.
+func (c *trafficCoverage) activeProducersInScope(scope metricScope) []*scenario.Producer {
 	written := make(map[int]bool)
-	for _, t := range c.topicsIn(p) {
+	for _, t := range c.topicsInScope(scope) {
 		written[t] = true
 	}
 	var out []*scenario.Producer
 	for i := range c.spec.Producers {
 		x := &c.spec.Producers[i]
-		if !c.hasProduced[i] || p.producer != "" && p.producer != x.Name {
+		if !c.hasProducedByProducer[i] || scope.producer != "" && scope.producer != x.Name {
 			continue
 		}
 		for _, t := range x.TopicIndexes() {
@@ -107,46 +108,47 @@ func (c *recordCoverage) activeProducersIn(p metricScope) []*scenario.Producer {
 }
 
 // noDataReason returns the reason why a metric has no data to evaluate, or "" if it has data.
-func (c *recordCoverage) noDataReason(metric string) string {
-	base, labels := result.SplitName(metric)
-	p := parseMetricScope(labels)
-	topics := c.topicsIn(p)
-	s := dataRequirementOf(base)
+func (c *trafficCoverage) noDataReason(metric string) string {
+	metricName, labels := result.SplitMetricName(metric)
+	scope := parseMetricScope(labels)
+	topics := c.topicsInScope(scope)
+	s := dataRequirementOf(metricName)
 	if s == needsNoRecords || len(topics) == 0 {
 		return ""
 	}
-	isIdleProducer := p.producer != "" && len(c.activeProducersIn(p)) == 0
+	isIdleProducer := scope.producer != "" && len(c.activeProducersInScope(scope)) == 0
 	for _, t := range topics {
-		if !isIdleProducer && c.isWritten[t] && (c.isRead[t] || s != needsReadRecords) {
-			return c.acksZeroReason(base, p)
+		if !isIdleProducer && c.isWrittenByTopic[t] && (c.isReadByTopic[t] || s != needsConsumedRecords) {
+			return c.acksZeroNoDataReason(metricName, scope)
 		}
 	}
 	switch {
 	case isIdleProducer:
-		return "producer " + p.producer + " wrote no record"
-	case p.group != "":
-		return "no record was written that group " + p.group + " reads"
-	case s == needsReadRecords:
+		return "producer " + scope.producer + " wrote no record"
+	case scope.group != "":
+		return "no record was written that group " + scope.group + " reads"
+	case s == needsConsumedRecords:
 		return "no record was written that a group reads"
-	case p.topic != "":
-		return "no record was written to topic " + p.topic
+	case scope.topic != "":
+		return "no record was written to topic " + scope.topic
 	}
 	return "no record was written"
 }
 
-// acksZeroReason returns the reason for having no data if a metric depends on acknowledged loss and
-// all producers in the scope use acks=0. It returns "" otherwise.
-func (c *recordCoverage) acksZeroReason(base string, p metricScope) string {
-	if _, ok := losslessValue(base); !ok {
+// acksZeroNoDataReason handles metrics about the loss of acknowledged records. If all producers
+// that the metric's labels select use acks=0, no record is ever acknowledged, and it returns a
+// message saying so. It returns "" otherwise.
+func (c *trafficCoverage) acksZeroNoDataReason(metricName string, scope metricScope) string {
+	if _, ok := metricValueWithoutAckedLoss(metricName); !ok {
 		return ""
 	}
-	producers := c.activeProducersIn(p)
+	producers := c.activeProducersInScope(scope)
 	for _, x := range producers {
 		if x.Config.Acks != scenario.AcksNone {
 			return ""
 		}
 	}
-	if len(producers) == 0 { // the records were forwarded from producers outside the scope
+	if len(producers) == 0 { // no producer writes to these topics directly; a consumer group forwarded the records
 		return ""
 	}
 	return "with acks=0 no record is acknowledged, so that no such loss is seen; judge records.lost.unconfirmed"
@@ -154,36 +156,36 @@ func (c *recordCoverage) acksZeroReason(base string, p metricScope) string {
 
 // isAffectedByOverload reports whether brokers were overloaded and the metric depends on their
 // backlog, which the flow model does not simulate.
-func (ev *evaluation) isAffectedByOverload() bool {
-	base, _ := result.SplitName(ev.metric.Name)
-	return (dataRequirementOf(base) != needsNoRecords || strings.HasPrefix(base, "under_")) && ev.set.Overloaded()
+func (ev *objectiveEvaluator) isAffectedByOverload() bool {
+	metricName, _ := result.SplitMetricName(ev.metric.Name)
+	return (dataRequirementOf(metricName) != needsNoRecords || strings.HasPrefix(metricName, "under_")) && ev.results.HasOverloadedBrokers()
 }
 
 // A dataRequirement is the traffic that a metric needs in order to be meaningful.
 type dataRequirement uint8
 
 const (
-	needsNoRecords      dataRequirement = iota // a cluster or a group is enough
-	needsWrittenRecords                        // a producer must have generated records
-	needsReadRecords                           // records must be written to a topic that a group reads
+	needsNoRecords       dataRequirement = iota // the metric is meaningful even without any records
+	needsProducedRecords                        // a producer must have generated records
+	needsConsumedRecords                        // records must be written to a topic that a group reads
 )
 
-func dataRequirementOf(base string) dataRequirement {
-	switch base {
+func dataRequirementOf(metricName string) dataRequirement {
+	switch metricName {
 	case "records.generated":
 		return needsNoRecords
 	case "records.duplicated.consumed", "records.out_of_order", "records.lost.retention", "records.lost.skipped", "delivery.latency",
 		"records.retried", "records.dead_lettered":
-		return needsReadRecords
+		return needsConsumedRecords
 	case "produce.latency", "produce.stall", "produce.availability":
-		return needsWrittenRecords
+		return needsProducedRecords
 	}
-	family, _, _ := strings.Cut(base, ".")
+	family, _, _ := strings.Cut(metricName, ".")
 	switch family {
 	case "records", "durability", "loss":
-		return needsWrittenRecords
+		return needsProducedRecords
 	case "lag":
-		return needsReadRecords
+		return needsConsumedRecords
 	}
 	return needsNoRecords
 }

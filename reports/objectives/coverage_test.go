@@ -12,10 +12,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// newShopSpec returns a scenario with three topics. Producer checkout writes to orders, which group
+// newThreeTopicSpec returns a scenario with three topics. Producer checkout writes to orders, which group
 // billing reads. Producer web writes to views, which has no consumer. Group billing-2 reads
 // invoices, which has no producer.
-func newShopSpec(acks scenario.Acks, faults ...scenario.Fault) *scenario.Spec {
+func newThreeTopicSpec(acks scenario.Acks, faults ...scenario.Fault) *scenario.Spec {
 	topic := func(name string) scenario.Topic {
 		return scenario.Topic{Name: name, ReplicationFactor: 3, Config: scenario.TopicConfig{MinInsyncReplicas: 2}}
 	}
@@ -31,19 +31,20 @@ func newShopSpec(acks scenario.Acks, faults ...scenario.Fault) *scenario.Spec {
 	}
 }
 
-// shopRuns returns n runs of the shop scenario without any loss. checkout and web are the numbers
-// of records that these producers generate, and bound is the loss bound.
-func shopRuns(n int, checkout, web, bound float64) []*resulttest.RunBuilder {
+// losslessRuns returns n runs of the scenario from newThreeTopicSpec in which no record is lost.
+// checkout and web are the numbers of records that the producers with these names generate. bound
+// is the computed upper bound on the loss of acknowledged records.
+func losslessRuns(n int, checkout, web, bound float64) []*resulttest.RunBuilder {
 	runs := make([]*resulttest.RunBuilder, n)
 	for i := range runs {
-		r := resulttest.NewRunBuilder().Count("delivered", checkout+web).Count("acked", checkout+web).
-			Value("records.generated{producer=checkout}", checkout).Value("records.generated{producer=web}", web).
-			Value("loss.bound.acked", bound).Value("produce.stall", 0).Ratio("produce.availability{topic=invoices}", 60, 60)
+		r := resulttest.NewRunBuilder().WithRecordCount("delivered", checkout+web).WithRecordCount("acked", checkout+web).
+			WithValue("records.generated{producer=checkout}", checkout).WithValue("records.generated{producer=web}", web).
+			WithValue("loss.bound.acked", bound).WithValue("produce.stall", 0).WithRatio("produce.availability{topic=invoices}", 60, 60)
 		for _, label := range []string{"{topic=orders}", "{topic=views}", "{topic=invoices}", "{producer=checkout}"} {
-			r.Value("records.lost.acked"+label, 0).Value("loss.bound.acked"+label, bound).Value("records.lost.retention"+label, 0)
+			r.WithValue("records.lost.acked"+label, 0).WithValue("loss.bound.acked"+label, bound).WithValue("records.lost.retention"+label, 0)
 		}
 		for _, label := range []string{"", "{group=billing}", "{group=billing-2}"} {
-			r.Distribution("lag.time"+label, 0, 0)
+			r.WithDistribution("lag.time"+label, 0, 0)
 		}
 		runs[i] = r
 	}
@@ -53,13 +54,13 @@ func shopRuns(n int, checkout, web, bound float64) []*resulttest.RunBuilder {
 // evaluateOnRuns evaluates a list of objectives on the given runs of a scenario.
 func evaluateOnRuns(t *testing.T, origin result.Origin, spec *scenario.Spec, runs []*resulttest.RunBuilder, list ...scenario.Objective) []result.ObjectiveResult {
 	t.Helper()
-	h := resulttest.SampleHeader()
+	h := resulttest.NewExampleHeader()
 	h.Origin = origin
 	spec.Objectives = list
-	return objectives.Evaluate(resulttest.NewSet(t, h, runs...), spec)
+	return objectives.Evaluate(resulttest.NewResultSet(t, h, runs...), spec)
 }
 
-func TestWithoutRecordsThereIsNoVerdict(t *testing.T) {
+func TestObjectiveHasNoDataWithoutRecords(t *testing.T) {
 	t.Parallel()
 	greatest := scenario.AggregateMax
 	for _, c := range []struct {
@@ -68,22 +69,22 @@ func TestWithoutRecordsThereIsNoVerdict(t *testing.T) {
 		objective     scenario.Objective
 		wantReason    string // "" if the metric has data
 	}{
-		{"both write", 9, 9, plainObjective("records.lost.acked", equal, 0), ""},
-		{"nobody writes", 0, 0, plainObjective("records.lost.acked", equal, 0), "no record was written"},
-		{"nobody writes: a stall", 0, 0, aggregateObjective(greatest, "produce.stall", less, 9), "no record was written"},
-		{"nobody writes, and that is what is asked", 0, 0, plainObjective("records.generated", equal, 0), ""},
-		{"one of two writes", 9, 0, plainObjective("records.lost.acked", equal, 0), ""},
-		{"a topic", 9, 0, plainObjective("records.lost.acked{topic=orders}", equal, 0), ""},
-		{"the other one", 9, 0, plainObjective("records.lost.acked{topic=views}", equal, 0), "no record was written to topic views"},
-		{"a topic without a producer", 9, 9, plainObjective("produce.availability{topic=invoices}", greater, 0.9), "no record was written to topic invoices"},
-		{"a producer that writes nothing", 0, 9, plainObjective("records.lost.acked{producer=checkout}", equal, 0), "producer checkout wrote no record"},
-		{"a group", 9, 9, aggregateObjective(greatest, "lag.time{group=billing}", less, 1), ""},
-		{"a group of a topic without records", 9, 9, aggregateObjective(greatest, "lag.time{group=billing-2}", less, 1), "no record was written that group billing-2 reads"},
-		{"all groups, of which one reads", 9, 0, aggregateObjective(greatest, "lag.time", less, 1), ""},
-		{"all groups, and none reads", 0, 9, aggregateObjective(greatest, "lag.time", less, 1), "no record was written that a group reads"},
-		{"what nobody reads is not deleted too early", 9, 9, plainObjective("records.lost.retention{topic=views}", equal, 0), "no record was written that a group reads"},
+		{"both write", 9, 9, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), ""},
+		{"nobody writes", 0, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), "no record was written"},
+		{"nobody writes: a stall", 0, 0, aggregateObjective(greatest, "produce.stall", opLess, 9), "no record was written"},
+		{"nobody writes, and that is what is asked", 0, 0, objectiveWithoutAggregate("records.generated", opEqual, 0), ""},
+		{"one of two writes", 9, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), ""},
+		{"a topic", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0), ""},
+		{"the other one", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=views}", opEqual, 0), "no record was written to topic views"},
+		{"a topic without a producer", 9, 9, objectiveWithoutAggregate("produce.availability{topic=invoices}", opGreater, 0.9), "no record was written to topic invoices"},
+		{"a producer that writes nothing", 0, 9, objectiveWithoutAggregate("records.lost.acked{producer=checkout}", opEqual, 0), "producer checkout wrote no record"},
+		{"a group", 9, 9, aggregateObjective(greatest, "lag.time{group=billing}", opLess, 1), ""},
+		{"a group of a topic without records", 9, 9, aggregateObjective(greatest, "lag.time{group=billing-2}", opLess, 1), "no record was written that group billing-2 reads"},
+		{"all groups, of which one reads", 9, 0, aggregateObjective(greatest, "lag.time", opLess, 1), ""},
+		{"all groups, and none reads", 0, 9, aggregateObjective(greatest, "lag.time", opLess, 1), "no record was written that a group reads"},
+		{"what nobody reads is not deleted too early", 9, 9, objectiveWithoutAggregate("records.lost.retention{topic=views}", opEqual, 0), "no record was written that a group reads"},
 	} {
-		got := evaluateOnRuns(t, result.Simulated, newShopSpec(scenario.AcksAll), shopRuns(30, c.checkout, c.web, 5), c.objective)[0]
+		got := evaluateOnRuns(t, result.Simulated, newThreeTopicSpec(scenario.AcksAll), losslessRuns(30, c.checkout, c.web, 5), c.objective)[0]
 		if (got.Verdict == result.NoData) != (c.wantReason != "") || !strings.Contains(got.Words, c.wantReason) {
 			t.Errorf("%s: %v: %s; want %q", c.name, got.Verdict, got.Words, c.wantReason)
 		}
@@ -94,28 +95,29 @@ func TestWithoutRecordsThereIsNoVerdict(t *testing.T) {
 // loss.
 func TestAckedLossHasNoDataWithAcksZero(t *testing.T) {
 	t.Parallel()
-	spec := newShopSpec(scenario.AcksNone)
+	spec := newThreeTopicSpec(scenario.AcksNone)
 	list := []scenario.Objective{
-		plainObjective("records.lost.acked", equal, 0), plainObjective("records.lost.acked{topic=orders}", equal, 0), plainObjective("records.lost.unconfirmed", equal, 0),
+		objectiveWithoutAggregate("records.lost.acked", opEqual, 0), objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0), objectiveWithoutAggregate("records.lost.unconfirmed", opEqual, 0),
 	}
-	got := evaluateOnRuns(t, result.Simulated, spec, shopRuns(30, 9, 9, 0), list...)
+	got := evaluateOnRuns(t, result.Simulated, spec, losslessRuns(30, 9, 9, 0), list...)
 	if got[0].Verdict != result.NoData || got[1].Verdict != result.NoData || got[2].Verdict != result.Pass || !strings.Contains(got[0].Words, "records.lost.unconfirmed") {
 		t.Errorf("%+v", got)
 	}
 	spec.Producers[0].Config.Acks = scenario.AcksAll
-	if got := evaluateOnRuns(t, result.Simulated, spec, shopRuns(30, 9, 9, 0), list...); got[0].Verdict != result.Pass || got[1].Verdict != result.Pass {
+	if got := evaluateOnRuns(t, result.Simulated, spec, losslessRuns(30, 9, 9, 0), list...); got[0].Verdict != result.Pass || got[1].Verdict != result.Pass {
 		t.Errorf("one producer asks for acknowledgements: %+v", got)
 	}
 }
 
-// If the closed-form bound rules out loss for any seed, two runs are enough for a verdict.
+// If the computed loss bound proves that no seed can lose an acknowledged record, two runs are
+// enough for a verdict.
 func TestProvenLosslessScenarioNeedsFewRuns(t *testing.T) {
 	t.Parallel()
 	crash := scenario.Fault{Kind: scenario.BrokerCrash, At: time.Second}
 	machine := scenario.Fault{Kind: scenario.MachineLoss, At: time.Second}
-	allBrokersCrash := scenario.Fault{Kind: scenario.BrokerCrash, Target: scenario.Target{Kind: scenario.TargetEach}}
+	allBrokersCrash := scenario.Fault{Kind: scenario.BrokerCrash, Target: scenario.Target{Kind: scenario.TargetEachBroker}}
 	consumerCrash := scenario.Fault{Kind: scenario.ConsumerCrash}
-	shortTimeout := newShopSpec(scenario.AcksAll, crash)
+	shortTimeout := newThreeTopicSpec(scenario.AcksAll, crash)
 	shortTimeout.Producers[0].Client = scenario.FranzGo
 	shortTimeout.Producers[0].Config = scenario.ProducerConfig{Acks: scenario.AcksAll, Idempotence: true, DeliveryTimeout: time.Second, Retries: math.MaxInt32}
 	for _, c := range []struct {
@@ -125,23 +127,23 @@ func TestProvenLosslessScenarioNeedsFewRuns(t *testing.T) {
 		proven bool
 	}{
 		{"franz-go gives records up", shortTimeout, 0, false},
-		{"nothing breaks", newShopSpec(scenario.AcksLeader), 0, true},
-		{"a reader dies", newShopSpec(scenario.AcksLeader, consumerCrash), 0, true},
-		{"acks=all, and a leader dies", newShopSpec(scenario.AcksAll, crash), 0, true},
-		{"a machine is lost", newShopSpec(scenario.AcksAll, machine), 0, true},
-		{"two brokers die, and a third copy is left", newShopSpec(scenario.AcksAll, crash, crash), 0, true},
-		{"two machines are lost", newShopSpec(scenario.AcksAll, machine, machine), 0, false},
-		{"all brokers die", newShopSpec(scenario.AcksAll, allBrokersCrash), 0, false},
-		// The controller may elect another leader in the next run.
-		{"acks=1, and nobody was elected", newShopSpec(scenario.AcksLeader, crash), 0, false},
-		{"a loss is possible", newShopSpec(scenario.AcksAll, crash), 1, false},
+		{"nothing breaks", newThreeTopicSpec(scenario.AcksLeader), 0, true},
+		{"a reader dies", newThreeTopicSpec(scenario.AcksLeader, consumerCrash), 0, true},
+		{"acks=all, and a leader dies", newThreeTopicSpec(scenario.AcksAll, crash), 0, true},
+		{"a machine is lost", newThreeTopicSpec(scenario.AcksAll, machine), 0, true},
+		{"two brokers die, and a third copy is left", newThreeTopicSpec(scenario.AcksAll, crash, crash), 0, true},
+		{"two machines are lost", newThreeTopicSpec(scenario.AcksAll, machine, machine), 0, false},
+		{"all brokers die", newThreeTopicSpec(scenario.AcksAll, allBrokersCrash), 0, false},
+		// These runs had no leader election, but another seed might, so losslessness is not proven.
+		{"acks=1, and nobody was elected", newThreeTopicSpec(scenario.AcksLeader, crash), 0, false},
+		{"a loss is possible", newThreeTopicSpec(scenario.AcksAll, crash), 1, false},
 	} {
-		got := evaluateOnRuns(t, result.Simulated, c.spec, shopRuns(2, 9, 9, c.bound),
-			plainObjective("records.lost.acked{topic=orders}", equal, 0),
-			plainObjective("durability.acked", greaterEqual, 0.9999),
-			plainObjective("durability.acked.nines", greaterEqual, 9),
-			probabilityObjective("records.lost.acked", greater, 0, lessEqual, 1e-6),
-			probabilityObjective("records.lost.acked", greater, 0, greater, 0.5),
+		got := evaluateOnRuns(t, result.Simulated, c.spec, losslessRuns(2, 9, 9, c.bound),
+			objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0),
+			objectiveWithoutAggregate("durability.acked", opGreaterEqual, 0.9999),
+			objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 9),
+			probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 1e-6),
+			probabilityObjective("records.lost.acked", opGreater, 0, opGreater, 0.5),
 		)
 		for i, o := range got {
 			want := result.Inconclusive
@@ -158,26 +160,26 @@ func TestProvenLosslessScenarioNeedsFewRuns(t *testing.T) {
 func TestInconclusiveVerdictReportsRunsNeeded(t *testing.T) {
 	t.Parallel()
 	list := []scenario.Objective{
-		plainObjective("fencings", equal, 1),
-		aggregateObjective(scenario.AggregateMax, "fencings", less, 5),
-		probabilityObjective("fencings", greater, 1, less, 0.05), // 0.95^72 is just below 0.025
-		probabilityObjective("fencings", greater, 1, lessEqual, 0),
-		plainObjective("fencings", equal, 2),
+		objectiveWithoutAggregate("fencings", opEqual, 1),
+		aggregateObjective(scenario.AggregateMax, "fencings", opLess, 5),
+		probabilityObjective("fencings", opGreater, 1, opLess, 0.05), // needs 72 runs, because 0.95^72 is just below 0.025
+		probabilityObjective("fencings", opGreater, 1, opLessEqual, 0),
+		objectiveWithoutAggregate("fencings", opEqual, 2),
 	}
 	spec := &scenario.Spec{Objectives: list, Expectations: list[:2]}
-	few := resulttest.NewSet(t, resulttest.SampleHeader(), identicalRuns("fencings", 5, 1)...)
+	few := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), identicalRuns("fencings", 5, 1)...)
 	for i, want := range []int{29, 6, 72, 0, 0} {
 		if got := objectives.Evaluate(few, spec)[i]; got.Needs != want {
 			t.Errorf("objective %d needs %d runs, want %d: %v: %s", i, got.Needs, want, got.Verdict, got.Words)
 		}
 	}
 	// If every second run has no observation, twice as many runs are needed.
-	gaps := resulttest.NewSet(t, resulttest.SampleHeader(), runsWithValues("lag.drain", 1, math.NaN(), 1, math.NaN())...)
-	if got := objectives.Evaluate(gaps, &scenario.Spec{Objectives: []scenario.Objective{aggregateObjective(scenario.AggregateMax, "lag.drain", less, 5)}})[0]; got.Needs != 12 {
+	gaps := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithValues("lag.drain", 1, math.NaN(), 1, math.NaN())...)
+	if got := objectives.Evaluate(gaps, &scenario.Spec{Objectives: []scenario.Objective{aggregateObjective(scenario.AggregateMax, "lag.drain", opLess, 5)}})[0]; got.Needs != 12 {
 		t.Errorf("%d runs for 6 that drain, want 12: %s", got.Needs, got.Words)
 	}
 	// With the reported number of runs, the objectives pass and need no more runs.
-	if got := objectives.Evaluate(resulttest.NewSet(t, resulttest.SampleHeader(), identicalRuns("fencings", 72, 1)...), spec); got[0].Verdict != result.Pass || got[2].Verdict != result.Pass || got[2].Needs != 0 {
+	if got := objectives.Evaluate(resulttest.NewResultSet(t, resulttest.NewExampleHeader(), identicalRuns("fencings", 72, 1)...), spec); got[0].Verdict != result.Pass || got[2].Verdict != result.Pass || got[2].Needs != 0 {
 		t.Errorf("after 72 runs: %+v", got)
 	}
 	// For measured runs and for expectations, holding in every run is enough to pass.
@@ -197,28 +199,28 @@ func TestInconclusiveVerdictReportsRunsNeeded(t *testing.T) {
 	}
 }
 
-// If brokers are overloaded in the flow model, no objective that depends on them passes. An
-// objective that fails anyway still fails, and one that is decided by settings or by other machines
-// still gets a verdict.
-func TestOverloadedBrokersPreventPass(t *testing.T) {
+// If brokers are overloaded in the flow model, an objective that the overload could affect does not
+// pass, but it can still fail. Objectives that are proven from the settings, or that do not depend
+// on the brokers' backlog, still pass.
+func TestObjectivesDoNotPassWhenBrokersAreOverloaded(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		objective scenario.Objective
 		want      result.Verdict
 	}{
-		{plainObjective("records.lost.buffer", equal, 0), result.NoData},
-		{plainObjective("produce.stall", less, 10), result.NoData},
-		{plainObjective("produce.stall", less, 1), result.Fail},
-		{plainObjective("under_replicated.time", less, 10), result.NoData},
-		{plainObjective("consumers.time", less, 10), result.Pass},
-		{plainObjective("records.lost.acked", equal, 0), result.Pass}, // the loss bound is 0
+		{objectiveWithoutAggregate("records.lost.buffer", opEqual, 0), result.NoData},
+		{objectiveWithoutAggregate("produce.stall", opLess, 10), result.NoData},
+		{objectiveWithoutAggregate("produce.stall", opLess, 1), result.Fail},
+		{objectiveWithoutAggregate("under_replicated.time", opLess, 10), result.NoData},
+		{objectiveWithoutAggregate("consumers.time", opLess, 10), result.Pass},
+		{objectiveWithoutAggregate("records.lost.acked", opEqual, 0), result.Pass}, // passes by proof, because the computed loss bound is 0
 	} {
 		runs := runsWithLoss(30, 0)
 		for _, r := range runs {
-			r.Count("lost.buffer", 0).Value("produce.stall", 2).Value("under_replicated.time", 2).Value("consumers.time", 2)
+			r.WithRecordCount("lost.buffer", 0).WithValue("produce.stall", 2).WithValue("under_replicated.time", 2).WithValue("consumers.time", 2)
 		}
-		set := resulttest.NewSet(t, resulttest.SampleHeader(), runs...)
-		set.Warnings = []string{result.OverloadWarning(3, "disk")}
+		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
+		set.Warnings = []string{result.OverloadWarningPrefix(3, "disk")}
 		if got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]; got.Verdict != c.want {
 			t.Errorf("%s: %v, want %v: %s", c.objective.Metric, got.Verdict, c.want, got.Words)
 		}

@@ -17,7 +17,7 @@
 //     exceeds fails.
 //   - Identical values in every run give Student's interval zero width. They are a property of the
 //     scenario rather than an estimate, so a plain objective is evaluated on every run; fewer than
-//     result.MinRunsForQuantiles runs are inconclusive at 95 %. Lost acknowledged records are the
+//     result.MinRunsForQuantileInterval runs are inconclusive at 95 %. Lost acknowledged records are the
 //     exception: losses are rare and large, so n runs without a loss have the interval of the
 //     zero-loss rule in package result. To require that no record is ever lost, write
 //     `records.lost.acked == 0`.
@@ -33,25 +33,25 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Evaluate evaluates the objectives of spec against set, in order. It stores the verdicts in
-// set.Objectives and returns them.
+// Evaluate evaluates a scenario's objectives, in order, against a simulation or measurement result.
+// It stores the verdicts in the result's Objectives field and returns them.
 func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 	set.Objectives = evaluateAll(set, spec, spec.Objectives, set.Origin == result.Measured)
 	return set.Objectives
 }
 
-// EvaluateExpectations evaluates the expectations that a scenario's author has of the model. They
-// are not verdicts for users and are not stored. As with measured runs, an expectation passes if it
-// holds in every run.
+// EvaluateExpectations evaluates a scenario's expectations: checks that its author wrote to verify
+// the simulator itself. Unlike objectives, their verdicts are not stored in the result. An
+// expectation passes if it holds in every run, however few runs there are.
 func EvaluateExpectations(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 	return evaluateAll(set, spec, spec.Expectations, true)
 }
 
 func evaluateAll(set *result.Set, spec *scenario.Spec, objectives []scenario.Objective, acceptFewRuns bool) []result.ObjectiveResult {
 	results := make([]result.ObjectiveResult, 0, len(objectives))
-	covered := newRecordCoverage(set, spec)
+	covered := newTrafficCoverage(set, spec)
 	for i := range objectives {
-		results = append(results, evaluateObjective(&evaluation{set: set, coverage: &covered, objective: &objectives[i], acceptFewRuns: acceptFewRuns}))
+		results = append(results, evaluateObjective(&objectiveEvaluator{results: set, coverage: &covered, objective: &objectives[i], ignoreMinRunCount: acceptFewRuns}))
 	}
 	return results
 }
@@ -79,14 +79,14 @@ func ExitCode(objectives []result.ObjectiveResult) int {
 	return code
 }
 
-func evaluateObjective(ev *evaluation) result.ObjectiveResult {
+func evaluateObjective(ev *objectiveEvaluator) result.ObjectiveResult {
 	o := ev.objective
 	if o.Alert != nil {
 		return ev.evaluateAlert().toResult(o, "s")
 	}
-	m, found := ev.set.Metric(o.Metric)
+	m, found := ev.results.Metric(o.Metric)
 	if !found {
-		return outcome{reason: "the result has no metric " + o.Metric}.toResult(o, "")
+		return objectiveOutcome{reason: "the result has no metric " + o.Metric}.toResult(o, "")
 	}
 	ev.metric = m
 	unit := m.Unit
@@ -94,30 +94,30 @@ func evaluateObjective(ev *evaluation) result.ObjectiveResult {
 		unit = "ratio"
 	}
 	if reason := ev.coverage.noDataReason(o.Metric); reason != "" {
-		return outcome{reason: reason}.toResult(o, unit)
+		return objectiveOutcome{reason: reason}.toResult(o, unit)
 	}
 	if out, proven := ev.evaluateByProof(); proven {
 		return out.toResult(o, unit)
 	}
 	out := ev.adjustForUnfinishedRuns(ev.evaluateAggregate())
-	if out.verdict != result.Fail && ev.isAffectedByOverload() { // overload can only make results worse, so a failure remains valid
-		return outcome{reason: "brokers get more than they can do, and what has to wait for that is not simulated; run some minutes with --plane batch"}.toResult(o, unit)
+	if out.verdict != result.Fail && ev.isAffectedByOverload() { // broker overload can only make results worse, so a failing verdict remains valid
+		return objectiveOutcome{reason: "brokers get more than they can do, and what has to wait for that is not simulated; run some minutes with --plane batch"}.toResult(o, unit)
 	}
-	out.runsNeeded = out.totalRunsNeeded(ev.set.Replications)
+	out.runsNeeded = out.totalRunsNeeded(ev.results.Replications)
 	return out.toResult(o, unit)
 }
 
 // evaluateAggregate evaluates the objective on the runs, according to its aggregate function.
-func (ev *evaluation) evaluateAggregate() outcome {
+func (ev *objectiveEvaluator) evaluateAggregate() objectiveOutcome {
 	switch ev.objective.Aggregate {
 	case scenario.AggregateNone:
-		return ev.evaluatePlain()
+		return ev.evaluateWithoutAggregate()
 	case scenario.AggregateMean:
 		return ev.evaluateMean()
 	case scenario.AggregateMin:
-		return ev.evaluateExtreme(ev.set.EstimateMin(ev.metric), false)
+		return ev.evaluateMaxOrMin(ev.results.EstimateMin(ev.metric), false)
 	case scenario.AggregateMax:
-		return ev.evaluateExtreme(ev.set.EstimateMax(ev.metric), true)
+		return ev.evaluateMaxOrMin(ev.results.EstimateMax(ev.metric), true)
 	case scenario.AggregateMedian:
 		return ev.evaluateQuantile(0.5)
 	case scenario.AggregateQuantile:
@@ -125,18 +125,19 @@ func (ev *evaluation) evaluateAggregate() outcome {
 	case scenario.AggregateProbability:
 		return ev.evaluateProbability()
 	}
-	return outcome{reason: "nobody knows how to judge this aggregate"}
+	return objectiveOutcome{reason: "nobody knows how to judge this aggregate"}
 }
 
-// An outcome is a verdict together with the estimate and the reason behind it.
-type outcome struct {
+// An objectiveOutcome is the verdict on one objective, together with the estimate and the reason
+// behind it.
+type objectiveOutcome struct {
 	verdict    result.Verdict
 	estimate   result.Estimate
 	reason     string
-	runsNeeded int // runs needed to settle an inconclusive verdict; 0 if no number is sure to
+	runsNeeded int // runs needed to turn an inconclusive verdict into pass or fail; 0 if unknown or not applicable
 }
 
-func (out outcome) toResult(o *scenario.Objective, unit string) result.ObjectiveResult {
+func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.ObjectiveResult {
 	r := result.ObjectiveResult{
 		Expression: o.Expression,
 		Metric:     o.Metric,
@@ -148,8 +149,8 @@ func (out outcome) toResult(o *scenario.Objective, unit string) result.Objective
 		Words:      out.reason,
 		Needs:      out.runsNeeded,
 	}
-	if out.estimate.Replications == 0 {
-		r.Observed, r.CI95 = noObservation()
+	if out.estimate.RunCount == 0 {
+		r.Observed, r.CI95 = unknownValueAndInterval()
 	}
 	return r
 }

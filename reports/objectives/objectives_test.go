@@ -25,7 +25,7 @@ func runVerdictCases(t *testing.T, cases []verdictCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			set := resulttest.NewSet(t, resulttest.SampleHeader(), c.runs...)
+			set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), c.runs...)
 			spec := &scenario.Spec{Objectives: []scenario.Objective{c.objective}}
 			got := objectives.Evaluate(set, spec)[0]
 			if got.Verdict != c.wantVerdict || !strings.Contains(got.Words, c.wantReason) {
@@ -41,38 +41,38 @@ func runVerdictCases(t *testing.T, cases []verdictCase) {
 	}
 }
 
-func plainObjective(metric string, op scenario.Op, value float64) scenario.Objective {
+func objectiveWithoutAggregate(metric string, op scenario.ComparisonOp, value float64) scenario.Objective {
 	return scenario.Objective{Metric: metric, Op: op, Value: value}
 }
 
-func aggregateObjective(a scenario.Aggregate, metric string, op scenario.Op, value float64) scenario.Objective {
+func aggregateObjective(a scenario.Aggregate, metric string, op scenario.ComparisonOp, value float64) scenario.Objective {
 	return scenario.Objective{Aggregate: a, Metric: metric, Op: op, Value: value}
 }
 
-func quantileObjective(q float64, metric string, op scenario.Op, value float64) scenario.Objective {
+func quantileObjective(q float64, metric string, op scenario.ComparisonOp, value float64) scenario.Objective {
 	return scenario.Objective{Aggregate: scenario.AggregateQuantile, Quantile: q, Metric: metric, Op: op, Value: value}
 }
 
-func probabilityObjective(metric string, inner scenario.Op, innerValue float64, op scenario.Op, value float64) scenario.Objective {
+func probabilityObjective(metric string, inner scenario.ComparisonOp, innerValue float64, op scenario.ComparisonOp, value float64) scenario.Objective {
 	return scenario.Objective{
 		Aggregate: scenario.AggregateProbability, Metric: metric, InnerOp: inner, InnerValue: innerValue, Op: op, Value: value,
 	}
 }
 
 const (
-	less         = scenario.OpLess
-	lessEqual    = scenario.OpLessEqual
-	greater      = scenario.OpGreater
-	greaterEqual = scenario.OpGreaterEqual
-	equal        = scenario.OpEqual
-	notEqual     = scenario.OpNotEqual
+	opLess         = scenario.OpLess
+	opLessEqual    = scenario.OpLessEqual
+	opGreater      = scenario.OpGreater
+	opGreaterEqual = scenario.OpGreaterEqual
+	opEqual        = scenario.OpEqual
+	opNotEqual     = scenario.OpNotEqual
 )
 
 // runsWithValues returns one run for each value of a metric.
 func runsWithValues(metric string, values ...float64) []*resulttest.RunBuilder {
 	var out []*resulttest.RunBuilder
 	for _, v := range values {
-		out = append(out, resulttest.NewRunBuilder().Value(metric, v))
+		out = append(out, resulttest.NewRunBuilder().WithValue(metric, v))
 	}
 	return out
 }
@@ -95,99 +95,101 @@ func runsWithLoss(n int, bound float64, lost ...float64) []*resulttest.RunBuilde
 		if i < len(lost) {
 			l = lost[i]
 		}
-		out[i] = resulttest.NewRunBuilder().Count("acked", 40000).Count("delivered", 40000-l).
-			Count("lost.acked", l).Value("loss.bound.acked", bound)
+		out[i] = resulttest.NewRunBuilder().WithRecordCount("acked", 40000).WithRecordCount("delivered", 40000-l).
+			WithRecordCount("lost.acked", l).WithValue("loss.bound.acked", bound)
 	}
 	return out
 }
 
-func TestPlainObjectives(t *testing.T) {
+func TestObjectivesWithoutAggregateFunction(t *testing.T) {
 	t.Parallel()
 	nan := math.NaN()
 	// The values 8, 10, 12, 10, 9, 11 have mean 10 and standard error 0.57735. With t = 2.570582
 	// for 5 degrees of freedom, the interval is 8.5159 … 11.4841.
 	stalls := runsWithValues("produce.stall", 8, 10, 12, 10, 9, 11)
 	runVerdictCases(t, []verdictCase{
-		{"the interval is below", plainObjective("produce.stall", less, 11.5), stalls, result.Pass, ""},
-		{"the interval is above", plainObjective("produce.stall", less, 8.5), stalls, result.Fail, ""},
-		// The half-width of 1.4841 must shrink to 1, which takes 6 · 1.4841² = 13.2 runs.
+		{"the interval is below", objectiveWithoutAggregate("produce.stall", opLess, 11.5), stalls, result.Pass, ""},
+		{"the interval is above", objectiveWithoutAggregate("produce.stall", opLess, 8.5), stalls, result.Fail, ""},
+		// To exclude the limit of 11, the interval's half-width must shrink from 1.4841 to 1, which
+		// takes 6 · 1.4841² = 13.2 runs.
 		{
-			"the interval straddles", plainObjective("produce.stall", less, 11), stalls, result.Inconclusive,
+			"the interval straddles", objectiveWithoutAggregate("produce.stall", opLess, 11), stalls, result.Inconclusive,
 			"the interval of 6 runs includes 11 s; about 14 runs would settle it",
 		},
 		{
-			"the estimate is the limit", plainObjective("produce.stall", less, 10), stalls, result.Inconclusive,
+			"the estimate is the limit", objectiveWithoutAggregate("produce.stall", opLess, 10), stalls, result.Inconclusive,
 			"no number of runs is sure to settle it",
 		},
-		{"greater", plainObjective("produce.stall", greater, 8.5), stalls, result.Pass, ""},
-		{"a gauge equal to a value inside", plainObjective("produce.stall", equal, 10.5), stalls, result.Inconclusive, "includes"},
-		{"a gauge equal to a value outside", plainObjective("produce.stall", equal, 12), stalls, result.Fail, ""},
-		{"a gauge unequal to a value outside", plainObjective("produce.stall", notEqual, 12), stalls, result.Pass, ""},
-		{"gaps are told", plainObjective("lag.drain", less, 5), runsWithValues("lag.drain", 1, nan, 2, 1.5, nan), result.Pass, "3 of 5 runs had something to observe"},
-		{"only gaps", plainObjective("lag.drain", less, 5), runsWithValues("lag.drain", nan, nan, nan), result.NoData, "no run had anything to observe"},
-		{"one run", plainObjective("produce.stall", less, 1000), runsWithValues("produce.stall", 1), result.Inconclusive, "1 run cannot tell; at least 2 are needed"},
-		{"a metric that is not there", plainObjective("rebalances", less, 1), stalls, result.NoData, "the result has no metric rebalances"},
-		{"a count by its mean", plainObjective("fencings", less, 2), runsWithValues("fencings", 1, 2, 1, 1, 1, 1, 1, 1), result.Pass, ""},
+		{"greater", objectiveWithoutAggregate("produce.stall", opGreater, 8.5), stalls, result.Pass, ""},
+		{"a gauge equal to a value inside", objectiveWithoutAggregate("produce.stall", opEqual, 10.5), stalls, result.Inconclusive, "includes"},
+		{"a gauge equal to a value outside", objectiveWithoutAggregate("produce.stall", opEqual, 12), stalls, result.Fail, ""},
+		{"a gauge unequal to a value outside", objectiveWithoutAggregate("produce.stall", opNotEqual, 12), stalls, result.Pass, ""},
+		{"gaps are told", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", 1, nan, 2, 1.5, nan), result.Pass, "3 of 5 runs had something to observe"},
+		{"only gaps", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", nan, nan, nan), result.NoData, "no run had anything to observe"},
+		{"one run", objectiveWithoutAggregate("produce.stall", opLess, 1000), runsWithValues("produce.stall", 1), result.Inconclusive, "1 run cannot tell; at least 2 are needed"},
+		{"a metric that is not there", objectiveWithoutAggregate("rebalances", opLess, 1), stalls, result.NoData, "the result has no metric rebalances"},
+		{"a count by its mean", objectiveWithoutAggregate("fencings", opLess, 2), runsWithValues("fencings", 1, 2, 1, 1, 1, 1, 1, 1), result.Pass, ""},
 	})
 }
 
-// Since 0.9^29 = 0.047, 29 runs without an exception rule out an exception rate of 1 in 10 at 95 %
-// confidence.
+// An exact count must hold in 29 runs. Since 0.9^29 = 0.047, that rules out a violation rate of 1
+// run in 10 at 95 % confidence.
 func TestExactCountMustHoldInEveryRun(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
-		{"enough without an exception", plainObjective("fencings", equal, 1), identicalRuns("fencings", 29, 1), result.Pass, "held in 29 of 29 runs"},
-		{"one too few", plainObjective("fencings", equal, 1), identicalRuns("fencings", 28, 1), result.Inconclusive, "held in 28 of 28 runs; 29 would settle it"},
-		{"one run", plainObjective("fencings", equal, 1), identicalRuns("fencings", 1, 1), result.Inconclusive, "held in 1 of 1 run; 29 would settle it"},
-		{"one exception of many", plainObjective("fencings", equal, 1), append(identicalRuns("fencings", 99, 1), runsWithValues("fencings", 3)...), result.Fail, "exceeded in 1 of 100 runs, first in run 100 with 3"},
-		{"one exception of few", plainObjective("fencings", equal, 1), runsWithValues("fencings", 1, 0, 3, 1), result.Fail, "missed in 2 of 4 runs, first in run 2 with 0"},
-		{"no more than 0 is 0", plainObjective("fencings", lessEqual, 0), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; 29 would settle it"},
-		{"a gap is not a pass", plainObjective("fencings", equal, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, "held in 1 of 1 run; 1 other had nothing to observe; 29"},
-		{"a gap does not hide an exception", plainObjective("fencings", equal, 1), runsWithValues("fencings", math.NaN(), 2), result.Fail, "exceeded in 1 of 1 run, first in run 2"},
-		{"no loss that is known to be possible", plainObjective("records.lost.acked", equal, 0), runsWithLoss(20, 1000), result.Inconclusive, "29 would settle it"},
-		{"no loss in enough runs", plainObjective("records.lost.acked", equal, 0), runsWithLoss(30, 1000), result.Pass, "held in 30 of 30 runs"},
-		{"a loss somewhere", plainObjective("records.lost.acked", equal, 0), runsWithLoss(20, 1000, 0, 7), result.Fail, "exceeded in 1 of 20 runs, first in run 2 with 7"},
+		{"enough without an exception", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 29, 1), result.Pass, "held in 29 of 29 runs"},
+		{"one too few", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 28, 1), result.Inconclusive, "held in 28 of 28 runs; 29 would settle it"},
+		{"one run", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 1, 1), result.Inconclusive, "held in 1 of 1 run; 29 would settle it"},
+		{"one exception of many", objectiveWithoutAggregate("fencings", opEqual, 1), append(identicalRuns("fencings", 99, 1), runsWithValues("fencings", 3)...), result.Fail, "exceeded in 1 of 100 runs, first in run 100 with 3"},
+		{"one exception of few", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, 0, 3, 1), result.Fail, "missed in 2 of 4 runs, first in run 2 with 0"},
+		{"no more than 0 is 0", objectiveWithoutAggregate("fencings", opLessEqual, 0), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; 29 would settle it"},
+		{"a gap is not a pass", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, "held in 1 of 1 run; 1 other had nothing to observe; 29"},
+		{"a gap does not hide an exception", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", math.NaN(), 2), result.Fail, "exceeded in 1 of 1 run, first in run 2"},
+		{"no loss that is known to be possible", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "29 would settle it"},
+		{"no loss in enough runs", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(30, 1000), result.Pass, "held in 30 of 30 runs"},
+		{"a loss somewhere", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000, 0, 7), result.Fail, "exceeded in 1 of 20 runs, first in run 2 with 7"},
 	})
 }
 
-// Values that are the same in every run have an interval of zero width.
-func TestIdenticalValuesNeedEnoughRuns(t *testing.T) {
+// A metric with the same value in every run has a confidence interval of zero width, so a verdict
+// requires a minimum number of runs instead.
+func TestMetricWithZeroVarianceNeedsMinimumRunCount(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
-		{"a count within", plainObjective("elections.clean", lessEqual, 4), identicalRuns("elections.clean", 20, 4), result.Pass, "held in 20 of 20 runs"},
-		{"a count beyond", plainObjective("elections.clean", less, 4), identicalRuns("elections.clean", 20, 4), result.Fail, "the same in 20 runs"},
-		{"a count of two runs", plainObjective("rebalances", less, 1), identicalRuns("rebalances", 2, 0), result.Inconclusive, "held in 2 of 2 runs; 6 would settle it"},
-		{"a count of one run", plainObjective("rebalances", less, 1), identicalRuns("rebalances", 1, 0), result.Inconclusive, "at least 2 are needed"},
-		{"a gauge of too few", plainObjective("leaderless.time", less, 1), identicalRuns("leaderless.time", 5, 0), result.Inconclusive, "held in 5 of 5 runs; 6 would settle it"},
-		{"a gauge of enough", plainObjective("leaderless.time", less, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, "held in 6 of 6 runs"},
-		{"beyond in too few", plainObjective("leaderless.time", less, 1), identicalRuns("leaderless.time", 5, 2), result.Inconclusive, "the same in 5 runs; 6 would settle it"},
-		{"its mean", aggregateObjective(scenario.AggregateMean, "leaderless.time", less, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, "held"},
+		{"a count within", objectiveWithoutAggregate("elections.clean", opLessEqual, 4), identicalRuns("elections.clean", 20, 4), result.Pass, "held in 20 of 20 runs"},
+		{"a count beyond", objectiveWithoutAggregate("elections.clean", opLess, 4), identicalRuns("elections.clean", 20, 4), result.Fail, "the same in 20 runs"},
+		{"a count of two runs", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 2, 0), result.Inconclusive, "held in 2 of 2 runs; 6 would settle it"},
+		{"a count of one run", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 1, 0), result.Inconclusive, "at least 2 are needed"},
+		{"a gauge of too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 0), result.Inconclusive, "held in 5 of 5 runs; 6 would settle it"},
+		{"a gauge of enough", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, "held in 6 of 6 runs"},
+		{"beyond in too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 2), result.Inconclusive, "the same in 5 runs; 6 would settle it"},
+		{"its mean", aggregateObjective(scenario.AggregateMean, "leaderless.time", opLess, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, "held"},
 	})
 }
 
-// With no loss in 20 runs, P(loss) ≤ 0.139108 (0.05^(1/20) = 0.860892). With a bound of 1000
-// records, the mean loss is at most 139.1 per run, and the lost share is at most 139.1/40000, which
-// is 2.4586 nines.
+// With no loss in 20 runs, P(loss) ≤ 0.139108 (0.05^(1/20) = 0.860892). If a run can lose at most
+// 1000 of its 40000 records, the mean loss is at most 139.1 records per run. The lost fraction is
+// then at most 139.1/40000, a durability of 2.4586 nines.
 func TestZeroObservedLossUsesLossBound(t *testing.T) {
 	t.Parallel()
 	none := runsWithLoss(20, 1000)
 	runVerdictCases(t, []verdictCase{
-		{"nines that the bound promises", plainObjective("durability.acked.nines", greaterEqual, 2.4), none, result.Pass, ""},
+		{"nines that the bound promises", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 2.4), none, result.Pass, ""},
 		// Five nines require P(loss) = 1e-5 / (1000/40000) = 4e-4, which takes ln 0.05 / ln(1 −
 		// 4e-4) = 7487.8 runs.
 		{
-			"nines that it does not", plainObjective("durability.acked.nines", greaterEqual, 5), none, result.Inconclusive,
+			"nines that it does not", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 5), none, result.Inconclusive,
 			"no loss in 20 runs; up to 13.91 % of runs may still lose something; about 7,500 runs would settle it",
 		},
-		{"fewer nines than the bound", plainObjective("durability.acked.nines", less, 2), none, result.Fail, ""},
-		{"the mean of nines", aggregateObjective(scenario.AggregateMean, "durability.acked.nines", greaterEqual, 5), none, result.Inconclusive, "7,500"},
-		{"the share kept", plainObjective("durability.acked", greaterEqual, 0.99), none, result.Pass, ""},
-		{"a greater share kept", plainObjective("durability.acked", greaterEqual, 0.99999), none, result.Inconclusive, "about 7,500"},
-		{"the mean loss is not 0", plainObjective("records.lost.acked", less, 1), none, result.Inconclusive, "up to 13.91 % of runs"},
-		{"the mean loss is below", plainObjective("records.lost.acked", less, 140), none, result.Pass, ""},
-		{"the worst run", aggregateObjective(scenario.AggregateMin, "durability.acked.nines", greaterEqual, 3), runsWithLoss(20, 1000, 400), result.Fail, "missed in 1 of 20 runs"},
-		{"a loss seen: an interval", plainObjective("durability.acked.nines", greaterEqual, 1), runsWithLoss(20, 1000, 400, 300, 500), result.Pass, ""},
-		{"a loss seen: open above", plainObjective("durability.acked.nines", greaterEqual, 4), runsWithLoss(20, 1000, 1), result.Pass, ""},
+		{"fewer nines than the bound", objectiveWithoutAggregate("durability.acked.nines", opLess, 2), none, result.Fail, ""},
+		{"the mean of nines", aggregateObjective(scenario.AggregateMean, "durability.acked.nines", opGreaterEqual, 5), none, result.Inconclusive, "7,500"},
+		{"the share kept", objectiveWithoutAggregate("durability.acked", opGreaterEqual, 0.99), none, result.Pass, ""},
+		{"a greater share kept", objectiveWithoutAggregate("durability.acked", opGreaterEqual, 0.99999), none, result.Inconclusive, "about 7,500"},
+		{"the mean loss is not 0", objectiveWithoutAggregate("records.lost.acked", opLess, 1), none, result.Inconclusive, "up to 13.91 % of runs"},
+		{"the mean loss is below", objectiveWithoutAggregate("records.lost.acked", opLess, 140), none, result.Pass, ""},
+		{"the worst run", aggregateObjective(scenario.AggregateMin, "durability.acked.nines", opGreaterEqual, 3), runsWithLoss(20, 1000, 400), result.Fail, "missed in 1 of 20 runs"},
+		{"a loss seen: an interval", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 1), runsWithLoss(20, 1000, 400, 300, 500), result.Pass, ""},
+		{"a loss seen: open above", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 4), runsWithLoss(20, 1000, 1), result.Pass, ""},
 	})
 }
 
@@ -195,33 +197,34 @@ func TestMaxAndMinObjectives(t *testing.T) {
 	t.Parallel()
 	greatest, least := scenario.AggregateMax, scenario.AggregateMin
 	runVerdictCases(t, []verdictCase{
-		{"none beyond", aggregateObjective(greatest, "produce.stall", less, 60), identicalRuns("produce.stall", 20, 12), result.Pass, "held in 20 of 20 runs"},
-		{"one beyond is proof", aggregateObjective(greatest, "fencings", lessEqual, 1), runsWithValues("fencings", 1, 1, 1, 1, 1, 1, 2), result.Fail, "exceeded in 1 of 7 runs"},
-		{"proof needs one run", aggregateObjective(greatest, "fencings", less, 1), runsWithValues("fencings", 2), result.Fail, "exceeded in 1 of 1 run, first in run 1 with 2"},
-		{"none at all, of few", aggregateObjective(greatest, "fencings", less, 1), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; 29 would settle it"},
-		{"too few", aggregateObjective(greatest, "fencings", less, 9), runsWithValues("fencings", 1, 2, 3), result.Inconclusive, "held in 3 of 3 runs; 6 would settle it"},
-		{"a maximum that shall be high, seen", aggregateObjective(greatest, "fencings", greater, 1), runsWithValues("fencings", 1, 2), result.Pass, "reached in 1 of 2 runs"},
-		{"not seen", aggregateObjective(greatest, "fencings", greater, 5), runsWithValues("fencings", 1, 2, 3, 1, 2, 3), result.Fail, "reached in none of 6 runs"},
-		{"not seen in few", aggregateObjective(greatest, "fencings", greater, 5), runsWithValues("fencings", 1, 2), result.Inconclusive, "reached in none of 2 runs; 6 would settle it"},
-		{"a maximum that is one value", aggregateObjective(greatest, "fencings", equal, 2), identicalRuns("fencings", 6, 2), result.Pass, ""},
-		{"a maximum beyond it", aggregateObjective(greatest, "fencings", equal, 2), runsWithValues("fencings", 1, 2, 3), result.Fail, "exceeded in 1 of 3 runs"},
-		{"a minimum", aggregateObjective(least, "consumers.time", greaterEqual, 1), runsWithValues("consumers.time", 2, 3, 4, 5, 6, 7), result.Pass, "held in 6 of 6 runs"},
-		{"a minimum below", aggregateObjective(least, "consumers.time", greaterEqual, 3), runsWithValues("consumers.time", 2, 3, 4, 5, 6, 7), result.Fail, "missed in 1 of 6 runs"},
-		{"nothing", aggregateObjective(greatest, "lag.drain", less, 1), runsWithValues("lag.drain", math.NaN()), result.NoData, "no run"},
+		{"none beyond", aggregateObjective(greatest, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Pass, "held in 20 of 20 runs"},
+		{"one beyond is proof", aggregateObjective(greatest, "fencings", opLessEqual, 1), runsWithValues("fencings", 1, 1, 1, 1, 1, 1, 2), result.Fail, "exceeded in 1 of 7 runs"},
+		{"proof needs one run", aggregateObjective(greatest, "fencings", opLess, 1), runsWithValues("fencings", 2), result.Fail, "exceeded in 1 of 1 run, first in run 1 with 2"},
+		{"none at all, of few", aggregateObjective(greatest, "fencings", opLess, 1), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; 29 would settle it"},
+		{"too few", aggregateObjective(greatest, "fencings", opLess, 9), runsWithValues("fencings", 1, 2, 3), result.Inconclusive, "held in 3 of 3 runs; 6 would settle it"},
+		{"a maximum that shall be high, seen", aggregateObjective(greatest, "fencings", opGreater, 1), runsWithValues("fencings", 1, 2), result.Pass, "reached in 1 of 2 runs"},
+		{"not seen", aggregateObjective(greatest, "fencings", opGreater, 5), runsWithValues("fencings", 1, 2, 3, 1, 2, 3), result.Fail, "reached in none of 6 runs"},
+		{"not seen in few", aggregateObjective(greatest, "fencings", opGreater, 5), runsWithValues("fencings", 1, 2), result.Inconclusive, "reached in none of 2 runs; 6 would settle it"},
+		{"a maximum that is one value", aggregateObjective(greatest, "fencings", opEqual, 2), identicalRuns("fencings", 6, 2), result.Pass, ""},
+		{"a maximum beyond it", aggregateObjective(greatest, "fencings", opEqual, 2), runsWithValues("fencings", 1, 2, 3), result.Fail, "exceeded in 1 of 3 runs"},
+		{"a minimum", aggregateObjective(least, "consumers.time", opGreaterEqual, 1), runsWithValues("consumers.time", 2, 3, 4, 5, 6, 7), result.Pass, "held in 6 of 6 runs"},
+		{"a minimum below", aggregateObjective(least, "consumers.time", opGreaterEqual, 3), runsWithValues("consumers.time", 2, 3, 4, 5, 6, 7), result.Fail, "missed in 1 of 6 runs"},
+		{"nothing", aggregateObjective(greatest, "lag.drain", opLess, 1), runsWithValues("lag.drain", math.NaN()), result.NoData, "no run"},
 	})
 }
 
-func TestQuantilesOverRuns(t *testing.T) {
+func TestObjectivesOnQuantilesOverRuns(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
-		{"the median", aggregateObjective(scenario.AggregateMedian, "produce.stall", less, 10), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Pass, ""},
-		{"the median straddles", aggregateObjective(scenario.AggregateMedian, "produce.stall", less, 5), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Inconclusive, "includes 5 s"},
+		{"the median", aggregateObjective(scenario.AggregateMedian, "produce.stall", opLess, 10), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Pass, ""},
+		{"the median straddles", aggregateObjective(scenario.AggregateMedian, "produce.stall", opLess, 5), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Inconclusive, "includes 5 s"},
 		{
-			// 0.99^n ≤ 0.025 requires at least 368 runs.
-			"a high quantile of few", quantileObjective(0.99, "produce.stall", less, 60), identicalRuns("produce.stall", 20, 12), result.Inconclusive,
+			// An upper confidence bound on the p99 over n runs needs 0.99^n ≤ 0.025, so n must be
+			// at least 368.
+			"a high quantile of few", quantileObjective(0.99, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Inconclusive,
 			"20 runs cannot tell what so rare a run is like; at least 368 are needed",
 		},
-		{"a high quantile that is too high anyway", quantileObjective(0.95, "produce.stall", less, 60), identicalRuns("produce.stall", 20, 70), result.Fail, ""},
+		{"a high quantile that is too high anyway", quantileObjective(0.95, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 70), result.Fail, ""},
 	})
 }
 
@@ -230,36 +233,37 @@ func TestObjectivesOnDistributions(t *testing.T) {
 	var runs []*resulttest.RunBuilder
 	for i := range 20 {
 		d := int64(i) * 1e6
-		runs = append(runs, resulttest.NewRunBuilder().Distribution("produce.latency", 10e6+d, 20e6+d, 100e6+d))
+		runs = append(runs, resulttest.NewRunBuilder().WithDistribution("produce.latency", 10e6+d, 20e6+d, 100e6+d))
 	}
 	runVerdictCases(t, []verdictCase{
-		{"no aggregate", plainObjective("produce.latency", less, 1), runs, result.NoData, "ask for mean(), median()"},
-		{"its mean", aggregateObjective(scenario.AggregateMean, "produce.latency", less, 0.06), runs, result.Pass, ""},
-		{"its median", aggregateObjective(scenario.AggregateMedian, "produce.latency", less, 0.05), runs, result.Pass, ""},
-		{"its p99", quantileObjective(0.99, "produce.latency", less, 0.1), runs, result.Fail, ""},
-		{"its maximum", aggregateObjective(scenario.AggregateMax, "produce.latency", less, 0.12), runs, result.Pass, "held in 20 of 20 runs"},
-		{"its minimum", aggregateObjective(scenario.AggregateMin, "produce.latency", greater, 0.02), runs, result.Fail, "missed in at least one run"},
-		{"no share of it", probabilityObjective("produce.latency", less, 1, greater, 0.5), runs, result.NoData, "no single value"},
-		{"of few runs", quantileObjective(0.99, "produce.latency", less, 9), runs[:5], result.Inconclusive, "5 runs cannot tell; at least 6 are needed"},
-		{"of none", quantileObjective(0.5, "produce.latency", less, 9), []*resulttest.RunBuilder{resulttest.NewRunBuilder().Distribution("produce.latency")}, result.NoData, "no run"},
+		{"no aggregate", objectiveWithoutAggregate("produce.latency", opLess, 1), runs, result.NoData, "ask for mean(), median()"},
+		{"its mean", aggregateObjective(scenario.AggregateMean, "produce.latency", opLess, 0.06), runs, result.Pass, ""},
+		{"its median", aggregateObjective(scenario.AggregateMedian, "produce.latency", opLess, 0.05), runs, result.Pass, ""},
+		{"its p99", quantileObjective(0.99, "produce.latency", opLess, 0.1), runs, result.Fail, ""},
+		{"its maximum", aggregateObjective(scenario.AggregateMax, "produce.latency", opLess, 0.12), runs, result.Pass, "held in 20 of 20 runs"},
+		{"its minimum", aggregateObjective(scenario.AggregateMin, "produce.latency", opGreater, 0.02), runs, result.Fail, "missed in at least one run"},
+		{"no share of it", probabilityObjective("produce.latency", opLess, 1, opGreater, 0.5), runs, result.NoData, "no single value"},
+		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Inconclusive, "5 runs cannot tell; at least 6 are needed"},
+		{"of none", quantileObjective(0.5, "produce.latency", opLess, 9), []*resulttest.RunBuilder{resulttest.NewRunBuilder().WithDistribution("produce.latency")}, result.NoData, "no run"},
 	})
 }
 
 func TestProbabilityObjectives(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
-		{"none of 20 is at most 16.84 %", probabilityObjective("records.lost.acked", greater, 0, lessEqual, 0.17), runsWithLoss(20, 1000), result.Pass, ""},
-		// This takes ln 0.025 / ln(1 − 1e-6) = 3.69 million runs.
+		{"none of 20 is at most 16.84 %", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0.17), runsWithLoss(20, 1000), result.Pass, ""},
+		// Showing that a probability is at most 1e-6 takes ln 0.025 / ln(1 − 1e-6) = 3.69 million
+		// runs.
 		{
-			"a rare event", probabilityObjective("records.lost.acked", greater, 0, lessEqual, 1e-6), runsWithLoss(20, 1000), result.Inconclusive,
+			"a rare event", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 1e-6), runsWithLoss(20, 1000), result.Inconclusive,
 			"seen in 0 of 20 runs; about 3,700,000 runs would settle it",
 		},
-		{"never cannot be shown", probabilityObjective("records.lost.acked", greater, 0, lessEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "no number of runs"},
+		{"never cannot be shown", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "no number of runs"},
 		// The 95 % interval for 19 of 20 runs is 75.13 … 99.87 %.
-		{"too often", probabilityObjective("fencings", greater, 0, less, 0.7), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Fail, ""},
-		{"perhaps", probabilityObjective("fencings", greater, 0, less, 0.9), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Inconclusive, "seen in 19 of 20 runs"},
-		{"gaps are left out", probabilityObjective("lag.drain", less, 5, greater, 0.1), runsWithValues("lag.drain", 1, 1, 1, math.NaN()), result.Pass, "seen in 3 of 3 runs"},
-		{"loss.probability itself", plainObjective("loss.probability", less, 0.1), runsWithLoss(20, 1000), result.Inconclusive, "about 36 runs"},
+		{"too often", probabilityObjective("fencings", opGreater, 0, opLess, 0.7), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Fail, ""},
+		{"perhaps", probabilityObjective("fencings", opGreater, 0, opLess, 0.9), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Inconclusive, "seen in 19 of 20 runs"},
+		{"gaps are left out", probabilityObjective("lag.drain", opLess, 5, opGreater, 0.1), runsWithValues("lag.drain", 1, 1, 1, math.NaN()), result.Pass, "seen in 3 of 3 runs"},
+		{"loss.probability itself", objectiveWithoutAggregate("loss.probability", opLess, 0.1), runsWithLoss(20, 1000), result.Inconclusive, "about 36 runs"},
 	})
 }
 
@@ -267,25 +271,25 @@ func TestObjectivesOnRatios(t *testing.T) {
 	t.Parallel()
 	var varied, alwaysAvailable []*resulttest.RunBuilder
 	for i := range 6 {
-		varied = append(varied, resulttest.NewRunBuilder().Ratio("produce.availability", 90+float64(i), 100))
-		alwaysAvailable = append(alwaysAvailable, resulttest.NewRunBuilder().Ratio("produce.availability", 100, 100))
+		varied = append(varied, resulttest.NewRunBuilder().WithRatio("produce.availability", 90+float64(i), 100))
+		alwaysAvailable = append(alwaysAvailable, resulttest.NewRunBuilder().WithRatio("produce.availability", 100, 100))
 	}
 	runVerdictCases(t, []verdictCase{
-		{"pooled", plainObjective("produce.availability", greater, 0.9), varied, result.Pass, ""},
-		{"pooled, beyond", plainObjective("produce.availability", greater, 0.95), varied, result.Fail, ""},
-		{"always available", plainObjective("produce.availability", greaterEqual, 0.999), alwaysAvailable, result.Pass, "held in 6 of 6 runs"},
-		{"always available, of few", plainObjective("produce.availability", greaterEqual, 0.999), alwaysAvailable[:3], result.Inconclusive, "6 would settle it"},
+		{"pooled", objectiveWithoutAggregate("produce.availability", opGreater, 0.9), varied, result.Pass, ""},
+		{"pooled, beyond", objectiveWithoutAggregate("produce.availability", opGreater, 0.95), varied, result.Fail, ""},
+		{"always available", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable, result.Pass, "held in 6 of 6 runs"},
+		{"always available, of few", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable[:3], result.Inconclusive, "6 would settle it"},
 	})
 }
 
-func TestStoredResultIsEvaluatedWithoutSketches(t *testing.T) {
+func TestStoredResultIsEvaluatedWithoutQuantileSketches(t *testing.T) {
 	t.Parallel()
 	var runs []*resulttest.RunBuilder
 	for i := range 8 {
-		runs = append(runs, resulttest.NewRunBuilder().Distribution("produce.latency", int64(i+1)*1e6).Value("produce.stall", float64(i)))
+		runs = append(runs, resulttest.NewRunBuilder().WithDistribution("produce.latency", int64(i+1)*1e6).WithValue("produce.stall", float64(i)))
 	}
 	var file strings.Builder
-	if err := resulttest.NewSet(t, resulttest.SampleHeader(), runs...).WriteJSON(&file); err != nil {
+	if err := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...).WriteJSON(&file); err != nil {
 		t.Fatal(err)
 	}
 	set, err := result.Read(strings.NewReader(file.String()))
@@ -293,11 +297,11 @@ func TestStoredResultIsEvaluatedWithoutSketches(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{
-		plainObjective("produce.stall", less, 10),
-		aggregateObjective(scenario.AggregateMax, "produce.latency", less, 1),
-		aggregateObjective(scenario.AggregateMean, "produce.latency", less, 1),
-		quantileObjective(0.99, "produce.latency", less, 1),
-		quantileObjective(0.77, "produce.latency", less, 1),
+		objectiveWithoutAggregate("produce.stall", opLess, 10),
+		aggregateObjective(scenario.AggregateMax, "produce.latency", opLess, 1),
+		aggregateObjective(scenario.AggregateMean, "produce.latency", opLess, 1),
+		quantileObjective(0.99, "produce.latency", opLess, 1),
+		quantileObjective(0.77, "produce.latency", opLess, 1),
 	}})
 	want := []result.Verdict{result.Pass, result.Pass, result.Pass, result.Inconclusive, result.NoData}
 	for i := range want {

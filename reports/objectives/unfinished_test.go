@@ -7,8 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// One run in ten is unfinished after 100 s, while the other runs meet the objective.
-func TestOneUnfinishedRunPreventsAPass(t *testing.T) {
+// In one run out of ten, the timed activity is still unfinished after 100 s. The other runs meet
+// the objective.
+func TestUpperLimitObjectiveDoesNotPassWithUnfinishedRun(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		objective scenario.Objective
@@ -20,9 +21,9 @@ func TestOneUnfinishedRunPreventsAPass(t *testing.T) {
 		{scenario.Objective{Aggregate: scenario.AggregateProbability, Op: scenario.OpLess, Value: 0.5}, result.Inconclusive},
 		{scenario.Objective{Aggregate: scenario.AggregateMin, Op: scenario.OpGreater, Value: 10}, result.Pass},
 	} {
-		ev := evaluation{set: new(result.Set), objective: &c.objective, metric: &result.Metric{Unit: "s", Unfinished: result.Unfinished{Runs: 1, MinElapsedSeconds: 100}}}
-		ev.set.Replications = 10
-		if got := ev.adjustForUnfinishedRuns(outcome{verdict: result.Pass}); got.verdict != c.want {
+		ev := objectiveEvaluator{results: new(result.Set), objective: &c.objective, metric: &result.Metric{Unit: "s", Unfinished: result.UnfinishedRuns{Runs: 1, MinElapsedSeconds: 100}}}
+		ev.results.Replications = 10
+		if got := ev.adjustForUnfinishedRuns(objectiveOutcome{verdict: result.Pass}); got.verdict != c.want {
 			t.Errorf("%+v: %s (%s), want %s", c.objective, got.verdict, got.reason, c.want)
 		}
 	}

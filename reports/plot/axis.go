@@ -45,19 +45,19 @@ func displayUnitFor(unit string, maxValue float64) displayUnit {
 }
 
 // axisLabel returns the unit in brackets, or "" for a plain number.
-func (m displayUnit) axisLabel() string {
-	if m.name == "" {
+func (u displayUnit) axisLabel() string {
+	if u.name == "" {
 		return ""
 	}
-	return "[" + m.name + "]"
+	return "[" + u.name + "]"
 }
 
-// linearTicks places ticks at round numbers on a linear axis. It produces about targetCount
-// intervals, and at most one more. A targetCount of 0 means 5.
+// linearTicks places ticks at round numbers on a linear axis. It divides the axis into about
+// targetCount intervals, and never more than targetCount+1. A targetCount of 0 means 5.
 type linearTicks struct{ targetCount float64 }
 
-// narrowPanelTicks is the target number of ticks for a small panel next to others.
-const narrowPanelTicks = 3
+// narrowPanelTickCount is the target number of ticks for a small panel next to others.
+const narrowPanelTickCount = 3
 
 // Ticks implements plot.Ticker. Ticks are spaced by 1, 2 or 5 times a power of ten.
 func (t linearTicks) Ticks(low, high float64) []plot.Tick {
@@ -151,7 +151,8 @@ func (percentileTicks) Ticks(_, high float64) []plot.Tick {
 	return ticks
 }
 
-// maxPercentilePosition is the position of the maximum on a percentile axis.
+// maxPercentilePosition is the x coordinate at which a percentile axis shows the maximum (the 100th
+// percentile), which would otherwise lie at infinity.
 const maxPercentilePosition = 4.7
 
 // percentilePosition returns the position of quantile p on a percentile axis.

@@ -18,9 +18,9 @@ type timeChart struct {
 	unit         string
 	lines        []chartLine
 	faults       []result.Fault
-	alerts       []*faultMark
+	alertMarks   []*faultMark
 	warmup       time.Duration
-	loadDuration time.Duration // when the load ends; 0 if unknown
+	loadDuration time.Duration // time at which producers stop sending; 0 if unknown
 	xAxis        timeAxis
 }
 
@@ -42,16 +42,16 @@ func (t timeAxis) orDefault() timeAxis {
 // A chartLine is one time series in a chart, with its label and style.
 type chartLine struct {
 	*timeSeries
-	label      string
-	colour     color.NRGBA
-	bandColour color.NRGBA // fill of the min-max band; no band if fully transparent
-	rangeLabel string      // what the band ranges over, such as "replications"
-	dashes     []vg.Length
+	label          string
+	colour         color.NRGBA
+	bandColour     color.NRGBA // fill of the min-max band; no band if fully transparent
+	bandLegendNoun string      // noun for the band's legend entry, as in "range over replications"
+	dashes         []vg.Length
 }
 
-// headroom is the height of the y axis relative to the highest value. It leaves space for fault
+// yAxisHeadroomFactor is the height of the y axis relative to the highest value. It leaves space for fault
 // labels.
-const headroom = 1.15
+const yAxisHeadroomFactor = 1.15
 
 // maxTooltips is the maximum number of tooltips along a chart's time axis.
 const maxTooltips = 120
@@ -71,13 +71,13 @@ func (ch *timeChart) toFigure(name, title, subtitle string, height vg.Length) *F
 	for _, l := range shown {
 		f.legendEntries = append(f.legendEntries, lineLegend(l.label, l.colour, l.dashes...))
 		if l.bandColour.A > 0 {
-			f.legendEntries = append(f.legendEntries, areaLegend("range over "+l.rangeLabel, l.bandColour))
+			f.legendEntries = append(f.legendEntries, areaLegend("range over "+l.bandLegendNoun, l.bandColour))
 		}
 	}
 	if len(ch.faults) > 0 {
 		f.legendEntries = append(f.legendEntries, lineLegend("fault", violet(), 3, 2))
 	}
-	if len(ch.alerts) > 0 {
+	if len(ch.alertMarks) > 0 {
 		f.legendEntries = append(f.legendEntries, lineLegend("alert", textColour(), 1, 2))
 	}
 	p := ch.buildPanel()
@@ -86,9 +86,9 @@ func (ch *timeChart) toFigure(name, title, subtitle string, height vg.Length) *F
 	return f
 }
 
-// yScale returns the display unit of the y axis and the largest value drawn. A min-max band counts
-// only if it is shown.
-func (ch *timeChart) yScale() (m displayUnit, maxValue float64) {
+// yAxisUnitAndMax returns the display unit of the y axis and the largest value drawn. A line's
+// min-max band is included only if the band is visible.
+func (ch *timeChart) yAxisUnitAndMax() (m displayUnit, maxValue float64) {
 	for i := range ch.lines {
 		if l := &ch.lines[i]; l.bandColour.A > 0 {
 			maxValue = max(maxValue, maxOrZero(l.high))
@@ -100,7 +100,7 @@ func (ch *timeChart) yScale() (m displayUnit, maxValue float64) {
 }
 
 func (ch *timeChart) buildPanel() *plot.Plot {
-	m, maxValue := ch.yScale()
+	m, maxValue := ch.yAxisUnitAndMax()
 	p := newPanel()
 	times := ch.xAxis.orDefault()
 	p.X.Label.Text, p.Y.Label.Text = times.label, m.axisLabel()
@@ -113,15 +113,15 @@ func (ch *timeChart) buildPanel() *plot.Plot {
 	if ch.xAxis.ticks == nil && p.X.Max-p.X.Min >= hourAxisThresholdSeconds {
 		p.X.Label.Text, p.X.Tick.Marker = "time since the load began [h]", hourTicks{}
 	}
-	p.Y.Min, p.Y.Max = 0, maxValue*m.scale*headroom
+	p.Y.Min, p.Y.Max = 0, maxValue*m.scale*yAxisHeadroomFactor
 	if p.Y.Max == 0 {
 		p.Y.Max = 1
 	}
 	if m.name == "partitions" || m.name == "records" {
-		p.Y.Max = max(p.Y.Max, 5) // keep the ticks of a count at whole numbers
+		p.Y.Max = max(p.Y.Max, 5) // a range of at least 5 keeps the ticks of a count at whole numbers
 	}
 	p.Add(newGrid(), &warmupShading{ch.warmup.Seconds()})
-	for _, mark := range append(faultMarks(ch.faults), ch.alerts...) {
+	for _, mark := range append(faultMarks(ch.faults), ch.alertMarks...) {
 		p.Add(mark)
 	}
 	for i := range ch.lines {
@@ -184,7 +184,7 @@ func (ch *timeChart) tooltipText(i int, at, step float64) string {
 	if len(lines) == 1 {
 		return ""
 	}
-	for _, mark := range append(faultMarks(ch.faults), ch.alerts...) {
+	for _, mark := range append(faultMarks(ch.faults), ch.alertMarks...) {
 		if event := mark.describeEventAt(at, step); event != "" {
 			lines = append(lines, event)
 		}
@@ -212,7 +212,7 @@ func (w *warmupShading) Plot(c draw.Canvas, p *plot.Plot) {
 	c.SetColor(warmupShade())
 	right := x(min(w.endSeconds, p.X.Max))
 	c.Fill(vg.Rectangle{Min: c.Min, Max: vg.Point{X: right, Y: c.Max.Y}}.Path())
-	style := textStyle(tickSize, mutedColour(), false)
+	style := textStyle(tickFontSize, mutedColour(), false)
 	if text := "warm-up"; style.Width(text)+4 < right-c.Min.X {
 		c.FillText(style, vg.Point{X: c.Min.X + 2, Y: c.Max.Y - 1}, text)
 	}
@@ -226,16 +226,16 @@ func (l *loadEndMarker) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
 	at := x(l.atSeconds)
 	c.StrokeLine2(draw.LineStyle{Color: mutedColour(), Width: 0.8, Dashes: []vg.Length{1, 2}}, at, c.Min.Y, at, c.Max.Y)
-	style := textStyle(tickSize, mutedColour(), false)
+	style := textStyle(tickFontSize, mutedColour(), false)
 	text := "load ends"
-	drawLabel(c, style, vg.Point{X: max(at-3-style.Width(text), c.Min.X), Y: c.Min.Y + tickSize + 3}, text)
+	drawLabel(c, style, vg.Point{X: max(at-3-style.Width(text), c.Min.X), Y: c.Min.Y + tickFontSize + 3}, text)
 }
 
 // A verticalLine marks a value in a distribution plot, with an optional label.
 type verticalLine struct {
 	x        float64
 	label    string
-	labelRow int // 0 is the top row; negative rows count from the bottom
+	labelRow int // text row of the label: 0 is the top row; negative rows count from the bottom
 	style    draw.LineStyle
 }
 
@@ -247,7 +247,7 @@ func (v *verticalLine) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
 	at := x(v.x)
 	c.StrokeLine2(v.style, at, c.Min.Y, at, c.Max.Y)
-	style := textStyle(tickSize, v.style.Color, false)
+	style := textStyle(tickFontSize, v.style.Color, false)
 	left := at + 3
 	if width := style.Width(v.label); left+width > c.Max.X {
 		left = max(at-3-width, c.Min.X)

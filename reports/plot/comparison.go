@@ -7,9 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// Comparison overlays the time series of results A and B: acknowledged records, consumer lag, group
+// ComparisonFigures overlays the time series of results A and B: acknowledged records, consumer lag, group
 // size and unwritable partitions. It returns a figure for each series in which the results differ.
-func Comparison(a, b *result.Set) []*Figure {
+func ComparisonFigures(a, b *result.Set) []*Figure {
 	var figures []*Figure
 	for _, metric := range []struct{ base, title, unit string }{
 		{"records.acked", "Records acknowledged a second", "records/s"},
@@ -34,7 +34,7 @@ func Comparison(a, b *result.Set) []*Figure {
 			if group != "" {
 				title += ", " + group
 			}
-			if f := compareSeries(a, b, name, title, metric.unit); f != nil && len(figures) < maxComparisonFigures {
+			if f := seriesComparisonFigure(a, b, name, title, metric.unit); f != nil && len(figures) < maxComparisonFigures {
 				figures = append(figures, f)
 			}
 		}
@@ -45,9 +45,9 @@ func Comparison(a, b *result.Set) []*Figure {
 // maxComparisonFigures is the maximum number of figures on a page that compares two results.
 const maxComparisonFigures = 8
 
-// compareSeries plots the named series of both results. It returns nil if they are identical or
+// seriesComparisonFigure plots the named series of both results. It returns nil if they are identical or
 // either result lacks the series.
-func compareSeries(a, b *result.Set, name, title, unit string) *Figure {
+func seriesComparisonFigure(a, b *result.Set, name, title, unit string) *Figure {
 	inA, hasA := a.SeriesByName(name)
 	inB, hasB := b.SeriesByName(name)
 	if !hasA || !hasB || slices.EqualFunc(inA.Mean, inB.Mean, func(x, y float64) bool { return x == y || x != x && y != y }) {

@@ -18,13 +18,14 @@ import (
 // points converts a number of typographic points to a vg.Length.
 func points(n float64) vg.Length { return vg.Points(n) }
 
-// A distribution is plotted as a histogram above its cumulative distribution function.
+// A distribution holds the histogram and quantiles of one metric. It is drawn as a histogram above
+// a plot of the cumulative distribution function.
 type distribution struct {
 	unit                   string
 	binEdges, binFractions []float64
 	quantiles              []result.Quantile
-	values                 []float64 // sorted; set only for a metric with one value per replication
-	limits                 []limitLine
+	sortedValuesPerRun     []float64 // nil unless the metric has one value per replication
+	limitLines             []limitLine
 }
 
 // A limitLine marks an objective's limit or a theoretical bound in a distribution plot.
@@ -44,7 +45,7 @@ func distributionOverRuns(values []float64, m *result.Metric) *distribution {
 	if m.Kind == result.Count { // counts need bins of integer width
 		width = math.Ceil(width)
 	}
-	d := &distribution{unit: m.Unit, quantiles: m.Quantiles, values: sorted}
+	d := &distribution{unit: m.Unit, quantiles: m.Quantiles, sortedValuesPerRun: sorted}
 	if !(width > 0) {
 		d.binEdges, d.binFractions = []float64{low, high}, []float64{1}
 		return d
@@ -63,12 +64,12 @@ func distributionOverRuns(values []float64, m *result.Metric) *distribution {
 // collectLimits adds limit lines for the metric's theoretical bound and for its objectives.
 func (d *distribution) collectLimits(set *result.Set, m *result.Metric) {
 	if bound := theoreticalBound(set, m); bound > 0 {
-		d.limits = append(d.limits, limitLine{bound, "bound " + result.FormatQuantity(bound, m.Unit)})
+		d.limitLines = append(d.limitLines, limitLine{bound, "bound " + result.FormatQuantity(bound, m.Unit)})
 	}
 	for i := range set.Objectives {
 		o := &set.Objectives[i]
 		if o.Metric == m.Name && !math.IsNaN(o.Limit) && o.Limit > 0 {
-			d.limits = append(d.limits, limitLine{o.Limit, "objective " + result.FormatQuantity(o.Limit, m.Unit)})
+			d.limitLines = append(d.limitLines, limitLine{o.Limit, "objective " + result.FormatQuantity(o.Limit, m.Unit)})
 		}
 	}
 }
@@ -76,12 +77,12 @@ func (d *distribution) collectLimits(set *result.Set, m *result.Metric) {
 // A valueAxis is the linear or logarithmic x axis of a distribution plot. A logarithmic axis can
 // reserve a position for 0 at its left end.
 type valueAxis struct {
-	logarithmic  bool
-	zeroPosition float64 // where 0 is drawn on a logarithmic axis; 0 if unused
-	scale        float64
-	label        string
-	ticks        plot.Ticker
-	low, high    float64
+	logarithmic     bool
+	zeroPosition    float64 // x coordinate that stands for the value 0 on a logarithmic axis; 0 if unused
+	unitScaleFactor float64
+	label           string
+	ticks           plot.Ticker
+	low, high       float64
 }
 
 func (d *distribution) buildAxis() valueAxis {
@@ -90,13 +91,13 @@ func (d *distribution) buildAxis() valueAxis {
 	if low == 0 && len(d.binEdges) > 1 {
 		minNonzero = d.binEdges[1]
 	}
-	a := valueAxis{logarithmic: minNonzero > 0 && high > logScaleRatio*minNonzero && len(d.binFractions) > 1 && d.values == nil}
+	a := valueAxis{logarithmic: minNonzero > 0 && high > logScaleThresholdRatio*minNonzero && len(d.binFractions) > 1 && d.sortedValuesPerRun == nil}
 	top := high
-	for _, l := range d.limits {
+	for _, l := range d.limitLines {
 		top = max(top, l.value)
 	}
 	if a.logarithmic {
-		a.scale, a.low, a.high = 1, minNonzero, top*1.1
+		a.unitScaleFactor, a.low, a.high = 1, minNonzero, top*1.1
 		if low == 0 {
 			a.zeroPosition = minNonzero / math.Pow(top/minNonzero, 0.07)
 			a.low = a.zeroPosition
@@ -109,7 +110,7 @@ func (d *distribution) buildAxis() valueAxis {
 	if padding <= 0 {
 		padding = max(math.Abs(top)*0.05, 0.5)
 	}
-	a.scale, a.label, a.ticks = m.scale, m.axisLabel(), linearTicks{}
+	a.unitScaleFactor, a.label, a.ticks = m.scale, m.axisLabel(), linearTicks{}
 	a.low, a.high = (low-padding)*m.scale, (top+padding)*m.scale
 	if low >= 0 {
 		a.low = max(a.low, -padding*m.scale/2)
@@ -122,7 +123,7 @@ func (a *valueAxis) position(v float64) float64 {
 	if v == 0 && a.zeroPosition > 0 {
 		return a.zeroPosition
 	}
-	return v * a.scale
+	return v * a.unitScaleFactor
 }
 
 // logTicksWithZero places ticks on a logarithmic axis that reserves a position for 0.
@@ -139,7 +140,7 @@ func (z logTicksWithZero) Ticks(low, high float64) []plot.Tick {
 	ticks := []plot.Tick{{Value: z.zeroPosition, Label: "0"}}
 	for _, t := range z.logTicks.Ticks(z.minNonzero, high) {
 		if math.Log(t.Value/z.zeroPosition) < 0.08*math.Log(high/z.zeroPosition) {
-			t.Label = "" // the label would overlap the label of 0
+			t.Label = "" // hide a tick label that would overlap the "0" label
 		}
 		ticks = append(ticks, t)
 	}
@@ -147,9 +148,9 @@ func (z logTicksWithZero) Ticks(low, high float64) []plot.Tick {
 }
 
 func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
-	description := "everything observed in " + result.Plural(set.Replications, runNoun(set))
-	if d.values != nil {
-		description = "one value a " + runNoun(set) + ", " + result.Plural(len(d.values), runNoun(set))
+	description := "everything observed in " + result.FormatCount(set.Replications, runNoun(set))
+	if d.sortedValuesPerRun != nil {
+		description = "one value a " + runNoun(set) + ", " + result.FormatCount(len(d.sortedValuesPerRun), runNoun(set))
 	}
 	a := d.buildAxis()
 	histogram, cdf := d.histogramPanel(&a), d.cdfPanel(&a)
@@ -170,7 +171,7 @@ func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
 
 // metricDescription returns the description of a metric from the metric catalogue.
 func metricDescription(name string) string {
-	base, _ := result.SplitName(name)
+	base, _ := result.SplitMetricName(name)
 	definition, _ := scenario.MetricByName(base)
 	return definition.Description
 }
@@ -184,7 +185,7 @@ func stackPanels(above, below *plot.Plot, c draw.Canvas) (draw.Canvas, draw.Canv
 func (d *distribution) basePanel(a *valueAxis, label string) *plot.Plot {
 	p := newPanel()
 	p.Y.Label.Text = label
-	p.Y.Tick.Marker = linearTicks{narrowPanelTicks}
+	p.Y.Tick.Marker = linearTicks{narrowPanelTickCount}
 	p.X.Tick.Marker, p.X.Label.Text = a.ticks, a.label
 	p.X.Min, p.X.Max = a.low, a.high
 	if a.logarithmic {
@@ -219,9 +220,9 @@ func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
 	p := d.basePanel(a, "at most [%]")
 	p.Y.Min, p.Y.Max = 0, 100
 	line := plotter.XYs{{X: a.position(d.binEdges[0]), Y: 0}}
-	if d.values != nil {
-		n := float64(len(d.values))
-		for i, v := range d.values {
+	if d.sortedValuesPerRun != nil {
+		n := float64(len(d.sortedValuesPerRun))
+		for i, v := range d.sortedValuesPerRun {
 			line = append(line, plotter.XY{X: a.position(v), Y: 100 * float64(i) / n}, plotter.XY{X: a.position(v), Y: 100 * float64(i+1) / n})
 		}
 	} else {
@@ -248,7 +249,7 @@ func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
 }
 
 func (d *distribution) drawLimits(a *valueAxis, p *plot.Plot, withLabels bool) {
-	for i, l := range d.limits {
+	for i, l := range d.limitLines {
 		text := ""
 		if withLabels {
 			text = l.label
@@ -268,7 +269,7 @@ func (d *distribution) markedQuantiles() []result.Quantile {
 		case 0.5, 0.9, 0.99, 0.999:
 			out = append(out, q)
 		case 0.95:
-			if d.values != nil { // per-replication metrics have no higher quantiles
+			if d.sortedValuesPerRun != nil { // mark p95 only for a metric with one value per replication, which has no higher quantiles
 				out = append(out, q)
 			}
 		}

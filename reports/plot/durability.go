@@ -12,32 +12,32 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Durability plots the durability of each option in a yearly-model comparison next to its costs:
-// latency, write unavailability and price. It returns nil if the runs are not from the yearly model
-// or do not differ.
-func Durability(t *vary.Table) *Figure {
+// DurabilityFigure plots the durability of each compared option next to its costs: latency, write
+// unavailability and price. It returns nil if the runs are not from the yearly model or all options
+// have the same values.
+func DurabilityFigure(t *vary.Table) *Figure {
 	d := &durabilityChart{optionNames: make([]string, len(t.Runs))}
 	for i := range t.Runs {
 		if t.Runs[i].Set.Years == nil {
 			return nil
 		}
-		if d.optionNames[i] = t.Name(i); len(t.Keys) == 1 {
-			d.optionNames[i] = t.NameHeading() + " " + d.optionNames[i]
+		if d.optionNames[i] = t.RowName(i); len(t.VariedKeys) == 1 {
+			d.optionNames[i] = t.RowNameHeading() + " " + d.optionNames[i]
 		}
 	}
 	for _, s := range tradeOffColumns() {
 		s.estimates = make([]estimate, len(t.Runs))
-		s.low, s.high = math.Inf(1), math.Inf(-1)
+		s.axisMin, s.axisMax = math.Inf(1), math.Inf(-1)
 		for i := range t.Runs {
 			at := s.valueOf(&t.Runs[i])
 			s.estimates[i] = at
 			for _, v := range []float64{at.Low, at.High} {
 				if !math.IsNaN(v) {
-					s.low, s.high = min(s.low, v), max(s.high, v)
+					s.axisMin, s.axisMax = min(s.axisMin, v), max(s.axisMax, v)
 				}
 			}
 		}
-		if s.low < s.high { // omit a column in which all options are equal
+		if s.axisMin < s.axisMax { // omit a column in which all options are equal
 			d.columns = append(d.columns, s)
 		}
 	}
@@ -48,7 +48,7 @@ func Durability(t *vary.Table) *Figure {
 		Name: "durability", Title: "How durable, and at what price",
 		Note:  "Further right is better, in each column; a line to the edge means at least so much.",
 		width: figureWidth, height: vg.Length(88 + optionRowHeight*len(d.optionNames)),
-		legendEntries: []legendEntry{dotLegend("a setting", optionDot()), lineLegend("95 % interval", blue())},
+		legendEntries: []legendEntry{dotLegend("a setting", optionDotStyle()), lineLegend("95 % interval", blue())},
 		draw:          d.draw, tooltips: d.tooltips,
 	}
 	return f
@@ -61,7 +61,7 @@ const (
 	columnGap       = 16 // horizontal space between columns, in points
 )
 
-func optionDot() draw.GlyphStyle {
+func optionDotStyle() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: blue(), Radius: 3, Shape: draw.CircleGlyph{}}
 }
 
@@ -71,8 +71,8 @@ type durabilityChart struct {
 	columns     []tradeOffColumn
 }
 
-// An estimate is a mean with its confidence interval. Unknown parts are NaN, for example when no
-// incident lost any records.
+// An estimate is a mean with its confidence interval. The mean or a bound is NaN if it is unknown,
+// such as the upper bound on durability when no incident lost any records.
 type estimate struct {
 	mean float64
 	result.Interval
@@ -80,12 +80,12 @@ type estimate struct {
 
 // A tradeOffColumn is one quantity in the durability chart, with its value for each option.
 type tradeOffColumn struct {
-	title         string
-	unit          string
-	lowerIsBetter bool // reverses the axis, so better is always to the right
-	valueOf       func(*vary.Run) estimate
-	estimates     []estimate
-	low, high     float64
+	title            string
+	unit             string
+	lowerIsBetter    bool // reverses the axis, so better is always to the right
+	valueOf          func(*vary.OptionRun) estimate
+	estimates        []estimate
+	axisMin, axisMax float64
 }
 
 func tradeOffColumns() []tradeOffColumn {
@@ -96,20 +96,20 @@ func tradeOffColumns() []tradeOffColumn {
 		return estimate{v, result.Interval{Low: v, High: v}}
 	}
 	return []tradeOffColumn{
-		{title: "nines", valueOf: func(r *vary.Run) estimate {
+		{title: "nines", valueOf: func(r *vary.OptionRun) estimate {
 			m, _ := r.Set.Metric("durability.acked.nines")
 			if unknown := math.NaN(); !vary.HasCompleteLossCounts(r) {
 				return estimate{unknown, result.Interval{Low: unknown, High: unknown}}
 			}
 			return estimate{m.Mean, m.CI95}
 		}},
-		{title: "p99 latency", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.Run) estimate { return exactly(r.Set.Years.Latency.P99) }},
-		{title: "writes wait", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.Run) estimate {
+		{title: "p99 latency", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.OptionRun) estimate { return exactly(r.Set.Years.Latency.P99) }},
+		{title: "writes wait", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.OptionRun) estimate {
 			m, _ := r.Set.Metric("produce.availability")
 			year := scenario.Year.Seconds()
 			return estimate{(1 - m.Mean) * year, result.Interval{Low: (1 - m.CI95.High) * year, High: (1 - m.CI95.Low) * year}}
 		}},
-		{title: "USD per month", lowerIsBetter: true, valueOf: func(r *vary.Run) estimate { return exactly(r.MonthlyPrice) }},
+		{title: "USD per month", lowerIsBetter: true, valueOf: func(r *vary.OptionRun) estimate { return exactly(r.MonthlyPriceUSD) }},
 	}
 }
 
@@ -123,8 +123,8 @@ func (d *durabilityChart) columnBounds(c draw.Canvas, i int) (left, right vg.Len
 // position returns the x coordinate of a value within its column.
 func (s *tradeOffColumn) position(v float64, left, right vg.Length) vg.Length {
 	share := 0.5
-	if s.high > s.low {
-		share = (v - s.low) / (s.high - s.low)
+	if s.axisMax > s.axisMin {
+		share = (v - s.axisMin) / (s.axisMax - s.axisMin)
 	}
 	if s.lowerIsBetter {
 		share = 1 - share
@@ -133,15 +133,15 @@ func (s *tradeOffColumn) position(v float64, left, right vg.Length) vg.Length {
 }
 
 // rowTop returns the y coordinate of the top of an option's row, below the column headings. The
-// row's markers are drawn markerOffset points lower.
+// row's markers are drawn markerOffsetPoints points lower.
 func (d *durabilityChart) rowTop(c draw.Canvas, row int) vg.Length {
-	return c.Max.Y - 2*labelSize - 8 - vg.Length(optionRowHeight*row)
+	return c.Max.Y - 2*labelFontSize - 8 - vg.Length(optionRowHeight*row)
 }
 
-const markerOffset = 20
+const markerOffsetPoints = 20
 
 func (d *durabilityChart) draw(c draw.Canvas) {
-	name, end := textStyle(labelSize, textColour(), false), textStyle(tickSize-1, mutedColour(), false)
+	name, end := textStyle(labelFontSize, textColour(), false), textStyle(tickFontSize-1, mutedColour(), false)
 	for i := range d.optionNames {
 		y := d.rowTop(c, i)
 		c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, c.Min.X, y, c.Max.X, y)
@@ -150,21 +150,21 @@ func (d *durabilityChart) draw(c draw.Canvas) {
 	for i := range d.columns {
 		s := &d.columns[i]
 		left, right := d.columnBounds(c, i)
-		head := textStyle(labelSize-0.5, textColour(), true)
+		head := textStyle(labelFontSize-0.5, textColour(), true)
 		head.XAlign = draw.XCenter
 		c.FillText(head, vg.Point{X: (left + right) / 2, Y: c.Max.Y}, s.title)
-		worst, best := s.low, s.high
+		worst, best := s.axisMin, s.axisMax
 		if s.lowerIsBetter {
 			worst, best = best, worst
 		}
 		if worst != best {
-			c.FillText(end, vg.Point{X: left - columnGap/2 + 2, Y: c.Max.Y - labelSize - 3}, formatShortQuantity(worst, s.unit))
+			c.FillText(end, vg.Point{X: left - columnGap/2 + 2, Y: c.Max.Y - labelFontSize - 3}, formatShortQuantity(worst, s.unit))
 		}
 		last := end
 		last.XAlign = draw.XRight
-		c.FillText(last, vg.Point{X: right + columnGap/2 - 2, Y: c.Max.Y - labelSize - 3}, formatShortQuantity(best, s.unit))
+		c.FillText(last, vg.Point{X: right + columnGap/2 - 2, Y: c.Max.Y - labelFontSize - 3}, formatShortQuantity(best, s.unit))
 		for k, v := range s.estimates {
-			d.drawEstimate(c, s, v, left, right, d.rowTop(c, k)-markerOffset)
+			d.drawEstimate(c, s, v, left, right, d.rowTop(c, k)-markerOffsetPoints)
 		}
 	}
 }
@@ -182,7 +182,7 @@ func (d *durabilityChart) drawEstimate(c draw.Canvas, s *tradeOffColumn, v estim
 	default:
 		low, high := s.position(v.Low, left, right), s.position(v.High, left, right)
 		c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, low, y, high, y)
-		c.DrawGlyph(optionDot(), vg.Point{X: s.position(v.mean, left, right), Y: y})
+		c.DrawGlyph(optionDotStyle(), vg.Point{X: s.position(v.mean, left, right), Y: y})
 	}
 }
 

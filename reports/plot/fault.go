@@ -13,14 +13,14 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A faultMark shows a fault on a time chart: a dashed line at its start, shading while it lasts,
-// and a label with its kind.
+// A faultMark shows an injected fault or a firing alert on a time chart: a dashed line at its
+// start, shading while it lasts, and a label.
 type faultMark struct {
-	start, end  float64 // in seconds; end is infinite if the fault never heals
-	kind        string
-	description string // the fault's kind and target
-	labelRow    int    // counted from the top, to keep labels from overlapping
-	isAlert     bool   // marks a firing alert rather than a fault
+	startSeconds, endSeconds float64 // in seconds; end is infinite if the fault never heals
+	label                    string
+	description              string // the fault's kind and target
+	labelRow                 int    // text row of the label, counted from the top; rows keep labels from overlapping
+	isAlert                  bool   // marks a firing alert rather than a fault
 }
 
 // maxLabelRows is the number of rows over which fault labels are staggered.
@@ -30,18 +30,19 @@ func faultMarks(faults []result.Fault) []*faultMark {
 	var out []*faultMark
 	for i := range faults {
 		f := &faults[i]
-		mark := &faultMark{start: f.At.Seconds(), end: math.Inf(1), description: f.Words, labelRow: i % maxLabelRows}
-		mark.kind, _, _ = strings.Cut(f.Words, ":")
+		mark := &faultMark{startSeconds: f.At.Seconds(), endSeconds: math.Inf(1), description: f.Words, labelRow: i % maxLabelRows}
+		mark.label, _, _ = strings.Cut(f.Words, ":")
 		if f.Until != result.NoEndTime {
-			mark.end = f.Until.Seconds()
+			mark.endSeconds = f.Until.Seconds()
 		}
 		out = append(out, mark)
 	}
 	return out
 }
 
-// alertMarks returns markers for the first few alerts that a fault triggers, each at its median
-// firing time. It returns nil if the scenario has random faults, which have no fixed time.
+// alertMarks returns chart markers for the first few alerts that an injected fault triggers, each
+// at its median firing time. It returns nil if the scenario has random faults, because they have no
+// fixed time.
 func alertMarks(set *result.Set) (marks []*faultMark) {
 	faults := set.About.Faults
 	if len(faults) == 0 || len(set.About.Random) > 0 {
@@ -52,7 +53,7 @@ func alertMarks(set *result.Set) (marks []*faultMark) {
 	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(a.After.P50, b.After.P50) })
 	for i, a := range fired[:min(len(fired), maxLabelRows)] {
 		marks = append(marks, &faultMark{
-			start: first + float64(a.After.P50), end: math.Inf(1), kind: a.Rule, description: "the alert " + a.Rule, labelRow: min(len(faults), maxLabelRows) + i, isAlert: true,
+			startSeconds: first + float64(a.After.P50), endSeconds: math.Inf(1), label: a.Rule, description: "the alert " + a.Rule, labelRow: min(len(faults), maxLabelRows) + i, isAlert: true,
 		})
 	}
 	return marks
@@ -60,26 +61,26 @@ func alertMarks(set *result.Set) (marks []*faultMark) {
 
 // Plot implements plot.Plotter.
 func (f *faultMark) Plot(c draw.Canvas, p *plot.Plot) {
-	if f.start > p.X.Max {
+	if f.startSeconds > p.X.Max {
 		return
 	}
 	x, _ := p.Transforms(&c)
-	at := x(f.start)
-	if f.end <= p.X.Max {
+	at := x(f.startSeconds)
+	if f.endSeconds <= p.X.Max {
 		c.SetColor(faultShade())
-		c.Fill(vg.Rectangle{Min: vg.Point{X: at, Y: c.Min.Y}, Max: vg.Point{X: x(f.end), Y: c.Max.Y}}.Path())
+		c.Fill(vg.Rectangle{Min: vg.Point{X: at, Y: c.Min.Y}, Max: vg.Point{X: x(f.endSeconds), Y: c.Max.Y}}.Path())
 	}
 	colour, dash := violet(), vg.Length(3)
 	if f.isAlert {
 		colour, dash = textColour(), 1
 	}
 	c.StrokeLine2(draw.LineStyle{Color: colour, Width: 1, Dashes: []vg.Length{dash, 2}}, at, c.Min.Y, at, c.Max.Y)
-	style := textStyle(tickSize, colour, false)
+	style := textStyle(tickFontSize, colour, false)
 	left := at + 3
-	if width := style.Width(f.kind); left+width > c.Max.X {
+	if width := style.Width(f.label); left+width > c.Max.X {
 		left = max(at-3-width, c.Min.X)
 	}
-	drawLabel(c, style, vg.Point{X: left, Y: c.Max.Y - vg.Length(1+10*f.labelRow)}, f.kind)
+	drawLabel(c, style, vg.Point{X: left, Y: c.Max.Y - vg.Length(1+10*f.labelRow)}, f.label)
 }
 
 // drawLabel draws text on a translucent background, so that it stays legible on top of lines.
@@ -91,14 +92,14 @@ func drawLabel(c draw.Canvas, style draw.TextStyle, at vg.Point, text string) {
 	c.FillText(style, at, text)
 }
 
-// describeEventAt returns tooltip text if the fault began or ended within the step before at, and
-// "" otherwise.
+// describeEventAt returns tooltip text if the fault began or ended in the interval (at−step, at],
+// in seconds, and "" otherwise.
 func (f *faultMark) describeEventAt(at, step float64) string {
 	switch {
-	case f.start > at-step && f.start <= at:
-		return f.description + " begins at " + result.FormatQuantity(f.start, "s")
-	case f.end > at-step && f.end <= at:
-		return f.description + " ends at " + result.FormatQuantity(f.end, "s")
+	case f.startSeconds > at-step && f.startSeconds <= at:
+		return f.description + " begins at " + result.FormatQuantity(f.startSeconds, "s")
+	case f.endSeconds > at-step && f.endSeconds <= at:
+		return f.description + " ends at " + result.FormatQuantity(f.endSeconds, "s")
 	}
 	return ""
 }

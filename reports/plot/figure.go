@@ -59,11 +59,11 @@ func (f *Figure) WritePNG(w io.Writer) error {
 
 // Margin and font sizes, in points.
 const (
-	margin       = 10
-	titleSize    = 13
-	subtitleSize = 9.5
-	labelSize    = 9.5
-	tickSize     = 8.5
+	marginPoints     = 10
+	titleFontSize    = 13
+	subtitleFontSize = 9.5
+	labelFontSize    = 9.5
+	tickFontSize     = 8.5
 )
 
 // render draws the optional title, the legend and the body of the figure, and returns its tooltips.
@@ -71,18 +71,18 @@ func (f *Figure) render(canvas vg.CanvasSizer, withTitle bool) []tooltip {
 	c := draw.New(canvas)
 	c.SetColor(backgroundColour())
 	c.Fill(c.Rectangle.Path())
-	c = draw.Crop(c, margin, -margin, margin, -margin)
+	c = draw.Crop(c, marginPoints, -marginPoints, marginPoints, -marginPoints)
 	top := c.Max.Y
 	if withTitle {
-		c.FillText(textStyle(titleSize, textColour(), true), vg.Point{X: c.Min.X, Y: top}, f.Title)
-		top -= titleSize + 5
+		c.FillText(textStyle(titleFontSize, textColour(), true), vg.Point{X: c.Min.X, Y: top}, f.Title)
+		top -= titleFontSize + 5
 		if f.Subtitle != "" {
-			c.FillText(textStyle(subtitleSize, mutedColour(), false), vg.Point{X: c.Min.X, Y: top}, f.Subtitle)
-			top -= subtitleSize + 7
+			c.FillText(textStyle(subtitleFontSize, mutedColour(), false), vg.Point{X: c.Min.X, Y: top}, f.Subtitle)
+			top -= subtitleFontSize + 7
 		}
 	}
 	if len(f.legendEntries) > 0 {
-		top = f.drawLegend(c, top) - labelSize - 7
+		top = f.drawLegend(c, top) - labelFontSize - 7
 	}
 	c.Max.Y = top - 6
 	f.draw(c)
@@ -95,21 +95,21 @@ func (f *Figure) render(canvas vg.CanvasSizer, withTitle bool) []tooltip {
 // titleHeight returns the height taken by the title and subtitle.
 func (f *Figure) titleHeight() vg.Length {
 	if f.Subtitle == "" {
-		return titleSize + 5
+		return titleFontSize + 5
 	}
-	return titleSize + subtitleSize + 12
+	return titleFontSize + subtitleFontSize + 12
 }
 
 // drawLegend draws the legend entries side by side, wrapping as needed, and returns the top of the
 // last line.
 func (f *Figure) drawLegend(c draw.Canvas, top vg.Length) vg.Length {
-	style := textStyle(labelSize, textColour(), false)
+	style := textStyle(labelFontSize, textColour(), false)
 	x := c.Min.X
 	for _, k := range f.legendEntries {
 		if x > c.Min.X && x+22+style.Width(k.text) > c.Max.X {
-			x, top = c.Min.X, top-labelSize-5
+			x, top = c.Min.X, top-labelFontSize-5
 		}
-		box := vg.Rectangle{Min: vg.Point{X: x, Y: top - labelSize - 1}, Max: vg.Point{X: x + 18, Y: top}}
+		box := vg.Rectangle{Min: vg.Point{X: x, Y: top - labelFontSize - 1}, Max: vg.Point{X: x + 18, Y: top}}
 		k.drawSymbol(c, box)
 		x += 22
 		c.FillText(style, vg.Point{X: x, Y: top}, k.text)
@@ -127,20 +127,20 @@ func textStyle(size vg.Length, colour color.Color, bold bool) draw.TextStyle {
 	return draw.TextStyle{Color: colour, Font: f, YAlign: draw.YTop, Handler: plot.DefaultTextHandler}
 }
 
-// The color palette, from Okabe and Ito, Color Universal Design (2008). The grays are specific to
+// The color palette is from Okabe and Ito, Color Universal Design (2008). The grays are specific to
 // kafkasim.
-func blue() color.NRGBA             { return color.NRGBA{0x00, 0x72, 0xb2, 0xff} } // predicted values
-func bandBlue() color.NRGBA         { return color.NRGBA{0x56, 0xb4, 0xe9, 0x50} } // prediction intervals and ranges
-func orange() color.NRGBA           { return color.NRGBA{0xd5, 0x5e, 0x00, 0xff} } // measured values
-func violet() color.NRGBA           { return color.NRGBA{0x8a, 0x3f, 0x6e, 0xff} } // fault markers
-func faultShade() color.NRGBA       { return color.NRGBA{0xcc, 0x79, 0xa7, 0x28} } // shading while a fault lasts
-func textColour() color.NRGBA       { return color.NRGBA{0x22, 0x22, 0x22, 0xff} }
-func mutedColour() color.NRGBA      { return color.NRGBA{0x66, 0x66, 0x66, 0xff} }
-func gridColour() color.NRGBA       { return color.NRGBA{0xe2, 0xe2, 0xe2, 0xff} }
-func backgroundColour() color.NRGBA { return color.NRGBA{0xff, 0xff, 0xff, 0xff} }
-func labelBackground() color.NRGBA  { return color.NRGBA{0xff, 0xff, 0xff, 0xb0} } // translucent background behind labels
-func warmupShade() color.NRGBA      { return color.NRGBA{0x66, 0x66, 0x66, 0x18} } // shading of the warm-up period
-func bandOrange() color.NRGBA       { return color.NRGBA{0xd5, 0x5e, 0x00, 0x38} } // range of the measured repetitions
+func blue() color.NRGBA              { return color.NRGBA{0x00, 0x72, 0xb2, 0xff} } // color of predicted values
+func translucentBlue() color.NRGBA   { return color.NRGBA{0x56, 0xb4, 0xe9, 0x50} } // fill color of prediction intervals and ranges
+func orange() color.NRGBA            { return color.NRGBA{0xd5, 0x5e, 0x00, 0xff} } // color of measured values
+func violet() color.NRGBA            { return color.NRGBA{0x8a, 0x3f, 0x6e, 0xff} } // color of fault markers
+func faultShade() color.NRGBA        { return color.NRGBA{0xcc, 0x79, 0xa7, 0x28} } // shading while a fault lasts
+func textColour() color.NRGBA        { return color.NRGBA{0x22, 0x22, 0x22, 0xff} }
+func mutedColour() color.NRGBA       { return color.NRGBA{0x66, 0x66, 0x66, 0xff} }
+func gridColour() color.NRGBA        { return color.NRGBA{0xe2, 0xe2, 0xe2, 0xff} }
+func backgroundColour() color.NRGBA  { return color.NRGBA{0xff, 0xff, 0xff, 0xff} }
+func labelBackground() color.NRGBA   { return color.NRGBA{0xff, 0xff, 0xff, 0xb0} } // translucent background behind labels
+func warmupShade() color.NRGBA       { return color.NRGBA{0x66, 0x66, 0x66, 0x18} } // shading of the warm-up period
+func translucentOrange() color.NRGBA { return color.NRGBA{0xd5, 0x5e, 0x00, 0x38} } // fill color of the range of measured values
 func seriesPalette() []color.NRGBA {
 	return []color.NRGBA{blue(), orange(), {0x00, 0x9e, 0x73, 0xff}, {0xcc, 0x79, 0xa7, 0xff}, {0xe6, 0x9f, 0x00, 0xff}, {0x56, 0xb4, 0xe9, 0xff}}
 }
@@ -171,13 +171,13 @@ func dotLegend(text string, style draw.GlyphStyle) legendEntry {
 // newPanel returns an empty plot in the style shared by all figures, with thin axes and no frame.
 func newPanel() *plot.Plot {
 	p := plot.New()
-	p.Title.TextStyle = textStyle(labelSize+0.5, textColour(), true)
+	p.Title.TextStyle = textStyle(labelFontSize+0.5, textColour(), true)
 	p.Title.TextStyle.XAlign = draw.XCenter
 	p.Title.Padding = 4
 	for _, a := range []*plot.Axis{&p.X, &p.Y} {
-		a.Label.TextStyle.Font = textStyle(labelSize, textColour(), false).Font
+		a.Label.TextStyle.Font = textStyle(labelFontSize, textColour(), false).Font
 		a.Label.TextStyle.Color = textColour()
-		a.Tick.Label.Font = textStyle(tickSize, textColour(), false).Font
+		a.Tick.Label.Font = textStyle(tickFontSize, textColour(), false).Font
 		a.Tick.Label.Color = mutedColour()
 		a.Color = mutedColour()
 		a.Tick.Color = mutedColour()

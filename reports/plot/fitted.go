@@ -10,9 +10,10 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// A FitPoint holds the measured and the fitted value of one quantity, in base units.
+// A FitPoint holds a value measured on real Kafka and the value that the calibrated model gives for
+// it, in base units.
 type FitPoint struct {
-	Group            string // category that determines the marker's color and shape
+	Category         string // category that determines the marker's color and shape
 	Measured, Fitted float64
 	// LogStdErr is the standard error of the logarithm of Measured, or 0 if it is unknown.
 	LogStdErr float64
@@ -31,8 +32,8 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []FitPoint) *Figur
 		}
 		kept = append(kept, p)
 		low, high = min(low, p.Measured, p.Fitted), max(high, p.Measured, p.Fitted)
-		if !slices.Contains(groups, p.Group) {
-			groups = append(groups, p.Group)
+		if !slices.Contains(groups, p.Category) {
+			groups = append(groups, p.Category)
 		}
 	}
 	if len(kept) == 0 {
@@ -46,22 +47,22 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []FitPoint) *Figur
 	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = low, high, low, high
 	p.Add(
 		newGrid(),
-		&plotter.Polygon{XYs: []plotter.XYs{{{X: low, Y: low / 1.1}, {X: high, Y: high / 1.1}, {X: high, Y: high * 1.1}, {X: low, Y: low * 1.1}}}, Color: bandBlue()},
+		&plotter.Polygon{XYs: []plotter.XYs{{{X: low, Y: low / 1.1}, {X: high, Y: high / 1.1}, {X: high, Y: high * 1.1}, {X: low, Y: low * 1.1}}}, Color: translucentBlue()},
 		&plotter.Line{XYs: plotter.XYs{{X: low, Y: low}, {X: high, Y: high}}, LineStyle: draw.LineStyle{Color: mutedColour(), Width: 0.8}},
 	)
 	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = low, high, low, high // restore the axis ranges, which adding the band widened
 	f := &Figure{
 		Name: "fitted", Title: title, Subtitle: subtitle, width: 560, height: 560,
-		legendEntries: []legendEntry{areaLegend("within 10 %", bandBlue())},
+		legendEntries: []legendEntry{areaLegend("within 10 %", translucentBlue())},
 		draw:          func(c draw.Canvas) { p.Draw(c) },
 	}
 	for i, g := range groups {
-		style := groupStyle(i)
+		style := categoryMarkerStyle(i)
 		if len(groups) > 1 {
 			f.legendEntries = append(f.legendEntries, dotLegend(g, style))
 		}
 		for _, point := range kept {
-			if point.Group == g {
+			if point.Category == g {
 				p.Add(&fitPointMarker{point, style})
 			}
 		}
@@ -69,8 +70,9 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []FitPoint) *Figur
 	return f
 }
 
-// groupStyle returns the marker style of the ith group. Groups differ in both color and shape.
-func groupStyle(i int) draw.GlyphStyle {
+// categoryMarkerStyle returns the marker style for the ith category of points. Categories differ in
+// both color and shape.
+func categoryMarkerStyle(i int) draw.GlyphStyle {
 	shapes := []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.TriangleGlyph{}, draw.PyramidGlyph{}, draw.RingGlyph{}, draw.CrossGlyph{}}
 	colours := seriesPalette()
 	return draw.GlyphStyle{Color: colours[i%len(colours)], Radius: 3, Shape: shapes[(i+i/len(colours))%len(shapes)]}

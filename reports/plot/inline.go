@@ -21,10 +21,10 @@ type tooltip struct {
 	text string
 }
 
-// WriteInline writes the figure as an svg element for an HTML page. The element omits the title,
+// WriteInlineSVG writes the figure as an svg element for an HTML page. The element omits the title,
 // which the page provides, scales to the available width, uses the page's colors (see CSSVariables)
 // and includes tooltips. It fails only if writing to w fails.
-func (f *Figure) WriteInline(w io.Writer) error {
+func (f *Figure) WriteInlineSVG(w io.Writer) error {
 	height := f.height - f.titleHeight()
 	c := vgsvg.New(f.width, height)
 	tooltips := f.render(c, false)
@@ -80,7 +80,7 @@ func inlineStyleReplacer() *strings.Replacer {
 		pairs = append(pairs, v.Light, "var(--"+v.Name+")")
 	}
 	// vgsvg may write a translucent color slightly darker, so replace that form too.
-	for _, c := range []color.NRGBA{warmupShade(), bandOrange(), bandBlue(), faultShade(), labelBackground()} {
+	for _, c := range []color.NRGBA{warmupShade(), translucentOrange(), translucentBlue(), faultShade(), labelBackground()} {
 		for _, v := range CSSVariables() {
 			if v.Light == hexColour(c.R, c.G, c.B) {
 				pairs = append(pairs, unpremultipliedHex(c), "var(--"+v.Name+")")
@@ -119,7 +119,7 @@ func CSSVariables() []CSSVariable {
 		{"faint", mutedColour(), "#A9AEB5"},
 		{"hair", gridColour(), "#343A42"},
 		{"blue", blue(), "#5BB0F0"},
-		{"sky", bandBlue(), "#56B4E9"},
+		{"sky", translucentBlue(), "#56B4E9"},
 		{"orange", orange(), "#FF8C42"},
 		{"violet", violet(), "#D69AC3"},
 		{"mauve", faultShade(), "#CC79A7"},

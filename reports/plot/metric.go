@@ -12,12 +12,13 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// VerificationFigures returns all figures that compare a scenario's predictions with its
-// measurements: an overview of the rows that count toward the verdict, a time chart for each
-// series, and a figure for each non-deterministic metric that both sides observed.
-func VerificationFigures(s *verify.Scenario) []*Figure {
+// VerificationFigures returns all figures that compare a scenario's predictions with measurements
+// on real Kafka. These are an overview of the metrics that count toward the verdict, a time chart
+// for each series, and a figure for each non-deterministic metric that was both predicted and
+// measured.
+func VerificationFigures(s *verify.ScenarioResult) []*Figure {
 	var figures []*Figure
-	if f := Overview(s); f != nil {
+	if f := VerificationOverviewFigure(s); f != nil {
 		figures = append(figures, f)
 	}
 	figures = append(figures, VerificationTimeCharts(s)...)
@@ -34,10 +35,11 @@ func VerificationFigures(s *verify.Scenario) []*Figure {
 	return figures
 }
 
-// MetricFigure plots the verification rows of one metric. It returns nil if the rows are not worth
-// plotting because they are deterministic, duplicate other rows, or are fractions of repetitions.
-func MetricFigure(s *verify.Scenario, rows []verify.Row) *Figure {
-	isShown := func(r verify.Row) bool { return r.Counted || isWorthPlotting(&r) }
+// MetricFigure plots the predicted and measured values of one metric. It returns nil if the rows
+// are not worth plotting: their values are deterministic, duplicate other rows, or only give the
+// fraction of measured runs in which an event occurred.
+func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
+	isShown := func(r verify.MetricRow) bool { return r.CountsInVerdict || isWorthPlotting(&r) }
 	if !slices.ContainsFunc(rows, isShown) {
 		return nil
 	}
@@ -45,16 +47,16 @@ func MetricFigure(s *verify.Scenario, rows []verify.Row) *Figure {
 	repetitions := 0
 	for i := range rows {
 		panels = append(panels, predictionPanel(&rows[i]))
-		repetitions = max(repetitions, rows[i].Values)
+		repetitions = max(repetitions, rows[i].MeasuredValueCount)
 	}
 	first := &rows[0]
 	f := &Figure{
 		Name: first.Metric, Title: first.Metric,
 		Subtitle: fmt.Sprintf("%s; %s predicted, %s measured", s.Name,
-			result.Plural(first.Observed, "run"), result.Plural(repetitions, "repetition")),
+			result.FormatCount(first.PredictedValueCount, "run"), result.FormatCount(repetitions, "repetition")),
 		width: figureWidth, height: 270,
 		legendEntries: []legendEntry{
-			lineLegend("predicted", blue()), areaLegend("95 % interval for one repetition", bandBlue()), dotLegend("measured", measuredDot()),
+			lineLegend("predicted", blue()), areaLegend("95 % interval for one repetition", translucentBlue()), dotLegend("measured", measuredDotStyle()),
 		},
 	}
 	if len(panels) == 1 {
@@ -62,7 +64,7 @@ func MetricFigure(s *verify.Scenario, rows []verify.Row) *Figure {
 		return f
 	}
 	f.height = 370
-	pooled := pooledPanel(s.PlotData, first.Metric)
+	pooled := pooledPercentilePanel(s.PlotData, first.Metric)
 	if pooled != nil {
 		f.height = 570
 		f.legendEntries = append(f.legendEntries, lineLegend("measured, pooled", orange(), 5, 2))
@@ -81,12 +83,13 @@ func MetricFigure(s *verify.Scenario, rows []verify.Row) *Figure {
 	return f
 }
 
-// isWorthPlotting reports whether a row that does not count toward the verdict still gets a figure.
-// It must be an informational, unlabeled metric that varies between replications.
-func isWorthPlotting(r *verify.Row) bool {
-	_, labels := result.SplitName(r.Metric)
+// isWorthPlotting reports whether a verification row gets a figure although it does not count
+// toward the verdict. This is true of informational metrics that have no labels and vary between
+// replications.
+func isWorthPlotting(r *verify.MetricRow) bool {
+	_, labels := result.SplitMetricName(r.Metric)
 	n := len(r.Quantiles)
-	return r.Reason == "informational" && labels == "" && n > 0 && r.Quantiles[0].Value < r.Quantiles[n-1].Value
+	return r.NotCountedReason == "informational" && labels == "" && n > 0 && r.Quantiles[0].Value < r.Quantiles[n-1].Value
 }
 
 // drawPanelGrid draws four panels in a 2×2 grid with aligned axes.

@@ -12,12 +12,13 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// Overview plots the measured values of every row that counts toward the verdict, relative to the
-// row's prediction interval. It returns nil if no row counts.
-func Overview(s *verify.Scenario) *Figure {
+// VerificationOverviewFigure plots the measured values of each metric that counts toward the
+// verification verdict, relative to the metric's prediction interval. It returns nil if there is no
+// such metric.
+func VerificationOverviewFigure(s *verify.ScenarioResult) *Figure {
 	o := overviewChart{}
 	for i := range s.Rows {
-		if s.Rows[i].Counted {
+		if s.Rows[i].CountsInVerdict {
 			o.rows = append(o.rows, &s.Rows[i])
 		}
 	}
@@ -27,11 +28,11 @@ func Overview(s *verify.Scenario) *Figure {
 	f := &Figure{
 		Name: "overview", Title: s.Name + ": " + string(s.Verdict),
 		Subtitle: fmt.Sprintf("%d of %d measured values inside their 95 %% interval; all drawn equally wide",
-			s.Summary.Covered, s.Summary.Values),
+			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount),
 		width: figureWidth, height: vg.Length(128 + overviewRowHeight*len(o.rows)),
 		legendEntries: []legendEntry{
-			areaLegend("95 % interval for one repetition", bandBlue()), lineLegend("predicted median", blue()),
-			dotLegend("measured, inside", insideDot()), dotLegend("outside", outsideDot()), dotLegend("farther outside", offScaleDot()),
+			areaLegend("95 % interval for one repetition", translucentBlue()), lineLegend("predicted median", blue()),
+			dotLegend("measured, inside", insideIntervalDotStyle()), dotLegend("outside", outsideIntervalDotStyle()), dotLegend("farther outside", offScaleDotStyle()),
 		},
 		draw: o.draw,
 	}
@@ -44,33 +45,33 @@ const overviewRowHeight = 27
 
 // An overviewChart draws verification rows one below the other.
 type overviewChart struct {
-	rows []*verify.Row
+	rows []*verify.MetricRow
 }
 
-func insideDot() draw.GlyphStyle {
+func insideIntervalDotStyle() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: textColour(), Radius: 2.2, Shape: draw.CircleGlyph{}}
 }
 
-func outsideDot() draw.GlyphStyle {
+func outsideIntervalDotStyle() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: orange(), Radius: 2.8, Shape: draw.BoxGlyph{}}
 }
 
-func offScaleDot() draw.GlyphStyle {
+func offScaleDotStyle() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: orange(), Radius: 3.6, Shape: draw.PyramidGlyph{}}
 }
 
-// overviewAxisLimit is how far the overview's axis extends on each side of the interval's midpoint,
-// in half-widths of the interval.
-const overviewAxisLimit = 3.0
+// overviewAxisLimitInHalfWidths is how far the overview figure's axis extends on each side of a
+// prediction interval's midpoint. The unit is half the width of the interval.
+const overviewAxisLimitInHalfWidths = 3.0
 
 // draw draws each row's name and values, and below them its prediction interval with a dot for each
 // measurement.
 func (o *overviewChart) draw(c draw.Canvas) {
-	name, figure := textStyle(labelSize, textColour(), false), textStyle(labelSize-0.5, mutedColour(), false)
+	name, figure := textStyle(labelFontSize, textColour(), false), textStyle(labelFontSize-0.5, mutedColour(), false)
 	x := func(v float64) vg.Length {
-		return c.Min.X + (c.Max.X-c.Min.X)*vg.Length((v+overviewAxisLimit)/(2*overviewAxisLimit))
+		return c.Min.X + (c.Max.X-c.Min.X)*vg.Length((v+overviewAxisLimitInHalfWidths)/(2*overviewAxisLimitInHalfWidths))
 	}
-	head := textStyle(labelSize-0.5, mutedColour(), true)
+	head := textStyle(labelFontSize-0.5, mutedColour(), true)
 	head.XAlign = draw.XRight
 	c.FillText(head, vg.Point{X: c.Max.X, Y: c.Max.Y}, "interval → measured median")
 	top := c.Max.Y - overviewRowHeight/2
@@ -82,13 +83,13 @@ func (o *overviewChart) draw(c draw.Canvas) {
 		right := figure
 		right.XAlign = draw.XRight
 		c.FillText(right, vg.Point{X: c.Max.X, Y: y}, text)
-		middle := y - labelSize - 8
-		for v := -overviewAxisLimit; v <= overviewAxisLimit; v++ {
+		middle := y - labelFontSize - 8
+		for v := -overviewAxisLimitInHalfWidths; v <= overviewAxisLimitInHalfWidths; v++ {
 			c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, x(v), middle-5, x(v), middle+5)
 		}
 		o.drawRow(c, r, x, middle)
 	}
-	foot := textStyle(tickSize, mutedColour(), false)
+	foot := textStyle(tickFontSize, mutedColour(), false)
 	foot.XAlign = draw.XCenter
 	c.FillText(foot, vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: bottom - 3}, "half widths of the interval from its middle, −3 … 3")
 }
@@ -102,8 +103,8 @@ func ellipsize(style draw.TextStyle, text string, width vg.Length) string {
 	return text
 }
 
-func (o *overviewChart) drawRow(c draw.Canvas, r *verify.Row, x func(float64) vg.Length, y vg.Length) {
-	low, high := float64(r.Low), float64(r.High)
+func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float64) vg.Length, y vg.Length) {
+	low, high := float64(r.IntervalLow), float64(r.IntervalHigh)
 	middle, half := (low+high)/2, (high-low)/2
 	position := func(v float64) float64 {
 		switch {
@@ -114,23 +115,23 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.Row, x func(float64) vg
 		}
 		return math.Copysign(math.Inf(1), v-middle)
 	}
-	c.SetColor(bandBlue())
+	c.SetColor(translucentBlue())
 	c.Fill(vg.Rectangle{Min: vg.Point{X: x(-1), Y: y - 4.5}, Max: vg.Point{X: x(1), Y: y + 4.5}}.Path())
-	c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, x(position(float64(r.Median))), y-4.5, x(position(float64(r.Median))), y+4.5)
+	c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5, x(position(float64(r.PredictedMedian))), y+4.5)
 	for _, v := range measuredValues(r) {
-		at, style := position(v), insideDot()
+		at, style := position(v), insideIntervalDotStyle()
 		switch {
-		case math.Abs(at) > overviewAxisLimit:
-			at, style = math.Copysign(overviewAxisLimit, at), offScaleDot()
+		case math.Abs(at) > overviewAxisLimitInHalfWidths:
+			at, style = math.Copysign(overviewAxisLimitInHalfWidths, at), offScaleDotStyle()
 		case v < low || v > high:
-			style = outsideDot()
+			style = outsideIntervalDotStyle()
 		}
 		c.DrawGlyph(style, vg.Point{X: x(at), Y: y})
 	}
 }
 
 // describeRow formats a row's prediction interval and measured median.
-func describeRow(r *verify.Row) string {
+func describeRow(r *verify.MetricRow) string {
 	return r.FormatInterval() + " → " + result.FormatQuantity(float64(r.MeasuredMedian), r.Unit)
 }
 

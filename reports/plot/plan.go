@@ -9,13 +9,14 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A ResourceLimit describes one broker resource, whose sustainable capacity is Value. The load on
-// the resource is IdleLoad plus LoadPerByte times the sum of Metrics in bytes per second.
+// A ResourceLimit describes one broker resource, such as network bandwidth, and its sustainable
+// Capacity. The load on the resource is IdleLoad plus LoadPerByte times the sum of the series in
+// SeriesNames, which are in bytes per second.
 type ResourceLimit struct {
 	Name, Title           string
-	Metrics               []string // series names, such as network.out
+	SeriesNames           []string // series names, such as network.out
 	IdleLoad, LoadPerByte float64
-	Value                 float64
+	Capacity              float64
 	Unit                  string
 }
 
@@ -29,7 +30,7 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 		if busiest == nil {
 			continue // with many brokers, the result has no per-broker series
 		}
-		flat := slices.Repeat([]float64{limit.Value}, len(busiest.times))
+		flat := slices.Repeat([]float64{limit.Capacity}, len(busiest.times))
 		capacity := &timeSeries{times: busiest.times, low: flat, mean: flat, high: flat}
 		ch := &timeChart{
 			unit: limit.Unit, faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration,
@@ -50,11 +51,11 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 func busiestBrokerLoad(set *result.Set, limit *ResourceLimit) *timeSeries {
 	var busiest *timeSeries
 	times := &timeChartBuilder{set: set}
-	first := times.seriesWithLabel(limit.Metrics[0], "broker")
+	first := times.seriesWithLabel(limit.SeriesNames[0], "broker")
 	for b := range first {
 		line := seriesFromResult(set, first[b])
 		load := make([]float64, len(line.mean))
-		for _, metric := range limit.Metrics {
+		for _, metric := range limit.SeriesNames {
 			for i, v := range seriesFromResult(set, times.seriesWithLabel(metric, "broker")[b]).mean {
 				load[i] += limit.LoadPerByte * v
 			}

@@ -24,7 +24,7 @@ import (
 // leaderCrashResult returns a result with n runs in which a partition leader crashes.
 func leaderCrashResult(t *testing.T, origin result.Origin, seed uint64, n int) *result.Set {
 	t.Helper()
-	header := resulttest.SampleHeader()
+	header := resulttest.NewExampleHeader()
 	header.Origin, header.About = origin, crashScenario()
 	header.Grid = result.Grid{Step: time.Second, Count: 41}
 	var all []*resulttest.RunBuilder
@@ -55,18 +55,18 @@ func leaderCrashResult(t *testing.T, origin result.Origin, seed uint64, n int) *
 			lost = float64(s.IntN(40))
 		}
 		all = append(all, resulttest.NewRunBuilder().
-			Count("acked", 40000).Count("delivered", 40000-lost).Count("lost.acked", lost).
-			Value("elections.clean", 4).
-			Value("produce.stall", outage+0.3*s.Exp()).
-			Value("leaderless.time", 4*outage).
-			Ratio("produce.availability", 360-4*outage, 360).
-			Distribution("produce.latency", latencies...).
-			Distribution("lag.records", 0, 0, 0, int64(300*outage)).
-			Distribution("network.in", int64(1e6+10000*s.Norm()), int64(9e6+100000*s.Norm())).
-			Series("lag.records", lag...).
-			Series("records.phantom", slices.Repeat([]float64{math.NaN()}, 41)...))
+			WithRecordCount("acked", 40000).WithRecordCount("delivered", 40000-lost).WithRecordCount("lost.acked", lost).
+			WithValue("elections.clean", 4).
+			WithValue("produce.stall", outage+0.3*s.Exp()).
+			WithValue("leaderless.time", 4*outage).
+			WithRatio("produce.availability", 360-4*outage, 360).
+			WithDistribution("produce.latency", latencies...).
+			WithDistribution("lag.records", 0, 0, 0, int64(300*outage)).
+			WithDistribution("network.in", int64(1e6+10000*s.Norm()), int64(9e6+100000*s.Norm())).
+			WithSeries("lag.records", lag...).
+			WithSeries("records.phantom", slices.Repeat([]float64{math.NaN()}, 41)...))
 	}
-	return resulttest.NewSet(t, header, all...)
+	return resulttest.NewResultSet(t, header, all...)
 }
 
 // crashScenario describes a scenario with one fault that heals and one that does not.
@@ -77,8 +77,9 @@ func crashScenario() result.About {
 	}}
 }
 
-// verificationFigures returns the figures of a verification whose predictions come from the given
-// number of profile draws.
+// verificationFigures returns the figures of a verification of predictions against measurements.
+// The predictions consist of draws result sets, each standing for one random sample of the hardware
+// profile.
 func verificationFigures(t *testing.T, draws int) []*plot.Figure {
 	t.Helper()
 	in := verify.Input{Measured: leaderCrashResult(t, result.Measured, 99, 5)}
@@ -135,7 +136,7 @@ func checkValidImages(t *testing.T, f *plot.Figure) (svg string) {
 	return string(vector)
 }
 
-func TestVerificationFiguresCoverCountedMetrics(t *testing.T) {
+func TestVerificationPlotsEveryMetricThatAffectsVerdict(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	var got []string
@@ -148,8 +149,8 @@ func TestVerificationFiguresCoverCountedMetrics(t *testing.T) {
 		"overview", "time-lag.records", "records.delivered", "records.lost.acked", "produce.latency", "produce.stall",
 		"produce.availability", "leaderless.time", "lag.records", "network.in",
 	}
-	// Ignore the durability figures, which derive from the losses and appear because they vary
-	// between replications.
+	// Ignore the durability figures. They are derived from the lost records, and are plotted only
+	// because they vary between replications.
 	got = slices.DeleteFunc(got, func(name string) bool { return strings.HasPrefix(name, "durability.") })
 	if !slices.Equal(got, want) {
 		t.Errorf("figures %v, want %v", got, want)
@@ -185,7 +186,7 @@ func TestFiguresAreDeterministic(t *testing.T) {
 
 func TestNoFigureWithoutPlottableData(t *testing.T) {
 	t.Parallel()
-	if f := plot.Overview(&verify.Scenario{Rows: []verify.Row{{Metric: "fencings", Column: "value"}}}); f != nil {
+	if f := plot.VerificationOverviewFigure(&verify.ScenarioResult{Rows: []verify.MetricRow{{Metric: "fencings", Statistic: "value"}}}); f != nil {
 		t.Errorf("an overview of nothing: %+v", f)
 	}
 	if f := plot.FittedVsMeasured("t", "", "s", []plot.FitPoint{{Measured: 0, Fitted: 1}, {Measured: math.NaN(), Fitted: 1}}); f != nil {
@@ -196,11 +197,11 @@ func TestNoFigureWithoutPlottableData(t *testing.T) {
 func TestOverviewHandlesZeroWidthIntervalsAndOutliers(t *testing.T) {
 	t.Parallel()
 	nan := result.Figure(math.NaN())
-	s := &verify.Scenario{Name: "s", Verdict: verify.Fail, Rows: []verify.Row{
-		{Metric: "records.lost.acked", Column: "value", Unit: "records", Counted: true, Measured: []result.Figure{0, 500, nan}, MeasuredMedian: 250},
-		{Metric: "produce.stall", Column: "value", Unit: "s", Counted: true, Low: 7, High: 10, Median: 8.6, Measured: []result.Figure{8, 11, 99}, MeasuredMedian: 11},
+	s := &verify.ScenarioResult{Name: "s", Verdict: verify.Fail, Rows: []verify.MetricRow{
+		{Metric: "records.lost.acked", Statistic: "value", Unit: "records", CountsInVerdict: true, Measured: []result.Figure{0, 500, nan}, MeasuredMedian: 250},
+		{Metric: "produce.stall", Statistic: "value", Unit: "s", CountsInVerdict: true, IntervalLow: 7, IntervalHigh: 10, PredictedMedian: 8.6, Measured: []result.Figure{8, 11, 99}, MeasuredMedian: 11},
 	}}
-	svg := checkValidImages(t, plot.Overview(s))
+	svg := checkValidImages(t, plot.VerificationOverviewFigure(s))
 	for _, wantText := range []string{"0 → 250", "7 … 10 s → 11 s"} {
 		if !strings.Contains(svg, wantText) {
 			t.Errorf("the overview does not say %q", wantText)
@@ -215,7 +216,7 @@ func TestFittedVsMeasuredHasAxesAndLegend(t *testing.T) {
 	for g := range 7 {
 		for range 5 {
 			m := 0.001 * math.Exp(2*stream.Norm())
-			pairs = append(pairs, plot.FitPoint{Group: fmt.Sprintf("delivery.latency of group %d", g), Measured: m, Fitted: m * math.Exp(0.05*stream.Norm()), LogStdErr: 0.05})
+			pairs = append(pairs, plot.FitPoint{Category: fmt.Sprintf("delivery.latency of group %d", g), Measured: m, Fitted: m * math.Exp(0.05*stream.Norm()), LogStdErr: 0.05})
 		}
 	}
 	f := plot.FittedVsMeasured("Latencies of a healthy cluster", "a machine", "s", pairs)

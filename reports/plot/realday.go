@@ -10,25 +10,25 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/realday"
 )
 
-// RealDay returns one figure for each compared series, overlaying the measured day on the simulated
-// one.
-func RealDay(d *realday.Comparison) []*Figure {
+// SimulatedVsMeasuredDayFigures returns one figure for each compared time series. Each figure
+// overlays a day of measurements from a real cluster on the simulated day.
+func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 	var figures []*Figure
 	for i := range d.Series {
 		l := &d.Series[i]
-		ch := &timeChart{unit: l.Kind.Unit(), faults: d.Faults}
+		ch := &timeChart{unit: l.Quantity.Unit(), faults: d.Faults}
 		if d.HasTimeOfDay {
 			ch.xAxis = timeAxis{"time of day", timeOfDayTicks{d.StartTimeOfDay}, func(at float64) string { return d.FormatTime(secondsToDuration(at)) }}
 		}
 		if l.Simulated != nil {
-			simulated := chartLine{timeSeries: realDaySeries(l, l.Simulated), label: "simulated", colour: blue(), rangeLabel: "replications"}
-			if l.Low != nil {
-				simulated.low, simulated.high, simulated.bandColour = l.Low, l.High, bandBlue()
+			simulated := chartLine{timeSeries: timeSeriesFromComparison(l, l.Simulated), label: "simulated", colour: blue(), bandLegendNoun: "replications"}
+			if l.SimulatedMin != nil {
+				simulated.low, simulated.high, simulated.bandColour = l.SimulatedMin, l.SimulatedMax, translucentBlue()
 			}
 			ch.lines = append(ch.lines, simulated)
 		}
-		ch.lines = append(ch.lines, chartLine{timeSeries: realDaySeries(l, l.Measured), label: "measured", colour: orange()})
-		name := "day-" + strings.ReplaceAll(l.Kind.String(), " ", "-")
+		ch.lines = append(ch.lines, chartLine{timeSeries: timeSeriesFromComparison(l, l.Measured), label: "measured", colour: orange()})
+		name := "day-" + strings.ReplaceAll(l.Quantity.String(), " ", "-")
 		if f := ch.toFigure(name, l.Title(), d.Scenario+", and what was measured", timeChartHeight); f != nil {
 			figures = append(figures, f)
 		}
@@ -36,8 +36,8 @@ func RealDay(d *realday.Comparison) []*Figure {
 	return figures
 }
 
-// realDaySeries returns the simulated or measured values of a compared series as a timeSeries.
-func realDaySeries(l *realday.Series, values []float64) *timeSeries {
+// timeSeriesFromComparison returns the simulated or measured values of a compared series as a timeSeries.
+func timeSeriesFromComparison(l *realday.SeriesComparison, values []float64) *timeSeries {
 	t := &timeSeries{low: values, mean: values, high: values}
 	for _, at := range l.Times {
 		t.times = append(t.times, at.Seconds())

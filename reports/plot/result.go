@@ -17,26 +17,26 @@ const timeChartHeight = 240
 // ResultTimeCharts plots a result over time: record rates, lag, partition health, leaders and
 // broker load. Each chart marks the injected faults.
 func ResultTimeCharts(set *result.Set) []*Figure {
-	d := timeChartBuilder{set: set}
-	d.addChart("time-records", "Records a second: produced, acknowledged, delivered", "records/s",
-		d.lineFor("records.generated", "produced", seriesPalette()[1]),
-		d.lineFor("records.acked", "acknowledged", blue()),
-		d.lineFor("records.delivered", "delivered", seriesPalette()[2], 4, 2))
-	d.addChart("time-requests", "Requests a second: made, answered", "requests/s",
-		d.lineFor("requests.total", "made", seriesPalette()[1]), d.lineFor("requests.answered", "answered", blue()))
-	d.addChartByLabel("service.busy", "service", "time-service-busy", "Threads of services that work or wait for another service", "ratio")
-	d.addChartByLabel("lag.records", "group", "time-lag-records", "Lag of consumer groups, in records", "records")
-	d.addChartByLabel("lag.time", "group", "time-lag-time", "Lag of consumer groups: age of the oldest unprocessed record", "s")
-	d.addChartByLabel("consumers.members", "group", "time-members", "Members of consumer groups", "members")
-	d.addChart("time-partitions", "Partitions without leader, under-replicated, under min ISR", "partitions",
-		d.lineFor("under_replicated", "under-replicated", seriesPalette()[4]),
-		d.lineFor("under_min_isr", "under min ISR", blue(), 4, 2),
-		d.lineFor("leaderless", "without leader", orange()))
-	d.addChartByLabel("leaders", "broker", "time-leaders", "Leaders: partitions that each broker leads", "partitions")
-	d.addChartByLabel("network.in", "broker", "time-network-in", "Network in, by broker", "bytes/s")
-	d.addChartByLabel("network.out", "broker", "time-network-out", "Network out, by broker", "bytes/s")
-	d.addChartByLabel("disk.write", "broker", "time-disk-write", "Written to disk, by broker", "bytes/s")
-	return d.figures
+	builder := timeChartBuilder{set: set}
+	builder.addChart("time-records", "Records a second: produced, acknowledged, delivered", "records/s",
+		builder.lineFor("records.generated", "produced", seriesPalette()[1]),
+		builder.lineFor("records.acked", "acknowledged", blue()),
+		builder.lineFor("records.delivered", "delivered", seriesPalette()[2], 4, 2))
+	builder.addChart("time-requests", "Requests a second: made, answered", "requests/s",
+		builder.lineFor("requests.total", "made", seriesPalette()[1]), builder.lineFor("requests.answered", "answered", blue()))
+	builder.addChartByLabel("service.busy", "service", "time-service-busy", "Threads of services that work or wait for another service", "ratio")
+	builder.addChartByLabel("lag.records", "group", "time-lag-records", "Lag of consumer groups, in records", "records")
+	builder.addChartByLabel("lag.time", "group", "time-lag-time", "Lag of consumer groups: age of the oldest unprocessed record", "s")
+	builder.addChartByLabel("consumers.members", "group", "time-members", "Members of consumer groups", "members")
+	builder.addChart("time-partitions", "Partitions without leader, under-replicated, under min ISR", "partitions",
+		builder.lineFor("under_replicated", "under-replicated", seriesPalette()[4]),
+		builder.lineFor("under_min_isr", "under min ISR", blue(), 4, 2),
+		builder.lineFor("leaderless", "without leader", orange()))
+	builder.addChartByLabel("leaders", "broker", "time-leaders", "Leaders: partitions that each broker leads", "partitions")
+	builder.addChartByLabel("network.in", "broker", "time-network-in", "Network in, by broker", "bytes/s")
+	builder.addChartByLabel("network.out", "broker", "time-network-out", "Network out, by broker", "bytes/s")
+	builder.addChartByLabel("disk.write", "broker", "time-disk-write", "Written to disk, by broker", "bytes/s")
+	return builder.figures
 }
 
 // A timeChartBuilder collects the time charts of one result.
@@ -47,23 +47,23 @@ type timeChartBuilder struct {
 
 // lineFor returns a chart line for the named series. The line has no data if the result lacks the
 // series.
-func (d *timeChartBuilder) lineFor(name, label string, colour color.NRGBA, dashes ...float64) chartLine {
+func (b *timeChartBuilder) lineFor(name, label string, colour color.NRGBA, dashes ...float64) chartLine {
 	l := chartLine{label: label, colour: colour}
 	for _, n := range dashes {
 		l.dashes = append(l.dashes, points(n))
 	}
-	if at, found := d.set.SeriesByName(name); found {
-		l.timeSeries = seriesFromResult(d.set, at)
+	if at, found := b.set.SeriesByName(name); found {
+		l.timeSeries = seriesFromResult(b.set, at)
 	}
 	return l
 }
 
-func (d *timeChartBuilder) addChart(name, title, unit string, lines ...chartLine) *Figure {
-	about := &d.set.About
-	ch := &timeChart{unit: unit, lines: lines, faults: about.Faults, alerts: alertMarks(d.set), warmup: about.Warmup, loadDuration: about.Duration}
-	f := ch.toFigure(name, title, subtitleOf(d.set), timeChartHeight)
+func (b *timeChartBuilder) addChart(name, title, unit string, lines ...chartLine) *Figure {
+	about := &b.set.About
+	ch := &timeChart{unit: unit, lines: lines, faults: about.Faults, alertMarks: alertMarks(b.set), warmup: about.Warmup, loadDuration: about.Duration}
+	f := ch.toFigure(name, title, subtitleOf(b.set), timeChartHeight)
 	if f != nil {
-		d.figures = append(d.figures, f)
+		b.figures = append(b.figures, f)
 	}
 	return f
 }
@@ -72,34 +72,35 @@ func (d *timeChartBuilder) addChart(name, title, unit string, lines ...chartLine
 // distinguished.
 const maxLinesPerChart = 24
 
-// addChartByLabel adds a chart of the metric base, with one line for each value of the label key. A
-// single line is drawn with its min-max band. If there are too many lines, only the highest are
-// shown.
-func (d *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) {
+// addChartByLabel adds a chart of the metric named base, with one line for each value of the label
+// key, such as each broker. A chart with a single line also shows its min-max band. If there are
+// too many lines, only those with the highest peaks are shown.
+func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) {
 	var lines []chartLine
 	colours := seriesPalette()
-	all := d.seriesWithLabel(base, key)
+	all := b.seriesWithLabel(base, key)
 	for n, s := range topSeries(all) {
-		l := d.lineFor(s.Name, lineLabel(s.Name, key), colours[n%len(colours)])
+		l := b.lineFor(s.Name, lineLabel(s.Name, key), colours[n%len(colours)])
 		l.colour.A = 0xff
 		if n >= len(colours) {
 			l.dashes = append(l.dashes, points(float64(1+n/len(colours))), 2)
 		}
 		lines = append(lines, l)
 	}
-	if len(lines) == 1 && d.set.Replications > 1 {
-		lines[0].bandColour, lines[0].rangeLabel = bandBlue(), runNoun(d.set)+"s"
+	if len(lines) == 1 && b.set.Replications > 1 {
+		lines[0].bandColour, lines[0].bandLegendNoun = translucentBlue(), runNoun(b.set)+"s"
 	}
-	if f := d.addChart(name, title, unit, lines...); f != nil && len(lines) < len(all) {
-		note := fmt.Sprintf("the %d highest of %s", len(lines), result.Plural(len(all), key))
+	if f := b.addChart(name, title, unit, lines...); f != nil && len(lines) < len(all) {
+		note := fmt.Sprintf("the %d highest of %s", len(lines), result.FormatCount(len(all), key))
 		f.Subtitle, f.Note = f.Subtitle+"; "+note, note
 	}
 }
 
-// seriesWithLabel returns the series of the metric base that have the label key.
-func (d *timeChartBuilder) seriesWithLabel(base, key string) (all []*result.SeriesSummary) {
-	for i := range d.set.Series {
-		s := &d.set.Series[i]
+// seriesWithLabel returns the time series of the metric named base that have a label with the given
+// key, such as "broker".
+func (b *timeChartBuilder) seriesWithLabel(base, key string) (all []*result.SeriesSummary) {
+	for i := range b.set.Series {
+		s := &b.set.Series[i]
 		if name, _, _ := strings.Cut(s.Name, "{"); name == base && lineLabel(s.Name, key) != "" {
 			all = append(all, s)
 		}
@@ -110,8 +111,9 @@ func (d *timeChartBuilder) seriesWithLabel(base, key string) (all []*result.Seri
 	return all
 }
 
-// lineLabel returns the legend text for a series from its value of the label key, or "" if it lacks
-// that label. The cluster is included if present, because each cluster has its own broker 1.
+// lineLabel returns the legend text for a series, such as "broker 1", from the value of its label
+// with the given key. It returns "" if the series has no such label. The text includes the cluster
+// name, if any, because each cluster has its own broker 1.
 func lineLabel(series, key string) string {
 	_, labels, _ := strings.Cut(strings.TrimSuffix(series, "}"), "{")
 	cluster, label, hasCluster := strings.Cut(labels, ",")
@@ -144,10 +146,11 @@ func topSeries(all []*result.SeriesSummary) []*result.SeriesSummary {
 
 // subtitleOf returns a figure subtitle with the result's scenario, number of runs and origin.
 func subtitleOf(set *result.Set) string {
-	return fmt.Sprintf("%s; mean of %s, %s", set.Scenario, result.Plural(set.Replications, runNoun(set)), set.Origin)
+	return fmt.Sprintf("%s; mean of %s, %s", set.Scenario, result.FormatCount(set.Replications, runNoun(set)), set.Origin)
 }
 
-// runNoun returns "repetition" for a measured result and "run" for a simulated one.
+// runNoun returns the word that captions use for one run: "repetition" for a measured result and
+// "run" for a simulated one.
 func runNoun(set *result.Set) string {
 	if set.Origin == result.Measured {
 		return "repetition"
@@ -155,9 +158,9 @@ func runNoun(set *result.Set) string {
 	return "run"
 }
 
-// ResultDistributions plots the distributions of a result's main metrics. Distribution metrics are
-// pooled over all replications, and metrics with one value per replication are plotted across
-// replications.
+// ResultDistributions plots the distributions of a result's main metrics. For a metric with many
+// observations per run, such as latency, the observations of all replications are pooled. For a
+// metric with one value per run, the plot shows how that value varies between replications.
 func ResultDistributions(set *result.Set) []*Figure {
 	var figures []*Figure
 	for _, name := range []string{
@@ -187,7 +190,7 @@ func distributionOf(set *result.Set, m *result.Metric) *distribution {
 		}
 		return &distribution{unit: m.Unit, binEdges: m.Histogram.Edges, binFractions: m.Histogram.Shares, quantiles: m.Quantiles}
 	}
-	values := result.DropNaN(m.Column("value"))
+	values := result.DropNaN(m.PerRunValues("value"))
 	bound := theoreticalBound(set, m)
 	if len(values) < 2 || m.Mean == 0 && !(bound > 0) || m.Mean == 0 && set.Replications < 2 {
 		return nil
@@ -210,7 +213,7 @@ func theoreticalBound(set *result.Set, m *result.Metric) float64 {
 		return math.NaN()
 	}
 	maxBound := math.NaN()
-	for _, v := range result.DropNaN(b.Column("value")) {
+	for _, v := range result.DropNaN(b.PerRunValues("value")) {
 		if !(v <= maxBound) {
 			maxBound = v
 		}

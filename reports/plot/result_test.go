@@ -19,7 +19,7 @@ import (
 func renderInline(t *testing.T, f *plot.Figure) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := f.WriteInline(&b); err != nil {
+	if err := f.WriteInlineSVG(&b); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -82,9 +82,9 @@ func TestLossDistributionShowsTheoreticalBound(t *testing.T) {
 	t.Parallel()
 	var runs []*resulttest.RunBuilder
 	for i := range 4 {
-		runs = append(runs, resulttest.NewRunBuilder().Count("acked", 100).Count("delivered", 100).Value("loss.bound.acked", float64(40+i)))
+		runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("acked", 100).WithRecordCount("delivered", 100).WithValue("loss.bound.acked", float64(40+i)))
 	}
-	figures := plot.ResultDistributions(resulttest.NewSet(t, resulttest.SampleHeader(), runs...))
+	figures := plot.ResultDistributions(resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...))
 	if len(figures) != 1 || !strings.Contains(renderInline(t, figures[0]), "bound 43") {
 		t.Errorf("%d figures, and no line at the bound", len(figures))
 	}
@@ -122,13 +122,13 @@ func TestInlineFiguresUsePageStyles(t *testing.T) {
 
 func TestBrokerLabelsIncludeClusterName(t *testing.T) {
 	t.Parallel()
-	h := resulttest.SampleHeader()
+	h := resulttest.NewExampleHeader()
 	h.Grid = result.Grid{Step: time.Second, Count: 3}
 	run := resulttest.NewRunBuilder()
 	for _, name := range []string{"leaders{cluster=east,broker=1}", "leaders{cluster=west,broker=1}", "lag.time{group=a}"} {
-		run.Series(name, 1, 2, 3)
+		run.WithSeries(name, 1, 2, 3)
 	}
-	figures := plot.ResultTimeCharts(resulttest.NewSet(t, h, run))
+	figures := plot.ResultTimeCharts(resulttest.NewResultSet(t, h, run))
 	if len(figures) != 2 || figures[1].Name != "time-leaders" {
 		t.Fatalf("%d figures, want the lag and the leaders", len(figures))
 	}
@@ -142,13 +142,13 @@ func TestBrokerLabelsIncludeClusterName(t *testing.T) {
 // Lines that share a color must differ in their dash pattern.
 func TestManyLinesHaveDistinctStyles(t *testing.T) {
 	t.Parallel()
-	h := resulttest.SampleHeader()
+	h := resulttest.NewExampleHeader()
 	h.Grid = result.Grid{Step: time.Second, Count: 3}
 	run := resulttest.NewRunBuilder()
 	for b := range 14 {
-		run.Series("network.in{broker="+string(rune('a'+b))+"}", float64(b), float64(b), float64(b))
+		run.WithSeries("network.in{broker="+string(rune('a'+b))+"}", float64(b), float64(b), float64(b))
 	}
-	figures := plot.ResultTimeCharts(resulttest.NewSet(t, h, run))
+	figures := plot.ResultTimeCharts(resulttest.NewResultSet(t, h, run))
 	if len(figures) != 1 {
 		t.Fatalf("%d figures", len(figures))
 	}

@@ -16,10 +16,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// VerificationTimeCharts plots each series that was both predicted and measured. A chart shows the
-// predicted mean with its range over replications, the measured mean with its range over
-// repetitions, and the injected faults.
-func VerificationTimeCharts(s *verify.Scenario) []*Figure {
+// VerificationTimeCharts plots each time series that was both predicted and measured. A chart shows
+// the mean and range of the simulated runs, the mean and range of the measured runs, and the
+// injected faults.
+func VerificationTimeCharts(s *verify.ScenarioResult) []*Figure {
 	if s.PlotData == nil {
 		return nil
 	}
@@ -30,8 +30,8 @@ func VerificationTimeCharts(s *verify.Scenario) []*Figure {
 		ch := &timeChart{
 			unit: seriesUnit(l.Name), faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration,
 			lines: []chartLine{
-				{timeSeries: seriesFromBand(s.PlotData, &l.Predicted), label: "predicted mean", colour: blue(), bandColour: bandBlue(), rangeLabel: "replications"},
-				{timeSeries: seriesFromBand(s.PlotData, &l.Measured), label: "measured mean", colour: orange(), bandColour: bandOrange(), rangeLabel: "repetitions"},
+				{timeSeries: seriesFromBand(s.PlotData, &l.Predicted), label: "predicted mean", colour: blue(), bandColour: translucentBlue(), bandLegendNoun: "replications"},
+				{timeSeries: seriesFromBand(s.PlotData, &l.Measured), label: "measured mean", colour: orange(), bandColour: translucentOrange(), bandLegendNoun: "repetitions"},
 			},
 		}
 		if f := ch.toFigure("time-"+l.Name, l.Name+" over time", s.Name, 250); f != nil {
@@ -66,10 +66,10 @@ func seriesFromResult(set *result.Set, s *result.SeriesSummary) *timeSeries {
 }
 
 // seriesFromBand converts the predicted or measured band of a verification to a timeSeries.
-func seriesFromBand(p *verify.PlotData, b *verify.Band) *timeSeries {
+func seriesFromBand(p *verify.PlotData, b *verify.SeriesWithRange) *timeSeries {
 	t := &timeSeries{low: toFloats(b.Low), mean: toFloats(b.Mean), high: toFloats(b.High)}
 	for i := range t.mean {
-		t.times = append(t.times, float64(p.Start)+float64(i)*float64(p.Step))
+		t.times = append(t.times, float64(p.SeriesStartSeconds)+float64(i)*float64(p.SeriesStepSeconds))
 	}
 	return t
 }
@@ -104,10 +104,11 @@ func maxOrZero(values []float64) float64 {
 	return m
 }
 
-// seriesUnit returns the unit of a series, which is normally that of its metric. Record counts are
-// plotted as rates, and series that are not metrics count partitions.
+// seriesUnit returns the unit of a time series, which is normally the unit of its metric. Record
+// counts are plotted as rates. A series that is not in the metric catalogue, such as "leaderless",
+// counts partitions.
 func seriesUnit(name string) string {
-	base, _ := result.SplitName(name)
+	base, _ := result.SplitMetricName(name)
 	known, found := scenario.MetricByName(base)
 	switch {
 	case !found:

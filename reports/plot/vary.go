@@ -7,19 +7,20 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 )
 
-// maxVariedFigures is the maximum number of figures on a page that compares varied values.
-const maxVariedFigures = 6
+// maxOptionComparisonFigures is the maximum number of figures in the report of `kafkasim compare
+// --vary`.
+const maxOptionComparisonFigures = 6
 
-// VariedFigures plots the lag and size of each consumer group over time, with one line per varied
-// value. It omits series that are the same for all values.
-func VariedFigures(t *vary.Table) []*Figure {
+// OptionComparisonFigures plots the lag and size of each consumer group over time, with one line
+// for each option of `kafkasim compare --vary`. It omits series that are the same for all options.
+func OptionComparisonFigures(t *vary.Table) []*Figure {
 	var figures []*Figure
 	for _, metric := range []struct{ base, title, unit string }{
 		{"lag.time", "Age of the oldest unprocessed record", "s"},
 		{"consumers.members", "Members", "members"},
 	} {
 		for _, s := range (&timeChartBuilder{set: t.Runs[0].Set}).seriesWithLabel(metric.base, "group") {
-			if f := variedSeriesFigure(t, s.Name, metric.title+", "+lineLabel(s.Name, "group"), metric.unit); f != nil && len(figures) < maxVariedFigures {
+			if f := optionComparisonFigure(t, s.Name, metric.title+", "+lineLabel(s.Name, "group"), metric.unit); f != nil && len(figures) < maxOptionComparisonFigures {
 				figures = append(figures, f)
 			}
 		}
@@ -27,9 +28,9 @@ func VariedFigures(t *vary.Table) []*Figure {
 	return figures
 }
 
-// variedSeriesFigure plots the named series of all runs, or returns nil if it is the same in all of
+// optionComparisonFigure plots the named series of all runs, or returns nil if it is the same in all of
 // them.
-func variedSeriesFigure(t *vary.Table, name, title, unit string) *Figure {
+func optionComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
 	about := &t.Runs[0].Set.About
 	ch := &timeChart{unit: unit, faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration}
 	colours, differ := seriesPalette(), false
@@ -39,7 +40,7 @@ func variedSeriesFigure(t *vary.Table, name, title, unit string) *Figure {
 		if !found {
 			continue
 		}
-		l := chartLine{timeSeries: seriesFromResult(set, s), label: t.Name(i), colour: colours[i%len(colours)]}
+		l := chartLine{timeSeries: seriesFromResult(set, s), label: t.RowName(i), colour: colours[i%len(colours)]}
 		if i >= len(colours) {
 			l.dashes = append(l.dashes, points(float64(1+i/len(colours))), 2)
 		}

@@ -14,28 +14,28 @@ import (
 // WriteAlertQuality writes an assessment of alert rules as text: a summary, a list of failures, and
 // a table of detection times by rule and failure. It fails only if writing to w fails.
 func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions) error {
-	p := printer{width: min(max(options.Width, minWidth), maxWidth), colour: options.Colour}
+	p := printer{width: min(max(options.Width, minWidth), maxWidth), useColour: options.Colour}
 	p.writeParagraph("", styleBold, sanitizeLine(q.Scenario+": "+SummarizeAlertQuality(q)))
-	p.writeFailures(q)
+	p.writeSimulatedFailures(q)
 	p.writeDetectionMatrix(q)
 	p.writeLine("")
-	note := func(label string, s style, text string) {
+	writeNote := func(label string, s style, text string) {
 		if text != "" {
-			p.writeParagraph(label+spaces(len("Not simulated")+columnGap-displayWidth(label)), s, sanitizeLine(text))
+			p.writeParagraph(label+spaces(len("Not simulated")+spacesBetweenColumns-displayWidth(label)), s, sanitizeLine(text))
 		}
 	}
 	var undetected, neverFired []string
 	for i := range q.Failures {
-		if f := &q.Failures[i]; f.IsSignificant && !f.Detected {
+		if f := &q.Failures[i]; f.IsSignificant && !f.DetectedInTime {
 			undetected = append(undetected, f.Name)
 		}
 	}
-	note("Unnoticed", styleError, strings.Join(undetected, "; "))
+	writeNote("Unnoticed", styleError, strings.Join(undetected, "; "))
 	for _, text := range q.Limitations {
-		note("Why", styleWarning, text)
+		writeNote("Why", styleWarning, text)
 	}
 	for _, names := range q.RedundantRules {
-		note("Say the same", styleNormal, joinAtMost(names, math.MaxInt))
+		writeNote("Say the same", styleNormal, joinWithLimit(names, math.MaxInt))
 	}
 	var rules []result.Alert
 	for i, r := range q.Rules {
@@ -43,21 +43,21 @@ func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions)
 			neverFired = append(neverFired, r.Name)
 		}
 		if r.ReportedProblem != "" {
-			note("Real trouble", styleWarning, r.Name+" "+r.ReportedProblem)
+			writeNote("Real trouble", styleWarning, r.Name+" "+r.ReportedProblem)
 		}
 	}
-	note("Never fire", styleNormal, joinAtMost(neverFired, math.MaxInt))
+	writeNote("Never fire", styleNormal, joinWithLimit(neverFired, math.MaxInt))
 	sentences := summarizeUnevaluatedRules(rules)
-	if options.Full {
+	if options.ShowAllTables {
 		sentences = describeUnevaluatedRules(rules)
 	}
 	for _, text := range sentences {
-		note("Warning", styleWarning, text)
+		writeNote("Warning", styleWarning, text)
 	}
-	for _, text := range q.Skipped {
-		note("Not simulated", styleWarning, text)
+	for _, text := range q.SkippedFailures {
+		writeNote("Not simulated", styleWarning, text)
 	}
-	note("Healthy days", styleFaint, q.HealthyDayDescription)
+	writeNote("Healthy days", styleFaint, q.HealthyDayDescription)
 	if _, err := io.WriteString(w, p.out.String()); err != nil {
 		return fmt.Errorf("writing the table: %w", err)
 	}
@@ -70,51 +70,53 @@ func SummarizeAlertQuality(q *quality.Quality) string {
 	significant, detected := 0, 0
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.IsSignificant {
-			if significant++; f.Detected {
+			if significant++; f.DetectedInTime {
 				detected++
 			}
 		}
 	}
-	noise := "no false alarm in " + result.Plural(q.HealthyDays, "healthy day")
+	falseAlarmText := "no false alarm in " + result.FormatCount(q.HealthyDays, "healthy day")
 	if n := q.FalseAlarmsPerMonth(); n > 0 {
-		noise = fmt.Sprintf("%s a month, by %s", result.Plural(int(math.Ceil(n)), "false alarm"), result.Plural(q.HealthyDays, "healthy day"))
+		falseAlarmText = fmt.Sprintf("%s a month, by %s", result.FormatCount(int(math.Ceil(n)), "false alarm"), result.FormatCount(q.HealthyDays, "healthy day"))
 	}
-	return fmt.Sprintf("the rules detect %d of %s that last or do harm within %s, with %s.", detected, result.Plural(significant, "failure"), formatMinutesSeconds(q.DetectionDeadline), noise)
+	return fmt.Sprintf("the rules detect %d of %s that last or do harm within %s, with %s.", detected, result.FormatCount(significant, "failure"), formatMinutesSeconds(q.DetectionDeadline), falseAlarmText)
 }
 
-// failureLetter returns the letter that identifies a failure in the detection table.
-func failureLetter(failure int) string { return string(rune('A' + failure)) }
+// failureColumnLetter returns the letter (A, B, ...) that identifies the simulated failure with the
+// given index in the table of alert detection times.
+func failureColumnLetter(failure int) string { return string(rune('A' + failure)) }
 
-// writeFailures lists each simulated failure with its impact and the first alert that detected it.
-func (p *printer) writeFailures(q *quality.Quality) {
+// writeSimulatedFailures lists each simulated failure with its impact and the first alert that detected it.
+func (p *printer) writeSimulatedFailures(q *quality.Quality) {
 	p.writeLine("")
 	for i := range q.Failures {
 		f := &q.Failures[i]
 		text, s := "no alert", styleNormal
-		if f.First.FiredRuns > 0 {
-			text = f.First.Rule + " after " + formatMinutesSeconds(float64(f.First.TimeToFire.P50))
+		if f.EarliestDetection.FiredRunCount > 0 {
+			text = f.EarliestDetection.Rule + " after " + formatMinutesSeconds(float64(f.EarliestDetection.TimeToFire.P50))
 		}
-		if f.First.FiredRuns > 0 && f.First.FiredRuns < f.Runs {
-			text += fmt.Sprintf(", in %d of %d runs", f.First.FiredRuns, f.Runs)
+		if f.EarliestDetection.FiredRunCount > 0 && f.EarliestDetection.FiredRunCount < f.Runs {
+			text += fmt.Sprintf(", in %d of %d runs", f.EarliestDetection.FiredRunCount, f.Runs)
 		}
 		switch {
 		case !f.IsSignificant:
 			text, s = "no harm; "+text, styleFaint
-		case !f.Detected:
+		case !f.DetectedInTime:
 			s = styleError
 		}
-		p.writeParagraph(failureLetter(i)+spaces(columnGap), s, sanitizeLine(f.Name+": "+strings.TrimPrefix(f.Impact+"; "+text, "; ")))
+		p.writeParagraph(failureColumnLetter(i)+spaces(spacesBetweenColumns), s, sanitizeLine(f.Name+": "+strings.TrimPrefix(f.Impact+"; "+text, "; ")))
 	}
 }
 
-// writeDetectionMatrix writes a table with a row for each rule that ever fires and a column for
-// each detected failure. The table is split if it exceeds the terminal width.
+// writeDetectionMatrix writes a table of alert detection times, with a row for each alert rule that
+// ever fires and a column for each detected failure. The table is split if it exceeds the terminal
+// width.
 func (p *printer) writeDetectionMatrix(q *quality.Quality) {
-	whole := &table{title: "fires after min:s", headers: []columnHeader{{"false a\u00a0month", 0}}}
+	matrix := &table{title: "fires after min:s", headers: []columnHeader{{"false a\u00a0month", 0}}}
 	var detected []*quality.Failure
 	for i := range q.Failures {
-		if f := &q.Failures[i]; f.First.FiredRuns > 0 {
-			detected, whole.headers = append(detected, f), append(whole.headers, columnHeader{failureLetter(i), 0})
+		if f := &q.Failures[i]; f.EarliestDetection.FiredRunCount > 0 {
+			detected, matrix.headers = append(detected, f), append(matrix.headers, columnHeader{failureColumnLetter(i), 0})
 		}
 	}
 	hasPartialDetection := false
@@ -124,34 +126,34 @@ func (p *printer) writeDetectionMatrix(q *quality.Quality) {
 			x.cells[0] = "always"
 		}
 		for _, f := range detected {
-			x.cells = append(x.cells, formatDetectionTime(&f.Alerts[i], f.Runs))
-			hasPartialDetection = hasPartialDetection || f.Alerts[i].FiredRuns%f.Runs > 0
+			x.cells = append(x.cells, formatDetectionTime(&f.DetectionsByRule[i], f.Runs))
+			hasPartialDetection = hasPartialDetection || f.DetectionsByRule[i].FiredRunCount%f.Runs > 0
 		}
 		if !r.LacksSeries && (r.FalseAlarmsPerMonth > 0 || q.DetectsAnyFailure(i)) {
-			whole.rows = append(whole.rows, x)
+			matrix.rows = append(matrix.rows, x)
 		}
 	}
-	p.writeSplitTable(whole)
+	p.writeSplitTable(matrix)
 	if hasPartialDetection {
 		p.writeParagraph("", styleFaint, "~ in some runs only")
 	}
 }
 
-// writeSplitTable writes a wide table as several tables. Each has as many columns as fit, and only
-// the rows that have a value in those columns.
-func (p *printer) writeSplitTable(whole *table) {
-	for from := 0; from < len(whole.headers); {
-		t := &table{title: whole.title, twoLineHeaders: from == 0}
-		whole.twoLineHeaders = t.twoLineHeaders
-		to, width := from, min(whole.nameWidth(), p.width*9/20)
-		for ; to < len(whole.headers); to++ {
-			if width += columnGap + whole.columnWidths([]int{to})[0]; width > p.width && to > from {
+// writeSplitTable writes a wide table as several narrower tables. Each narrower table has as many
+// columns as fit in the terminal, and only the rows that have a value in those columns.
+func (p *printer) writeSplitTable(wideTable *table) {
+	for from := 0; from < len(wideTable.headers); {
+		t := &table{title: wideTable.title, hasTwoLineHeaders: from == 0}
+		wideTable.hasTwoLineHeaders = t.hasTwoLineHeaders
+		to, width := from, min(wideTable.rowNameColumnWidth(), p.width*9/20)
+		for ; to < len(wideTable.headers); to++ {
+			if width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]; width > p.width && to > from {
 				break
 			}
 		}
-		t.headers = whole.headers[from:to]
-		for _, r := range whole.rows {
-			if r.cells = r.cells[from:to]; slices.ContainsFunc(r.cells, func(text string) bool { return text != noValue }) {
+		t.headers = wideTable.headers[from:to]
+		for _, r := range wideTable.rows {
+			if r.cells = r.cells[from:to]; slices.ContainsFunc(r.cells, func(text string) bool { return text != missingValuePlaceholder }) {
 				t.rows = append(t.rows, r)
 			}
 		}
@@ -161,12 +163,12 @@ func (p *printer) writeSplitTable(whole *table) {
 }
 
 func formatDetectionTime(t *quality.Detection, runs int) string {
-	if t.FiredRuns == 0 {
-		return noValue
+	if t.FiredRunCount == 0 {
+		return missingValuePlaceholder
 	}
 	s := int(math.Round(float64(t.TimeToFire.P50)))
 	text := fmt.Sprintf("%d:%02d", s/60, s%60)
-	if t.FiredRuns < runs {
+	if t.FiredRunCount < runs {
 		return "~" + text
 	}
 	return text

@@ -10,13 +10,13 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// maxSummaryAlerts is the number of alerts that get their own line in the summary. maxRuleNames is
-// the number of rule names that one line may list.
-const maxSummaryAlerts, maxRuleNames = 4, 6
+// maxSummaryAlerts is the number of alerts that get their own line in a report's summary.
+// maxRuleNamesPerLine is the number of alert rule names that one summary line may list.
+const maxSummaryAlerts, maxRuleNamesPerLine = 4, 6
 
-// maxSummaryInstances is the number of alert instances (label sets) that a summary line lists.
-// maxNoteInstances is the limit for a note below the alerts table.
-const maxSummaryInstances, maxNoteInstances = 3, 20
+// maxAlertInstancesInSummary is the number of alert instances (label sets) that a summary line
+// lists. maxAlertInstancesInNote is the number that a note below the alerts table lists.
+const maxAlertInstancesInSummary, maxAlertInstancesInNote = 3, 20
 
 // summarizeAlerts returns summary lines about which alert rules fired and when, which stayed
 // silent, and which could not be evaluated.
@@ -32,7 +32,7 @@ func summarizeAlerts(set *result.Set) (lines []summaryLine) {
 	}
 	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(alertSortKey(&a), alertSortKey(&b)) })
 	for i := range fired[:min(len(fired), maxSummaryAlerts)] {
-		lines = append(lines, describeFiring(&fired[i], describeTriggeringFault(&set.About, i == 0))...)
+		lines = append(lines, describeAlertFirings(&fired[i], describeTriggeringFault(&set.About, i == 0))...)
 	}
 	others := fired[min(len(fired), maxSummaryAlerts):]
 	if genuine := slices.DeleteFunc(slices.Clone(others), hasOnlyFalseAlarms); len(genuine) > 0 {
@@ -42,11 +42,11 @@ func summarizeAlerts(set *result.Set) (lines []summaryLine) {
 		add(styleWarning, "only false alarms: "+joinRuleNames(noisy))
 	}
 	silent := slices.DeleteFunc(slices.Clone(rest), func(a result.Alert) bool { return a.Blind || a.Error != "" })
-	for _, aboutGroups := range []bool{true, false} {
-		matching := slices.DeleteFunc(slices.Clone(silent), func(a result.Alert) bool { return a.Groups != aboutGroups })
-		if missed := describeMissedProblem(set, aboutGroups); len(matching) > 0 && missed != "" {
+	for _, forConsumerGroups := range []bool{true, false} {
+		matching := slices.DeleteFunc(slices.Clone(silent), func(a result.Alert) bool { return a.Groups != forConsumerGroups })
+		if missed := describeUndetectedProblem(set, forConsumerGroups); len(matching) > 0 && missed != "" {
 			add(styleWarning, joinRuleNames(matching)+" never fired, although "+missed)
-			silent = slices.DeleteFunc(silent, func(a result.Alert) bool { return a.Groups == aboutGroups })
+			silent = slices.DeleteFunc(silent, func(a result.Alert) bool { return a.Groups == forConsumerGroups })
 		}
 	}
 	if len(silent) > 0 {
@@ -58,32 +58,33 @@ func summarizeAlerts(set *result.Set) (lines []summaryLine) {
 	return lines
 }
 
-// describeFiring returns summary lines for an alert's firings: those caused by the fault, those
-// caused by another problem, and false alarms.
-func describeFiring(a *result.Alert, fault string) (lines []summaryLine) {
+// describeAlertFirings returns summary lines for an alert's firings: those caused by the injected
+// fault, those caused by another problem in the scenario, and false alarms.
+func describeAlertFirings(a *result.Alert, fault string) (lines []summaryLine) {
 	if text := describeFaultDetection(a, fault); text != "" {
 		lines = append(lines, summaryLine{"Alerts", text, styleNormal})
 	}
-	if text := a.DescribeTrouble(); text != "" {
-		lines = append(lines, summaryLine{"Alerts", alertSentence(a, result.ScenarioTrouble, text, maxSummaryInstances), styleNormal})
+	if text := a.DescribeProblemsWithoutFault(); text != "" {
+		lines = append(lines, summaryLine{"Alerts", alertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInSummary), styleNormal})
 	}
-	for _, text := range describeFalseAlarms(a, maxSummaryInstances) {
+	for _, text := range describeFalseAlarms(a, maxAlertInstancesInSummary) {
 		lines = append(lines, summaryLine{"Alerts", text, styleWarning})
 	}
 	return lines
 }
 
 func hasOnlyFalseAlarms(a result.Alert) bool {
-	return a.False > 0 && a.DetectedRuns() == 0 && len(result.DropNaN(a.Due)) == 0 && a.DescribeTrouble() == ""
+	return a.False > 0 && a.RunsWithFaultDetected() == 0 && len(result.DropNaN(a.Due)) == 0 && a.DescribeProblemsWithoutFault() == ""
 }
 
-// alertSortKey orders alerts for the summary: first those triggered by a fault, by detection time,
-// then those that report another problem, then false alarms, then pending alerts.
+// alertSortKey returns the key by which the summary orders alerts. Alerts triggered by an injected
+// fault come first, by detection time. They are followed by alerts that report another problem,
+// then by false alarms, and finally by pending alerts.
 func alertSortKey(a *result.Alert) float64 {
 	switch {
 	case a.After.P50.Known():
 		return float64(a.After.P50)
-	case a.DescribeTrouble() != "":
+	case a.DescribeProblemsWithoutFault() != "":
 		return math.MaxFloat64 / 2
 	case a.Fired > 0:
 		return math.MaxFloat64
@@ -91,7 +92,8 @@ func alertSortKey(a *result.Alert) float64 {
 	return math.Inf(1)
 }
 
-// describeTriggeringFault names the fault from which alert detection times are measured.
+// describeTriggeringFault returns a phrase that names the injected fault from which alert detection
+// times are measured.
 func describeTriggeringFault(about *result.About, detailed bool) string {
 	switch {
 	case len(about.Faults) != 1 || len(about.Random) > 0:
@@ -116,27 +118,28 @@ func formatMinutesSeconds(seconds float64) string {
 	}
 }
 
-// describeFaultDetection describes when an alert fired, or would fire, after the fault. It returns
-// "" if the fault did not trigger the alert.
+// describeFaultDetection describes how long after the injected fault an alert fired or, if it is
+// still pending, would fire. It returns "" if the fault did not trigger the alert.
 func describeFaultDetection(a *result.Alert, cause string) string {
-	if n := a.DetectedRuns(); n > 0 {
+	if n := a.RunsWithFaultDetected(); n > 0 {
 		text := "fired " + formatMinutesSeconds(float64(a.After.P50)) + " after " + cause
 		if n < a.Faulted {
-			text += fmt.Sprintf(", in %d of %s", n, result.Plural(a.Faulted, "run"))
+			text += fmt.Sprintf(", in %d of %s", n, result.FormatCount(a.Faulted, "run"))
 		} else if latest := formatMinutesSeconds(float64(a.After.Max)); latest != formatMinutesSeconds(float64(a.After.P50)) {
 			text += ", at the latest " + latest
 		}
-		return alertSentence(a, result.CausedByFault, text, maxSummaryInstances)
+		return alertSentence(a, result.CausedByFault, text, maxAlertInstancesInSummary)
 	}
-	if due := result.SummarizeAlertTimes(a.Due); due.P50.Known() {
+	if due := result.SummarizeAlertDelays(a.Due); due.P50.Known() {
 		text := "was still pending when the load ended; it fires " + formatMinutesSeconds(float64(due.P50)) + " after " + cause + " if that lasts"
-		return alertSentence(a, result.PendingAfterFault, text, maxSummaryInstances)
+		return alertSentence(a, result.PendingAfterFault, text, maxAlertInstancesInSummary)
 	}
 	return ""
 }
 
-// alertSentence builds a sentence about the instances of an alert that have the given cause. A
-// single instance becomes the subject of the sentence; several are listed at its end.
+// alertSentence builds a sentence about the instances (label sets) of an alert that have the given
+// cause. A single instance becomes the grammatical subject. Several instances are listed at the end
+// of the sentence, up to limit.
 func alertSentence(a *result.Alert, cause result.AlertCause, predicate string, limit int) string {
 	switch names := a.InstanceNames(cause); len(names) {
 	case 0:
@@ -147,7 +150,7 @@ func alertSentence(a *result.Alert, cause result.AlertCause, predicate string, l
 		for i := range names {
 			names[i] = "{" + names[i] + "}"
 		}
-		return a.Title() + " " + predicate + "; instances: " + joinAtMost(names, limit)
+		return a.Title() + " " + predicate + "; instances: " + joinWithLimit(names, limit)
 	}
 }
 
@@ -155,61 +158,62 @@ func alertSentence(a *result.Alert, cause result.AlertCause, predicate string, l
 func describeFalseAlarms(a *result.Alert, limit int) (sentences []string) {
 	for _, cause := range []result.AlertCause{result.FiresWithoutFault, result.PendingBeforeFault} {
 		if len(a.InstanceNames(cause)) > 0 {
-			sentences = append(sentences, alertSentence(a, cause, "is a false alarm: "+cause.Reason(), limit))
+			sentences = append(sentences, alertSentence(a, cause, "is a false alarm: "+cause.FalseAlarmReason(), limit))
 		}
 	}
 	switch {
 	case a.False > 0 && len(sentences) == 0:
-		text := fmt.Sprintf("fired %s in %s while nothing was broken", formatOccurrences(a.False), result.Plural(a.Runs, "run"))
-		sentences = append(sentences, alertSentence(a, result.NothingBroken, text, limit))
-	case len(a.InstanceNames(result.NothingBroken)) > 0:
-		sentences = append(sentences, alertSentence(a, result.NothingBroken, "fired while nothing was broken", limit))
+		text := fmt.Sprintf("fired %s in %s while nothing was broken", formatOccurrenceCount(a.False), result.FormatCount(a.Runs, "run"))
+		sentences = append(sentences, alertSentence(a, result.FiredWhileHealthy, text, limit))
+	case len(a.InstanceNames(result.FiredWhileHealthy)) > 0:
+		sentences = append(sentences, alertSentence(a, result.FiredWhileHealthy, "fired while nothing was broken", limit))
 	}
 	return sentences
 }
 
-// describeInstances returns the notes below the alerts table: the alert instances that the rows do
-// not name, and the reasons for false alarms.
-func describeInstances(alerts []result.Alert) (sentences []string) {
+// describeAlertInstances returns the notes that are printed below the alerts table. They list the
+// alert instances (label sets) that the table rows do not name, and the reasons for false alarms.
+func describeAlertInstances(alerts []result.Alert) (sentences []string) {
 	for i := range alerts {
 		a := &alerts[i]
 		if a.Blind {
 			continue
 		}
 		if slices.ContainsFunc(a.InstanceNames(result.CausedByFault), func(name string) bool { return name != a.Stream }) {
-			sentences = append(sentences, alertSentence(a, result.CausedByFault, "detected the fault", maxNoteInstances))
+			sentences = append(sentences, alertSentence(a, result.CausedByFault, "detected the fault", maxAlertInstancesInNote))
 		}
-		if text := a.DescribeTrouble(); text != "" {
-			sentences = append(sentences, alertSentence(a, result.ScenarioTrouble, text, maxNoteInstances))
+		if text := a.DescribeProblemsWithoutFault(); text != "" {
+			sentences = append(sentences, alertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInNote))
 		}
-		sentences = append(sentences, describeFalseAlarms(a, maxNoteInstances)...)
+		sentences = append(sentences, describeFalseAlarms(a, maxAlertInstancesInNote)...)
 	}
 	return sentences
 }
 
-func formatOccurrences(n int) string {
+func formatOccurrenceCount(n int) string {
 	if n == 1 {
 		return "once"
 	}
 	return result.FormatNumber(float64(n)) + " times"
 }
 
-// describeMissedProblem describes a problem that the silent rules should have detected, for rules
-// about either consumer groups or the cluster. It returns "" if there was no significant problem.
-func describeMissedProblem(set *result.Set, aboutGroups bool) string {
-	const pagingThreshold = 10 // in seconds
-	if groups := set.LabelledMetrics("lag.time"); aboutGroups && len(groups) > 0 && metricMax(set, "lag.time") >= pagingThreshold {
+// describeUndetectedProblem describes a problem that should have triggered an alert rule that never
+// fired. It considers consumer lag if forConsumerGroups is set, and otherwise lost records and
+// stalled writes. It returns "" if there was no significant problem.
+func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
+	const pagingThresholdSeconds = 10 // a shorter lag or stall is not worth an alert
+	if groups := set.LabelledMetrics("lag.time"); forConsumerGroups && len(groups) > 0 && metricMax(set, "lag.time") >= pagingThresholdSeconds {
 		worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(set.EstimateMax(&a).Value, set.EstimateMax(&b).Value) })
 		_, group, _ := strings.Cut(strings.TrimSuffix(worst.Name, "}"), "group=")
 		return group + " was " + formatMinutesSeconds(metricMax(set, worst.Name)) + " behind"
 	}
-	if aboutGroups || slices.ContainsFunc(set.Alerts, func(a result.Alert) bool { return !a.Blind && a.DetectedRuns() > 0 }) {
+	if forConsumerGroups || slices.ContainsFunc(set.Alerts, func(a result.Alert) bool { return !a.Blind && a.RunsWithFaultDetected() > 0 }) {
 		return ""
 	}
-	if slices.ContainsFunc(result.LostNames(), func(name string) bool { return metricMean(set, name) > 0 }) {
+	if slices.ContainsFunc(result.LostRecordMetricNames(), func(name string) bool { return metricMean(set, name) > 0 }) {
 		return "records were lost"
 	}
-	if stall := metricMax(set, "produce.stall"); stall >= pagingThreshold {
+	if stall := metricMax(set, "produce.stall"); stall >= pagingThresholdSeconds {
 		return "writes stalled for " + formatMinutesSeconds(stall)
 	}
 	return ""
@@ -220,12 +224,12 @@ func joinRuleNames(alerts []result.Alert) string {
 	for i := range alerts {
 		names = append(names, alerts[i].Rule)
 	}
-	return joinAtMost(names, maxRuleNames)
+	return joinWithLimit(names, maxRuleNamesPerLine)
 }
 
-// joinAtMost joins items as in "a, b and c". If there are more than limit items, the last entry is
-// a count of the omitted ones.
-func joinAtMost(items []string, limit int) string {
+// joinWithLimit joins items as in "a, b and c". If there are more than limit items, the last entry
+// is a count of the omitted items, as in "a, b and 3 more".
+func joinWithLimit(items []string, limit int) string {
 	if len(items) > limit {
 		items = append(slices.Clone(items[:limit-1]), fmt.Sprintf("%d more", len(items)-limit+1))
 	}
@@ -235,11 +239,12 @@ func joinAtMost(items []string, limit int) string {
 	return strings.Join(items, "")
 }
 
-// summarizeUnevaluatedRules briefly lists the rules whose silence proves nothing, because they
-// failed to evaluate or because a selector matches no series.
+// summarizeUnevaluatedRules briefly lists the alert rules that failed to evaluate or that have a
+// selector matching no time series. If such a rule never fires, that does not show that the cluster
+// was healthy.
 func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 	var rules, selectors [2][]string // index 0: partly evaluated rules; index 1: rules without usable series
-	listed, nearest := [2]map[string]bool{{}, {}}, map[string][]string{}
+	listed, similarSeriesBySelector := [2]map[string]bool{{}, {}}, map[string][]string{}
 	for i := range alerts {
 		a, kind := &alerts[i], 0
 		if a.Error != "" {
@@ -253,31 +258,32 @@ func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 		}
 		for _, text := range a.Unknown {
 			if !listed[kind][text] {
-				listed[kind][text], nearest[text], selectors[kind] = true, a.Nearest[text], append(selectors[kind], text)
+				listed[kind][text], similarSeriesBySelector[text], selectors[kind] = true, a.Nearest[text], append(selectors[kind], text)
 			}
 		}
 	}
 	for kind, suffix := range slices.Backward([]string{" judged in part", " not judged"}) {
 		if len(rules[kind]) > 0 {
-			sentences = append(sentences, joinAtMost(rules[kind], maxSummaryAlerts)+suffix+": no series matches "+listSelectors(selectors[kind], nearest))
+			sentences = append(sentences, joinWithLimit(rules[kind], maxSummaryAlerts)+suffix+": no series matches "+formatUnmatchedSelectors(selectors[kind], similarSeriesBySelector))
 		}
 	}
 	return sentences
 }
 
-// listSelectors lists up to three unmatched selectors with the most similar existing series. It
-// shows all similar series if there is one selector, and otherwise only the first for each.
-func listSelectors(selectors []string, nearest map[string][]string) string {
+// formatUnmatchedSelectors lists up to three PromQL selectors that match no time series, and
+// suggests similar series that do exist. A single selector gets all its suggestions. If there are
+// several selectors, each gets only its first suggestion.
+func formatUnmatchedSelectors(selectors []string, similarSeriesBySelector map[string][]string) string {
 	items := make([]string, len(selectors))
 	for i, text := range selectors {
-		series := nearest[text]
+		series := similarSeriesBySelector[text]
 		if len(selectors) > 1 {
 			series = series[:min(len(series), 1)]
 		}
 		one := result.Alert{Unknown: []string{text}, Nearest: map[string][]string{text: series}}
-		items[i] = one.DescribeUnknown()
+		items[i] = one.DescribeUnmatchedSelectors()
 	}
-	return joinAtMost(items, 3)
+	return joinWithLimit(items, 3)
 }
 
 // describeUnevaluatedRules explains, rule by rule, which alert rules failed to evaluate or have
@@ -292,7 +298,7 @@ func describeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 			text = " not judged"
 		}
 		if len(a.Unknown) > 0 {
-			sentences = append(sentences, a.Rule+text+": no series matches "+a.DescribeUnknown())
+			sentences = append(sentences, a.Rule+text+": no series matches "+a.DescribeUnmatchedSelectors())
 		}
 	}
 	return sentences
@@ -304,7 +310,7 @@ func alertsTable(alerts []result.Alert) *table {
 	for i := range alerts {
 		if a := &alerts[i]; !a.Blind {
 			after := formatMinutesSeconds(float64(a.After.P50))
-			if a.DetectedRuns() == 0 && len(result.DropNaN(a.Due)) > 0 {
+			if a.RunsWithFaultDetected() == 0 && len(result.DropNaN(a.Due)) > 0 {
 				after = "pending"
 			}
 			t.rows = append(t.rows, tableRow{name: sanitizeLine(a.Title()), cells: []string{
@@ -317,24 +323,24 @@ func alertsTable(alerts []result.Alert) *table {
 
 // writeAlerts writes the alerts table with its notes and warnings.
 func (p *printer) writeAlerts() {
-	p.writeTable(alertsTable(p.set.Alerts))
-	for _, text := range describeInstances(p.set.Alerts) {
+	p.writeTable(alertsTable(p.results.Alerts))
+	for _, text := range describeAlertInstances(p.results.Alerts) {
 		p.writeParagraph("  ", styleNormal, sanitizeLine(text))
 	}
-	for _, text := range describeUnevaluatedRules(p.set.Alerts) {
+	for _, text := range describeUnevaluatedRules(p.results.Alerts) {
 		p.writeParagraph("! ", styleWarning, sanitizeLine(text))
 	}
 }
 
 func alertSection(p *printer) section {
-	blocks := []block{{table: alertsTable(p.set.Alerts)}}
-	if len(p.set.Alerts) > 0 {
+	blocks := []contentBlock{{table: alertsTable(p.results.Alerts)}}
+	if len(p.results.Alerts) > 0 {
 		blocks = append(blocks, labelledBlock("", styleFaint, "Times count from the start of the first fault. False: firings without a fault or other trouble, in all runs."))
 	}
-	for _, text := range describeInstances(p.set.Alerts) {
+	for _, text := range describeAlertInstances(p.results.Alerts) {
 		blocks = append(blocks, labelledBlock("", styleNormal, text))
 	}
-	for _, text := range describeUnevaluatedRules(p.set.Alerts) {
+	for _, text := range describeUnevaluatedRules(p.results.Alerts) {
 		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, text))
 	}
 	return section{"alerts", "Alerts", blocks}
@@ -360,7 +366,7 @@ func alertComparisonTable(a, b []result.Alert) *table {
 // formatAlertOutcome returns a table cell that shows whether and when an alert fired.
 func formatAlertOutcome(a *result.Alert) string {
 	text := "never"
-	switch n := a.DetectedRuns(); {
+	switch n := a.RunsWithFaultDetected(); {
 	case a.Blind:
 		return "no series"
 	case a.Error != "" && a.Fired == 0:
@@ -369,7 +375,7 @@ func formatAlertOutcome(a *result.Alert) string {
 		if text = formatMinutesSeconds(float64(a.After.P50)); n < a.Faulted {
 			text += fmt.Sprintf(" in %d of %d", n, a.Faulted)
 		}
-	case a.DescribeTrouble() != "":
+	case a.DescribeProblemsWithoutFault() != "":
 		text = "fires without a fault"
 	case a.False > 0:
 		return fmt.Sprintf("%d false", a.False)

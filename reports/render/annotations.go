@@ -9,20 +9,20 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 )
 
-// WriteGitHubAnnotations writes the findings that need attention as workflow commands, which GitHub
-// Actions shows at the changed line
+// WriteGitHubAnnotations writes the findings of `kafkasim check` that need attention as workflow
+// commands, which GitHub Actions shows at the changed line
 // (https://docs.github.com/actions/reference/workflows-and-actions/workflow-commands). GitHub shows
-// only the first ten errors and ten warnings of a step, so the worst finding of each scenario is
-// written first, then the second worst, and so on. It fails only if writing to w fails.
+// only the first ten errors and ten warnings of a workflow step, so the worst finding of each
+// scenario is written first, then the second worst, and so on. It fails only if writing to w fails.
 func WriteGitHubAnnotations(w io.Writer, r *gate.Report) error {
 	var errors, warnings string
-	cases := r.SortedWorstFirst()
+	scenarioReports := r.SortedWorstFirst()
 	for rank, more := 0, true; more; rank++ {
 		more = false
-		for i := range cases {
-			if c := &cases[i]; rank < len(c.Findings) {
+		for i := range scenarioReports {
+			if c := &scenarioReports[i]; rank < len(c.Findings) {
 				more = true
-				errorCommand, warningCommand := formatAnnotation(c, &c.Findings[rank])
+				errorCommand, warningCommand := formatGitHubAnnotation(c, &c.Findings[rank])
 				errors, warnings = errors+errorCommand, warnings+warningCommand
 			}
 		}
@@ -33,31 +33,31 @@ func WriteGitHubAnnotations(w io.Writer, r *gate.Report) error {
 	return nil
 }
 
-// formatAnnotation returns the workflow command for a finding, as either an error or a warning.
-// Both results are empty if the finding needs no attention.
-func formatAnnotation(c *gate.ScenarioReport, f *gate.Finding) (errorCommand, warningCommand string) {
+// formatGitHubAnnotation returns the GitHub Actions workflow command for a finding, as either an
+// error or a warning. Both results are empty if the finding needs no attention.
+func formatGitHubAnnotation(c *gate.ScenarioReport, f *gate.Finding) (errorCommand, warningCommand string) {
 	text := strings.TrimPrefix(f.Message, "warning: ")
 	if f.Detail != "" {
 		text += " (" + f.Detail + ")"
 	}
-	arguments := fmt.Sprintf(" file=%s,line=%d,title=%s::%s\n", escapeCommandProperty(cmp.Or(f.File, c.Source)), max(f.Line, 1), escapeCommandProperty("kafkasim: "+c.Name), escapeCommandData(text))
+	arguments := fmt.Sprintf(" file=%s,line=%d,title=%s::%s\n", escapeWorkflowCommandProperty(cmp.Or(f.File, c.Source)), max(f.Line, 1), escapeWorkflowCommandProperty("kafkasim: "+c.Name), escapeWorkflowCommandMessage(text))
 	switch f.Severity {
 	case gate.SeverityFailure:
 		return "::error" + arguments, ""
 	case gate.SeverityInconclusive, gate.SeverityWarning:
 		return "", "::warning" + arguments
-	case gate.SeverityInfo, gate.SeverityNotice, gate.SeverityKnown:
+	case gate.SeverityInfo, gate.SeverityNotice, gate.SeverityPreexisting:
 	}
 	return "", ""
 }
 
-// escapeCommandData escapes text for the message of a GitHub workflow command (actions/toolkit,
+// escapeWorkflowCommandMessage escapes text for the message of a GitHub workflow command (actions/toolkit,
 // packages/core/src/command.ts).
-func escapeCommandData(text string) string {
+func escapeWorkflowCommandMessage(text string) string {
 	return strings.NewReplacer("%", "%25", "\n", "%0A").Replace(SanitizeLines(text))
 }
 
-// escapeCommandProperty escapes text for a property value of a GitHub workflow command.
-func escapeCommandProperty(text string) string {
-	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escapeCommandData(text))
+// escapeWorkflowCommandProperty escapes text for a property value of a GitHub workflow command.
+func escapeWorkflowCommandProperty(text string) string {
+	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escapeWorkflowCommandMessage(text))
 }

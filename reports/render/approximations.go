@@ -9,24 +9,24 @@ import (
 
 // writeApproximations lists the metrics that the model estimates only roughly, with the reasons.
 func (p *printer) writeApproximations() {
-	if len(p.set.Approximations) == 0 {
+	if len(p.results.Approximations) == 0 {
 		return
 	}
 	p.writeLine("")
 	p.writeLine(p.colourize(styleBold, "approximations"))
-	for i := range p.set.Approximations {
-		p.writeParagraph("  ", styleFaint, sanitizeLine(p.set.Approximations[i].String()))
+	for i := range p.results.Approximations {
+		p.writeParagraph("  ", styleFaint, sanitizeLine(p.results.Approximations[i].String()))
 	}
 }
 
-// writeApproximationFootnote adds a footnote to the verdicts if an objective uses an approximate
-// metric.
+// writeApproximationFootnote writes a footnote below the objective verdicts if an objective uses a
+// metric that the flow model only approximates.
 func (p *printer) writeApproximationFootnote() {
 	var names []string
-	for i := range p.set.Objectives {
-		name, _, _ := strings.Cut(p.set.Objectives[i].Metric, "{")
+	for i := range p.results.Objectives {
+		name, _, _ := strings.Cut(p.results.Objectives[i].Metric, "{")
 		coversMetric := func(a result.Approximation) bool { return slices.Contains(a.Metrics, name) }
-		if !slices.Contains(names, name) && slices.ContainsFunc(p.set.Approximations, coversMetric) {
+		if !slices.Contains(names, name) && slices.ContainsFunc(p.results.Approximations, coversMetric) {
 			names = append(names, name)
 		}
 	}

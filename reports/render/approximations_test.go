@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-func TestApproximationsAreShown(t *testing.T) {
+func TestTerminalListsApproximatedMetrics(t *testing.T) {
 	set := &result.Set{Objectives: []result.ObjectiveResult{{Expression: "max(lag.records{group=g}) < 10", Metric: "lag.records{group=g}"}}}
 	set.Approximations = []result.Approximation{
 		{Metrics: []string{"lag.records"}, Statistics: []string{"max"}, Bias: result.TooHigh, Reason: "First reason."},
@@ -22,7 +22,7 @@ func TestApproximationsAreShown(t *testing.T) {
 		{true, "network.out may be too high or too low. Second reason."},
 	} {
 		var out strings.Builder
-		if err := WriteTerminal(&out, set, TerminalOptions{Full: c.full}); err != nil {
+		if err := WriteTerminal(&out, set, TerminalOptions{ShowAllTables: c.full}); err != nil {
 			t.Fatal(err)
 		}
 		if !strings.Contains(out.String(), c.want) {

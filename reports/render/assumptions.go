@@ -9,8 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// summarizeZoneLossAssumption returns a summary line stating that clients keep running when a zone
-// is lost, unless the scenario has faults that stop clients.
+// summarizeZoneLossAssumption returns a summary line stating the assumption that clients keep
+// running when an availability zone is lost. It returns nil if no zone is lost, or if the scenario
+// also injects faults that stop clients.
 func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 	faults := slices.Clone(set.About.Random)
 	for _, f := range set.About.Faults {
@@ -35,7 +36,7 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 	var leaders [][]*result.SeriesSummary // leader count series, indexed by cluster and then by broker
 	for i := range set.Series {
 		s := &set.Series[i]
-		name, labels := result.SplitName(s.Name)
+		name, labels := result.SplitMetricName(s.Name)
 		if name != "leaders" || len(s.Mean) == 0 || !(s.Mean[0] >= 0) {
 			continue
 		}
@@ -49,7 +50,7 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 	addsBrokers := slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return strings.HasPrefix(f.Words, "add brokers") })
 	for k, brokers := range leaders {
 		sum, least, most := 0.0, math.Inf(1), 0.0
-		for _, s := range brokers { // replica placement differs between runs
+		for _, s := range brokers { // use Min and Max, because replica placement differs between runs
 			sum, least, most = sum+s.Mean[0], min(least, s.Min[0]), max(most, s.Max[0])
 		}
 		even := math.Ceil(math.Round(sum) / float64(len(brokers)))

@@ -15,7 +15,7 @@ func resultWithMetrics(metrics ...result.Metric) *result.Set {
 }
 
 func gaugeMetric(name string, value float64) result.Metric {
-	return result.Metric{Name: name, Kind: result.Gauge, Mean: value, Samples: []result.SampleColumn{{Name: "value", Values: []float64{value}}}}
+	return result.Metric{Name: name, Kind: result.Gauge, Mean: value, Samples: []result.PerRunValues{{Name: "value", Values: []float64{value}}}}
 }
 
 func timeSeriesOf(name string, values ...float64) result.SeriesSummary {
@@ -47,7 +47,7 @@ func TestSummaryReportsTruncatedRecords(t *testing.T) {
 	}
 }
 
-func TestShortLagInALongOutageIsExplained(t *testing.T) {
+func TestSummaryExplainsLowConsumerLagDuringLongOutage(t *testing.T) {
 	t.Parallel()
 	for outage, want := range map[float64]bool{4 * 3600: true, 120: false} {
 		got := summaryText(summarizeLag(resultWithMetrics(gaugeMetric("lag.time", 113), gaugeMetric("leader.failover", outage))))
@@ -60,26 +60,27 @@ func TestShortLagInALongOutageIsExplained(t *testing.T) {
 func TestSummaryReportsTimeOfPeakLag(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		plane   string
-		age     []float64
-		backlog []float64
-		want    string
+		model      string
+		lagSeconds []float64
+		lagRecords []float64
+		want       string
 	}{
 		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lagged by up to 100 s at about 30 s; caught up within 60 s"},
 		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lagged by up to 100 s at about 90 s; the backlog peaked at about 10 s and was gone 60 s later"},
-		// The samples missed the peak, so the time of their maximum is not reported.
+		// The peak lag fell between two points of the time series, so the summary gives no time for
+		// it.
 		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}, "lagged by up to 100 s; caught up within 60 s"},
 	} {
 		set := resultWithMetrics(gaugeMetric("lag.drain", 60), gaugeMetric("lag.time", 100), gaugeMetric("lag.time{group=g}", 100))
-		set.Plane, set.Grid, set.About.Duration = c.plane, result.Grid{Step: 20 * time.Second, Count: 6}, time.Hour
-		set.Series = []result.SeriesSummary{timeSeriesOf("lag.records{group=g}", c.backlog...), timeSeriesOf("lag.time{group=g}", c.age...)}
+		set.Plane, set.Grid, set.About.Duration = c.model, result.Grid{Step: 20 * time.Second, Count: 6}, time.Hour
+		set.Series = []result.SeriesSummary{timeSeriesOf("lag.records{group=g}", c.lagRecords...), timeSeriesOf("lag.time{group=g}", c.lagSeconds...)}
 		if got := summaryText(summarizeLag(set)); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)
 		}
 	}
 }
 
-func TestZoneLossStatesThatClientsKeepRunning(t *testing.T) {
+func TestSummaryNotesThatClientsAreAssumedToSurviveZoneLoss(t *testing.T) {
 	t.Parallel()
 	set := resultWithMetrics()
 	set.About.Faults = []result.Fault{{Words: "rack loss: rack a"}}

@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// maxListedDecisions is the number of autoscaler decisions that a report lists for each consumer
+// maxListedScalingDecisions is the number of autoscaler decisions that a report lists for each consumer
 // group.
-const maxListedDecisions = 30
+const maxListedScalingDecisions = 30
 
 // autoscaledGroups returns the consumer groups that have autoscaler decisions, in the order of
 // their first decision.
@@ -26,9 +26,9 @@ func autoscaledGroups(set *result.Set) []string {
 	return groups
 }
 
-// decisionsOf returns the autoscaler decisions for a consumer group, and how many of them changed
-// its size.
-func decisionsOf(set *result.Set, group string) (decisions []result.Decision, changes int) {
+// scalingDecisionsOfGroup returns the autoscaler decisions for a consumer group, and the number of
+// those decisions that changed the group's size.
+func scalingDecisionsOfGroup(set *result.Set, group string) (decisions []result.Decision, changes int) {
 	for i := range set.Decisions {
 		if d := &set.Decisions[i]; d.Group == group {
 			decisions = append(decisions, *d)
@@ -40,26 +40,26 @@ func decisionsOf(set *result.Set, group string) (decisions []result.Decision, ch
 	return decisions, changes
 }
 
-// maxSummaryAutoscalers is the number of autoscalers that the summary describes individually.
-const maxSummaryAutoscalers = 3
+// maxAutoscalersInSummary is the number of autoscalers that the summary describes individually.
+const maxAutoscalersInSummary = 3
 
 // summarizeAutoscalers returns summary lines with the size range of each autoscaled group and the
 // number of times it was resized.
 func summarizeAutoscalers(set *result.Set) []summaryLine {
 	groups := autoscaledGroups(set)
-	if len(groups) > maxSummaryAutoscalers {
+	if len(groups) > maxAutoscalersInSummary {
 		changes := 0
 		for _, group := range groups {
-			_, n := decisionsOf(set, group)
+			_, n := scalingDecisionsOfGroup(set, group)
 			changes += n
 		}
-		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups changed their size %s", len(groups), result.Plural(changes, "time"))}}
+		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups changed their size %s", len(groups), result.FormatCount(changes, "time"))}}
 	}
 	var all []summaryLine
 	for _, group := range groups {
-		decisions, changes := decisionsOf(set, group)
+		decisions, changes := scalingDecisionsOfGroup(set, group)
 		if changes == 0 {
-			all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s stayed at %s", group, decisions[0].DescribeSize(decisions[0].To, decisions[0].To))})
+			all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s stayed at %s", group, decisions[0].DescribeGroupSize(decisions[0].To, decisions[0].To))})
 			continue
 		}
 		least, most := decisions[0].From, decisions[0].From
@@ -67,7 +67,7 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 			least, most = min(least, decisions[i].To), max(most, decisions[i].To)
 		}
 		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s had %s, in %s",
-			group, decisions[0].DescribeSize(least, most), result.Plural(changes, "change"))})
+			group, decisions[0].DescribeGroupSize(least, most), result.FormatCount(changes, "change"))})
 	}
 	return all
 }
@@ -80,19 +80,19 @@ func autoscalerSection(set *result.Set) section {
 	for _, group := range groups {
 		title := "What the autoscaler of " + group + " did"
 		if len(groups) == 1 {
-			s.title, s.blocks = title, decisionBlocks(set, group)
+			s.title, s.blocks = title, scalingDecisionBlocks(set, group)
 			return s
 		}
-		s.blocks = append(s.blocks, block{collapsed: []section{{title: title, blocks: decisionBlocks(set, group)}}})
+		s.blocks = append(s.blocks, contentBlock{collapsedSections: []section{{title: title, blocks: scalingDecisionBlocks(set, group)}}})
 	}
 	return s
 }
 
-func decisionBlocks(set *result.Set, group string) []block {
-	all, changes := decisionsOf(set, group)
-	shown := selectTopDecisions(all)
+func scalingDecisionBlocks(set *result.Set, group string) []contentBlock {
+	all, changes := scalingDecisionsOfGroup(set, group)
+	shown := selectLargestScalingDecisions(all)
 	anyLimited := slices.ContainsFunc(shown, func(d result.Decision) bool { return d.Held != "" })
-	t := &table{title: "at", headers: []columnHeader{{all[0].Unit() + "s", 0}, {"it saw", 0}, {"it wanted", 0}}}
+	t := &table{title: "at", headers: []columnHeader{{all[0].ScalingUnit() + "s", 0}, {"it saw", 0}, {"it wanted", 0}}}
 	if anyLimited {
 		t.headers = append(t.headers, columnHeader{"held back by", 0})
 	}
@@ -102,14 +102,14 @@ func decisionBlocks(set *result.Set, group string) []block {
 			fmt.Sprintf("%d → %d", d.From, d.To), d.DescribeMetric(), result.FormatNumber(float64(d.Wanted)),
 		}}
 		if anyLimited {
-			r.cells = append(r.cells, d.DescribeLimit())
+			r.cells = append(r.cells, d.DescribeScalingLimit())
 		}
 		if d.From == d.To {
 			r.cells[0] = result.FormatNumber(float64(d.To))
 		}
 		t.rows = append(t.rows, r)
 	}
-	return []block{paragraphBlock(describeListedDecisions(set, all, shown, changes)), {table: t}, paragraphBlock(describeLimitReasons(all))}
+	return []contentBlock{paragraphBlock(describeListedDecisions(set, all, shown, changes)), {table: t}, paragraphBlock(describeBlockedScalingReasons(all))}
 }
 
 // describeListedDecisions returns a caption that states which autoscaler decisions the table shows
@@ -123,7 +123,7 @@ func describeListedDecisions(set *result.Set, all, shown []result.Decision, chan
 	if omitted == 0 {
 		return "Each time at which it decided something else than before" + where
 	}
-	omittedChanges := changes // becomes the number of size changes that are not listed
+	omittedChanges := changes // the loop below subtracts the size changes that are listed
 	for i := range shown {
 		if shown[i].From != shown[i].To {
 			omittedChanges--
@@ -131,27 +131,27 @@ func describeListedDecisions(set *result.Set, all, shown []result.Decision, chan
 	}
 	text := fmt.Sprintf("Its %d largest changes", len(shown))
 	if omittedChanges == 0 {
-		text = fmt.Sprintf("Its %s, and when it was held back most", result.Plural(changes, "change"))
+		text = fmt.Sprintf("Its %s, and when it was held back most", result.FormatCount(changes, "change"))
 	}
 	var out []string
 	if omittedChanges > 0 {
-		out = append(out, result.Plural(omittedChanges, "more change"))
+		out = append(out, result.FormatCount(omittedChanges, "more change"))
 	}
 	if omitted > omittedChanges {
-		out = append(out, result.Plural(omitted-omittedChanges, "decision")+" at which it kept the size")
+		out = append(out, result.FormatCount(omitted-omittedChanges, "decision")+" at which it kept the size")
 	}
 	return text + where + " Left out are " + joinWithAnd(out) + "."
 }
 
-// describeLimitReasons counts the reasons that prevented an autoscaler from resizing a group, most
+// describeBlockedScalingReasons counts the reasons that prevented an autoscaler from resizing a group, most
 // frequent first.
-func describeLimitReasons(all []result.Decision) string {
+func describeBlockedScalingReasons(all []result.Decision) string {
 	counts := map[string]int{}
 	var reasons []string
 	for i := range all {
-		if d := &all[i]; d.From == d.To && d.DescribeLimit() != "" {
-			if counts[d.DescribeLimit()]++; counts[d.DescribeLimit()] == 1 {
-				reasons = append(reasons, d.DescribeLimit())
+		if d := &all[i]; d.From == d.To && d.DescribeScalingLimit() != "" {
+			if counts[d.DescribeScalingLimit()]++; counts[d.DescribeScalingLimit()] == 1 {
+				reasons = append(reasons, d.DescribeScalingLimit())
 			}
 		}
 	}
@@ -165,10 +165,10 @@ func describeLimitReasons(all []result.Decision) string {
 	return "What let it keep the size, and how often: " + strings.Join(reasons, "; ") + "."
 }
 
-// selectTopDecisions returns at most maxListedDecisions autoscaler decisions, in time order. It
-// prefers the largest size changes, and then the decisions that stayed farthest from the desired
-// size.
-func selectTopDecisions(all []result.Decision) []result.Decision {
+// selectLargestScalingDecisions returns at most maxListedScalingDecisions autoscaler decisions, in
+// time order. It prefers the decisions that changed the consumer group's size most. Among equal
+// changes, it prefers those that left the group farthest from the size that the autoscaler wanted.
+func selectLargestScalingDecisions(all []result.Decision) []result.Decision {
 	ranked := slices.Clone(all)
 	slices.SortStableFunc(ranked, func(a, b result.Decision) int {
 		return cmp.Or(
@@ -176,7 +176,7 @@ func selectTopDecisions(all []result.Decision) []result.Decision {
 			cmp.Compare(absDiff(b.To, b.Wanted), absDiff(a.To, a.Wanted)),
 		)
 	})
-	ranked = ranked[:min(len(ranked), maxListedDecisions)]
+	ranked = ranked[:min(len(ranked), maxListedScalingDecisions)]
 	slices.SortStableFunc(ranked, func(a, b result.Decision) int { return cmp.Compare(a.At, b.At) })
 	return ranked
 }

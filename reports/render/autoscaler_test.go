@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// hourlyScalingResult returns a result in which an autoscaler adds one member every hour (50 at
-// noon) and is blocked by its cool-down half an hour after each change.
+// hourlyScalingResult returns a result in which an autoscaler adds one consumer every hour, and 50
+// at noon. Half an hour after each change, the autoscaler tries to add more but is blocked by its
+// cool-down.
 func hourlyScalingResult(hours int) *result.Set {
 	set := &result.Set{Replications: 2, Header: result.Header{Plane: "batch", About: result.About{Duration: 24 * time.Hour}}}
 	members := 2
@@ -70,7 +71,7 @@ func TestReportListsLargestAutoscalerChanges(t *testing.T) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
 	}
-	if n := strings.Count(text, " of a member's time in use |"); n != maxListedDecisions {
-		t.Errorf("%d decisions are listed, want %d", n, maxListedDecisions)
+	if n := strings.Count(text, " of a member's time in use |"); n != maxListedScalingDecisions {
+		t.Errorf("%d decisions are listed, want %d", n, maxListedScalingDecisions)
 	}
 }

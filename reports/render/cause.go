@@ -8,56 +8,58 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A timelineStep is one event in the root cause timeline, with its formatted time.
-type timelineStep struct{ timestamp, text string }
+// A timelineEvent is one event in the root cause timeline, with its formatted time.
+type timelineEvent struct{ timestamp, text string }
 
-// A rack holds the machines of one rack and the faults that hit them, for the cluster diagram.
-type rack struct {
+// A diagramRack is one rack in the cluster diagram of a report. It holds the rack's machines and
+// what injected faults did to each of them.
+type diagramRack struct {
 	name     string // empty if the scenario has no racks
 	machines []result.Machine
 }
 
-// causeSection returns the root cause section: a diagram of the cluster that marks what failed, and
-// the steps that led to the worst loss or stall.
-func causeSection(p *printer) section {
-	return section{"cause", "Root cause", causeBlocks(p.set)}
+// rootCauseSection returns the report section on the root cause. It has a diagram of the cluster
+// that marks the failed machines, and a timeline of the events that led to the worst data loss or
+// write stall.
+func rootCauseSection(p *printer) section {
+	return section{"cause", "Root cause", rootCauseBlocks(p.results)}
 }
 
-func causeBlocks(set *result.Set) []block {
+func rootCauseBlocks(set *result.Set) []contentBlock {
 	c := set.Cause
 	if c == nil {
 		return nil
 	}
 	where := fmt.Sprintf("In run %s of %s", result.FormatNumber(float64(c.Run)), result.FormatNumber(float64(set.Replications)))
-	if set.Plane == "years" { // yearly runs are sampled from incidents, so name the incident instead
+	if set.Plane == "years" { // the yearly model has no single run to point to, so name the incident
 		where = c.Where
 	} else if c.Where != "" {
 		where += ", " + c.Where
 	}
-	blocks := []block{
+	blocks := []contentBlock{
 		paragraphBlock(where + ": " + c.Title),
-		{racks: groupByRack(c.Machines)},
+		{rackDiagram: groupMachinesByRack(c.Machines)},
 	}
-	var steps []timelineStep
+	var steps []timelineEvent
 	for _, m := range c.Steps {
-		steps = append(steps, timelineStep{formatRunTime(m.At), m.Words})
+		steps = append(steps, timelineEvent{formatElapsedSeconds(m.At), m.Words})
 	}
-	blocks = append(blocks, block{timeline: steps})
-	var rules, fixes []block
+	blocks = append(blocks, contentBlock{timeline: steps})
+	var rules, fixes []contentBlock
 	for _, r := range c.Rules {
 		rules = append(rules, paragraphBlock(r.Description+" ("+r.Source+")"))
 	}
 	for _, fix := range reportableFixes(set) {
 		text := fix.Setting
-		if fix.Gain != "" {
-			text += " (" + fix.Gain + ")"
+		if fix.Improvement != "" {
+			text += " (" + fix.Improvement + ")"
 		}
 		if remaining := describeRemainingLoss(set, &fix); remaining != "" {
 			text += ". Still lost: " + remaining
 		}
-		text += ". Trade-off: " + fix.Cost + "."
+		text += ". Trade-off: " + fix.TradeOff + "."
 		if len(fix.Overrides) > 0 {
-			text += " Try: " + strings.Join(fix.Flags(), " ")
+			text += " Try: " + strings.Join(fix.OverrideFlags(), " ")
 		}
 		fixes = append(fixes, paragraphBlock(text))
 	}
@@ -65,36 +67,36 @@ func causeBlocks(set *result.Set) []block {
 	if len(fixes) > 0 {
 		collapsed = append(collapsed, section{title: "What would have prevented or shortened it, and its trade-offs", blocks: fixes})
 	}
-	return append(blocks, block{collapsed: collapsed})
+	return append(blocks, contentBlock{collapsedSections: collapsed})
 }
 
-// formatRunTime formats a time since the start of a run, to the millisecond.
-func formatRunTime(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
+// formatElapsedSeconds formats a time since the start of a run, to the millisecond.
+func formatElapsedSeconds(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
 
-// groupByRack groups machines by rack, in order of first appearance.
-func groupByRack(machines []result.Machine) []rack {
-	var racks []rack
+// groupMachinesByRack groups machines by rack, in order of first appearance.
+func groupMachinesByRack(machines []result.Machine) []diagramRack {
+	var racks []diagramRack
 	indexByRack := map[string]int{}
 	for _, m := range machines {
 		i, found := indexByRack[m.Rack]
 		if !found {
 			i = len(racks)
 			indexByRack[m.Rack] = i
-			racks = append(racks, rack{name: m.Rack})
+			racks = append(racks, diagramRack{name: m.Rack})
 		}
 		racks[i].machines = append(racks[i].machines, m)
 	}
 	return racks
 }
 
-func (r *rack) title() string {
+func (r *diagramRack) title() string {
 	if r.name == "" {
 		return "no rack"
 	}
 	return "rack " + r.name
 }
 
-func writeRacksHTML(h *htmlWriter, racks []rack) {
+func writeRacksHTML(h *htmlWriter, racks []diagramRack) {
 	h.writef("<div class=\"racks\">\n")
 	for i := range racks {
 		h.writef("<div class=\"rack\"><b>%s</b>\n<ul>\n", racks[i].title())
@@ -110,7 +112,7 @@ func writeRacksHTML(h *htmlWriter, racks []rack) {
 	h.writef("</div>\n")
 }
 
-func writeRacksMarkdown(b *strings.Builder, racks []rack) {
+func writeRacksMarkdown(b *strings.Builder, racks []diagramRack) {
 	b.WriteByte('\n')
 	for i := range racks {
 		var machines []string
@@ -125,7 +127,7 @@ func writeRacksMarkdown(b *strings.Builder, racks []rack) {
 	}
 }
 
-func writeTimelineHTML(h *htmlWriter, steps []timelineStep) {
+func writeTimelineHTML(h *htmlWriter, steps []timelineEvent) {
 	h.writef("<dl class=\"moments\">\n")
 	for _, m := range steps {
 		h.writef("<div><dt>%s</dt><dd>%s</dd></div>\n", m.timestamp, m.text)
@@ -133,7 +135,7 @@ func writeTimelineHTML(h *htmlWriter, steps []timelineStep) {
 	h.writef("</dl>\n")
 }
 
-func writeTimelineMarkdown(b *strings.Builder, steps []timelineStep) {
+func writeTimelineMarkdown(b *strings.Builder, steps []timelineEvent) {
 	b.WriteString("\n| at | what happened |\n|---:|---|\n")
 	for _, m := range steps {
 		b.WriteString("| " + escapeMarkdown(m.timestamp) + " | " + escapeMarkdown(m.text) + " |\n")

@@ -8,12 +8,12 @@ import (
 )
 
 // TestSuggestedFlagsAreShellQuoted checks that a shell reads each suggested --set value as one
-// argument and executes no part of a name.
+// argument, and does not execute a $(...) in a consumer group's name.
 func TestSuggestedFlagsAreShellQuoted(t *testing.T) {
 	t.Parallel()
 	fix := result.Fix{Setting: "another one", Overrides: []string{"consumers.g.members=3", "consumers.$(it's).processing.time=250 ms"}}
 	var got []string
-	for _, s := range summarizeCause(&result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{fix}}}) {
+	for _, s := range summarizeRootCause(&result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{fix}}}) {
 		if s.label == "Try" {
 			got = append(got, s.text)
 		}

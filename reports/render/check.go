@@ -10,20 +10,20 @@ import (
 )
 
 // WriteCheckReport writes the result of `kafkasim check` as text: one line per scenario, followed
-// by the findings that need attention. No line exceeds the width. It fails only if writing to w
+// by the findings that need attention. No line exceeds options.Width. It fails only if writing to w
 // fails.
 func WriteCheckReport(w io.Writer, r *gate.Report, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), colour: options.Colour}
+	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
 	for i := range r.Scenarios {
-		p.writeCheckCase(&r.Scenarios[i])
+		p.writeCheckedScenario(&r.Scenarios[i])
 	}
 	if len(r.Scenarios) > 1 {
 		p.writeLine("")
-		p.writeParagraph("", styleBold, result.Plural(len(r.Scenarios), "scenario")+": "+formatStateCounts(r))
+		p.writeParagraph("", styleBold, result.FormatCount(len(r.Scenarios), "scenario")+": "+formatScenarioCountsByState(r))
 	}
 	for _, note := range r.Notes {
 		p.writeParagraph("", styleFaint, sanitizeLine(note))
@@ -34,43 +34,43 @@ func WriteCheckReport(w io.Writer, r *gate.Report, options TerminalOptions) erro
 	return nil
 }
 
-// stateColumnWidth is the width of the column that shows a scenario's check state, including
-// padding.
-const stateColumnWidth = 11
+// checkStateColumnWidth is the width, including padding, of the column that shows each scenario's
+// outcome in `kafkasim check`, such as "ok" or "worse".
+const checkStateColumnWidth = 11
 
-func (p *printer) writeCheckCase(c *gate.ScenarioReport) {
+func (p *printer) writeCheckedScenario(c *gate.ScenarioReport) {
 	state := c.State()
-	label := state.String() + spaces(stateColumnWidth-len(state.String()))
+	label := state.String() + spaces(checkStateColumnWidth-len(state.String()))
 	heading := sanitizeLine(c.Name)
-	if details := describeCheckCase(c); details != "" {
+	if details := describeCheckedScenario(c); details != "" {
 		heading += ": " + details
 	}
 	p.writeCheckInputWarnings(c)
-	p.writeParagraph(label, stateStyle(state), heading)
+	p.writeParagraph(label, checkStateStyle(state), heading)
 	if c.IsInvalid {
-		return // the command prints the invalid lines itself
+		return // the CLI prints the errors of an invalid scenario itself
 	}
 	for i := range c.Findings {
 		f := &c.Findings[i]
-		if state == gate.OK && f.Severity == gate.SeverityInfo && f.Detail == "" {
-			continue // improvements are informational and appear in the CI job summary
+		if state == gate.StateOK && f.Severity == gate.SeverityInfo && f.Detail == "" {
+			continue // improvements are informational, so leave them to the CI job summary
 		}
 		if f.Severity == gate.SeverityWarning {
 			continue // input warnings were already written before the verdict
 		}
 		text := sanitizeLine(f.Message)
-		if f.Severity == gate.SeverityKnown {
+		if f.Severity == gate.SeverityPreexisting {
 			text = "known: " + text
 		}
 		if f.Detail != "" {
 			text += " (" + sanitizeLine(f.Detail) + ")"
 		}
-		p.writeParagraph(spaces(stateColumnWidth)+"- ", styleNormal, text)
+		p.writeParagraph(spaces(checkStateColumnWidth)+"- ", styleNormal, text)
 	}
 }
 
-// writeCheckInputWarnings writes a scenario's name and its warnings about possibly misinterpreted
-// input files. They precede the scenario's verdict.
+// writeCheckInputWarnings writes a checked scenario's name and the warnings that its input files
+// may have been misinterpreted. It is called before the scenario's verdict is written.
 func (p *printer) writeCheckInputWarnings(c *gate.ScenarioReport) {
 	nameWritten := false
 	for i := range c.Findings {
@@ -84,30 +84,31 @@ func (p *printer) writeCheckInputWarnings(c *gate.ScenarioReport) {
 	}
 }
 
-func stateStyle(s gate.State) style {
+func checkStateStyle(s gate.CheckState) style {
 	switch s {
-	case gate.OK, gate.NewScenario:
+	case gate.StateOK, gate.StateNew:
 		return styleSuccess
-	case gate.Inconclusive:
+	case gate.StateInconclusive:
 		return styleWarning
-	case gate.Regressed, gate.Invalid:
+	case gate.StateRegressed, gate.StateInvalid:
 		return styleError
 	}
 	return styleNormal
 }
 
-// describeCheckCase returns how many of a checked scenario's objectives pass, its run count, and
-// how it relates to the baseline.
-func describeCheckCase(c *gate.ScenarioReport) string {
+// describeCheckedScenario describes a scenario's outcome in `kafkasim check`: how many objectives
+// pass, the number of runs, and whether the scenario is unchanged from the stored baseline or
+// missing from it.
+func describeCheckedScenario(c *gate.ScenarioReport) string {
 	if c.IsInvalid {
 		return ""
 	}
 	var parts []string
 	if c.TotalObjectives > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", c.PassedObjectives, result.Plural(c.TotalObjectives, "objective")))
+		parts = append(parts, fmt.Sprintf("%d of %s", c.PassedObjectives, result.FormatCount(c.TotalObjectives, "objective")))
 	}
-	if c.Runs > 0 {
-		parts = append(parts, result.Plural(c.Runs, "run"))
+	if c.RunCount > 0 {
+		parts = append(parts, result.FormatCount(c.RunCount, "run"))
 	}
 	if c.IsUnchanged {
 		parts = append(parts, "no change that counts")
@@ -118,10 +119,10 @@ func describeCheckCase(c *gate.ScenarioReport) string {
 	return strings.Join(parts, ", ")
 }
 
-// formatStateCounts returns the number of checked scenarios in each state, as in "2 worse, 10 ok".
-func formatStateCounts(r *gate.Report) string {
+// formatScenarioCountsByState returns the number of checked scenarios in each state, as in "2 worse, 10 ok".
+func formatScenarioCountsByState(r *gate.Report) string {
 	var parts []string
-	for _, state := range []gate.State{gate.Invalid, gate.Regressed, gate.Inconclusive, gate.NewScenario, gate.OK} {
+	for _, state := range []gate.CheckState{gate.StateInvalid, gate.StateRegressed, gate.StateInconclusive, gate.StateNew, gate.StateOK} {
 		if n := r.CountInState(state); n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, state))
 		}

@@ -9,24 +9,25 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 )
 
-// maxJobSummaryBytes limits the size of a CI job summary. GitHub accepts 1 MiB per step.
+// maxJobSummaryBytes limits the size of a CI job summary. GitHub Actions accepts 1 MiB per workflow
+// step.
 const maxJobSummaryBytes = 1<<20 - 4096
 
 // WriteCheckMarkdown writes the result of `kafkasim check` as a CI job summary, with the worst
-// scenarios first and details collapsed. Scenarios beyond the size limit are only counted. It fails
-// only if writing to w fails.
+// scenarios first and details collapsed. Scenarios that do not fit in maxJobSummaryBytes are
+// omitted, and only their number is shown. It fails only if writing to w fails.
 func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
 	var b strings.Builder
-	b.WriteString("## kafkasim check: " + escapeMarkdown(formatStateCounts(r)) + "\n\n")
+	b.WriteString("## kafkasim check: " + escapeMarkdown(formatScenarioCountsByState(r)) + "\n\n")
 	if r.BaselinePath != "" {
 		b.WriteString("Compared with " + markdownCodeSpan(r.BaselinePath) + ".\n\n")
 	}
-	cases := r.SortedWorstFirst()
-	for i := range cases {
+	scenarioReports := r.SortedWorstFirst()
+	for i := range scenarioReports {
 		var entry strings.Builder
-		writeCheckCaseMarkdown(&entry, &cases[i])
+		writeCheckedScenarioMarkdown(&entry, &scenarioReports[i])
 		if b.Len()+entry.Len() > maxJobSummaryBytes {
-			fmt.Fprintf(&b, "\n%s left out: the summary would be too long.\n", result.Plural(len(cases)-i, "scenario"))
+			fmt.Fprintf(&b, "\n%s left out: the summary would be too long.\n", result.FormatCount(len(scenarioReports)-i, "scenario"))
 			break
 		}
 		b.WriteString(entry.String())
@@ -42,11 +43,11 @@ func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
 	return nil
 }
 
-func writeCheckCaseMarkdown(b *strings.Builder, c *gate.ScenarioReport) {
+func writeCheckedScenarioMarkdown(b *strings.Builder, c *gate.ScenarioReport) {
 	state := c.State()
-	icon := map[gate.State]string{gate.OK: "✅", gate.NewScenario: "🆕", gate.Inconclusive: "❔", gate.Regressed: "❌", gate.Invalid: "⛔"}[state]
+	icon := map[gate.CheckState]string{gate.StateOK: "✅", gate.StateNew: "🆕", gate.StateInconclusive: "❔", gate.StateRegressed: "❌", gate.StateInvalid: "⛔"}[state]
 	title := icon + " **" + escapeMarkdown(c.Name) + "** " + state.String()
-	if details := describeCheckCase(c); details != "" {
+	if details := describeCheckedScenario(c); details != "" {
 		title += " (" + details + ")"
 	}
 	if len(c.Findings) == 0 {
@@ -68,10 +69,10 @@ func writeCheckCaseMarkdown(b *strings.Builder, c *gate.ScenarioReport) {
 	if len(collapsed) == 0 {
 		return
 	}
-	fmt.Fprintf(b, "  - <details><summary>%s more</summary>\n\n", result.Plural(len(collapsed), "note"))
+	fmt.Fprintf(b, "  - <details><summary>%s more</summary>\n\n", result.FormatCount(len(collapsed), "note"))
 	for _, f := range collapsed {
 		text := escapeMarkdown(f.Message)
-		if f.Severity == gate.SeverityKnown {
+		if f.Severity == gate.SeverityPreexisting {
 			text = "known: " + text
 		}
 		if f.Detail != "" {

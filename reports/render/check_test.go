@@ -14,26 +14,26 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-func sampleCheckReport() *gate.Report {
+func exampleCheckReport() *gate.Report {
 	return &gate.Report{
 		BaselinePath: "kafka/baseline.yaml",
 		Scenarios: []gate.ScenarioReport{
-			{Name: "orders", Source: "kafka/orders.yaml", Runs: 20, PassedObjectives: 3, TotalObjectives: 3, Findings: []gate.Finding{{Severity: gate.SeverityInfo, Message: "better: produce.stall 30 s → 8.7 s"}}},
+			{Name: "orders", Source: "kafka/orders.yaml", RunCount: 20, PassedObjectives: 3, TotalObjectives: 3, Findings: []gate.Finding{{Severity: gate.SeverityInfo, Message: "better: produce.stall 30 s → 8.7 s"}}},
 			{
-				Name: "payments", Source: "kafka/payments.yaml", Runs: 32, PassedObjectives: 1, TotalObjectives: 3, ElapsedSeconds: 1.5, Findings: []gate.Finding{
+				Name: "payments", Source: "kafka/payments.yaml", RunCount: 32, PassedObjectives: 1, TotalObjectives: 3, ElapsedSeconds: 1.5, Findings: []gate.Finding{
 					{Severity: gate.SeverityFailure, Message: "app → payments: 1 copy when a record is acknowledged (acks=1); before: 2 copies"},
 					{Severity: gate.SeverityFailure, Message: "records.lost.acked == 0 does not hold: it is 12.3", Detail: "exceeded in 32 of 32 runs", Line: 31},
-					{Severity: gate.SeverityKnown, Message: "max(produce.stall) < 1 s does not hold: it is 8.7 s"},
+					{Severity: gate.SeverityPreexisting, Message: "max(produce.stall) < 1 s does not hold: it is 8.7 s"},
 				},
 			},
-			{Name: "clicks", Source: "kafka/clicks.yaml", Runs: 8, IsNew: true, TotalObjectives: 1, PassedObjectives: 1},
-			{Name: "views", Source: "kafka/views.yaml", Runs: 64, TotalObjectives: 1, Findings: []gate.Finding{{Severity: gate.SeverityInconclusive, Message: "P(records.lost.acked > 0) <= 1e-06: inconclusive", Detail: "about 3,700,000 runs would settle it"}}},
+			{Name: "clicks", Source: "kafka/clicks.yaml", RunCount: 8, IsNew: true, TotalObjectives: 1, PassedObjectives: 1},
+			{Name: "views", Source: "kafka/views.yaml", RunCount: 64, TotalObjectives: 1, Findings: []gate.Finding{{Severity: gate.SeverityInconclusive, Message: "P(records.lost.acked > 0) <= 1e-06: inconclusive", Detail: "about 3,700,000 runs would settle it"}}},
 		},
 		Notes: []string{"3 other files have no scenario: at the top and were left out"},
 	}
 }
 
-func renderCheck(t *testing.T, write func(io.Writer, *gate.Report) error, r *gate.Report) string {
+func renderCheckReport(t *testing.T, write func(io.Writer, *gate.Report) error, r *gate.Report) string {
 	t.Helper()
 	var b bytes.Buffer
 	if err := write(&b, r); err != nil {
@@ -42,7 +42,7 @@ func renderCheck(t *testing.T, write func(io.Writer, *gate.Report) error, r *gat
 	return b.String()
 }
 
-func checkWriterWithWidth(width int) func(io.Writer, *gate.Report) error {
+func newCheckReportWriter(width int) func(io.Writer, *gate.Report) error {
 	return func(w io.Writer, r *gate.Report) error {
 		return render.WriteCheckReport(w, r, render.TerminalOptions{Width: width})
 	}
@@ -51,15 +51,15 @@ func checkWriterWithWidth(width int) func(io.Writer, *gate.Report) error {
 func TestCheckReportMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
 	for _, width := range []int{40, 80} {
-		checkGolden(t, fmt.Sprintf("gate-%d.txt", width), renderCheck(t, checkWriterWithWidth(width), sampleCheckReport()))
+		checkGoldenFile(t, fmt.Sprintf("gate-%d.txt", width), renderCheckReport(t, newCheckReportWriter(width), exampleCheckReport()))
 	}
-	checkGolden(t, "gate.md", renderCheck(t, render.WriteCheckMarkdown, sampleCheckReport()))
-	checkGolden(t, "gate.xml", renderCheck(t, render.WriteJUnit, sampleCheckReport()))
-	checkGolden(t, "gate-annotations.txt", renderCheck(t, render.WriteGitHubAnnotations, sampleCheckReport()))
+	checkGoldenFile(t, "gate.md", renderCheckReport(t, render.WriteCheckMarkdown, exampleCheckReport()))
+	checkGoldenFile(t, "gate.xml", renderCheckReport(t, render.WriteJUnit, exampleCheckReport()))
+	checkGoldenFile(t, "gate-annotations.txt", renderCheckReport(t, render.WriteGitHubAnnotations, exampleCheckReport()))
 }
 
-// GitHub shows only ten errors per step, so the worst finding of each scenario must come first, and
-// warnings must follow all errors.
+// GitHub Actions shows only ten errors per workflow step, so the worst finding of each scenario
+// must come first, and warnings must follow all errors.
 func TestWorstFindingsAreAnnotatedFirst(t *testing.T) {
 	t.Parallel()
 	r := &gate.Report{Scenarios: []gate.ScenarioReport{
@@ -70,7 +70,7 @@ func TestWorstFindingsAreAnnotatedFirst(t *testing.T) {
 	for range 20 {
 		r.Scenarios[1].Findings = append(r.Scenarios[1].Findings, gate.Finding{Severity: gate.SeverityFailure, Message: "one of many"})
 	}
-	lines := strings.Split(strings.TrimSpace(renderCheck(t, render.WriteGitHubAnnotations, r)), "\n")
+	lines := strings.Split(strings.TrimSpace(renderCheckReport(t, render.WriteGitHubAnnotations, r)), "\n")
 	if len(lines) != 22 || !strings.HasPrefix(lines[1], "::error file=c.properties,line=4,") || !strings.HasPrefix(lines[21], "::warning ") {
 		t.Errorf("%d lines, which begin with\n%s\n%s", len(lines), lines[0], lines[1])
 	}
@@ -83,19 +83,19 @@ func TestCheckReportEscapesNamesAndMessages(t *testing.T) {
 	const unsafeText = "a|b</details><script>\x1b[2J\n::error::x,y"
 	r := &gate.Report{Scenarios: []gate.ScenarioReport{{Name: unsafeText, Source: unsafeText, Findings: []gate.Finding{{Severity: gate.SeverityFailure, Message: unsafeText, Detail: unsafeText}}}}}
 	for width := 40; width <= 120; width += 7 {
-		for line := range strings.SplitSeq(renderCheck(t, checkWriterWithWidth(width), r), "\n") {
+		for line := range strings.SplitSeq(renderCheckReport(t, newCheckReportWriter(width), r), "\n") {
 			if strings.Contains(line, "\x1b") || utf8.RuneCountInString(line) > width {
 				t.Errorf("width %d: %q", width, line)
 			}
 		}
 	}
-	if md := renderCheck(t, render.WriteCheckMarkdown, r); strings.Contains(md, "<script") || strings.Contains(md, "b</details>") {
+	if md := renderCheckReport(t, render.WriteCheckMarkdown, r); strings.Contains(md, "<script") || strings.Contains(md, "b</details>") {
 		t.Errorf("Markdown takes it for markup:\n%s", md)
 	}
-	if n := strings.Count(renderCheck(t, render.WriteGitHubAnnotations, r), "\n"); n != 1 {
+	if n := strings.Count(renderCheckReport(t, render.WriteGitHubAnnotations, r), "\n"); n != 1 {
 		t.Errorf("%d commands of one finding", n)
 	}
-	decoder := xml.NewDecoder(strings.NewReader(renderCheck(t, render.WriteJUnit, r)))
+	decoder := xml.NewDecoder(strings.NewReader(renderCheckReport(t, render.WriteJUnit, r)))
 	for {
 		if _, err := decoder.Token(); errors.Is(err, io.EOF) {
 			break
@@ -111,7 +111,7 @@ func TestJobSummaryStaysWithinGitHubSizeLimit(t *testing.T) {
 	for i := range 5000 {
 		r.Scenarios = append(r.Scenarios, gate.ScenarioReport{Name: fmt.Sprint("scenario ", i), Findings: []gate.Finding{{Severity: gate.SeverityFailure, Message: strings.Repeat("word ", 100)}}})
 	}
-	md := renderCheck(t, render.WriteCheckMarkdown, r)
+	md := renderCheckReport(t, render.WriteCheckMarkdown, r)
 	if len(md) > 1<<20 || !strings.Contains(md, "left out") {
 		t.Errorf("%d bytes, and the end is %q", len(md), md[len(md)-100:])
 	}

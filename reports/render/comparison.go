@@ -11,15 +11,16 @@ import (
 )
 
 // WriteComparison writes a comparison of result B with result A as text: the two scenarios, their
-// faults, and the key metrics that differ or, if none do, the other metrics that differ. With Full
-// it also writes the statistical method and one table per metric group. Warnings come last. No line
-// exceeds the width. It fails only if writing to w fails.
+// injected faults, and the key metrics that differ. If no key metric differs, it lists the other
+// metrics that differ. With options.ShowAllTables it also writes the statistical method and one
+// table per metric group. Warnings come last. No line exceeds options.Width. It fails only if
+// writing to w fails.
 func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), colour: options.Colour, full: options.Full}
+	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour, showFullOutput: options.ShowAllTables}
 	p.writeComparisonSide("A", &c.A)
 	p.writeComparisonSide("B", &c.B)
 	p.writeInputWarnings(c.ScenarioWarnings)
@@ -27,31 +28,31 @@ func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions
 		p.writeLine("")
 		p.writeParagraph("", styleBold, sanitizeLine(strings.Join(sentences, " ")))
 	}
-	brief := keyDifferencesTable(c)
-	if !p.full && len(brief.rows) == 0 {
-		brief = allDifferencesTable(c)
+	differences := keyDifferencesTable(c)
+	if !p.showFullOutput && len(differences.rows) == 0 {
+		differences = allDifferencesTable(c)
 	}
-	p.writeTable(brief)
+	p.writeTable(differences)
 	p.writeTable(alertComparisonTable(c.A.Alerts, c.B.Alerts))
-	if p.full {
+	if p.showFullOutput {
 		p.writeLine("")
 		p.writeParagraph("", styleNormal, sanitizeLine(strings.Join(c.Methodology, " ")))
-		for _, group := range comparisonGroups(c) {
-			p.writeTable(comparisonTable(c, group))
+		for _, group := range metricGroupNames(c) {
+			p.writeTable(metricGroupComparisonTable(c, group))
 		}
 		p.writeOmittedRows(c)
-	} else if len(brief.rows) == 0 {
+	} else if len(differences.rows) == 0 {
 		p.writeLine("")
-		p.writeParagraph("", styleNormal, fmt.Sprintf("Nothing surely differs by %g %% or more in %s.", 100*minRelativeChange, describeSampling(c)))
+		p.writeParagraph("", styleNormal, fmt.Sprintf("Nothing surely differs by %g %% or more in %s.", 100*minShownRelativeChange, describeComparedRunCounts(c)))
 	} else {
-		p.writeParagraph("", styleFaint, describeSampling(c)+"; what hardly or not surely differs is left out")
+		p.writeParagraph("", styleFaint, describeComparedRunCounts(c)+"; what hardly or not surely differs is left out")
 	}
 	p.writeWarnings(c.Warnings)
-	if g := c.Gate; g != nil {
+	if g := c.RegressionCheck; g != nil {
 		p.writeLine("")
-		p.writeParagraph(string(g.Verdict)+spaces(columnGap), gateStyle(g.Verdict), sanitizeLine(g.Message))
+		p.writeParagraph(string(g.Verdict)+spaces(spacesBetweenColumns), regressionCheckStyle(g.Verdict), sanitizeLine(g.Message))
 	}
-	if !p.full && options.Footer != "" {
+	if !p.showFullOutput && options.Footer != "" {
 		p.writeLine("")
 		p.writeParagraph("", styleFaint, options.Footer)
 	}
@@ -62,28 +63,28 @@ func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions
 }
 
 // writeComparisonSide writes the name of one compared result and, in full output, its metadata.
-func (p *printer) writeComparisonSide(letter string, s *compare.Side) {
-	p.writeParagraph(letter+spaces(columnGap), styleBold, sanitizeLine(sideName(s)))
-	if !p.full {
+func (p *printer) writeComparisonSide(letter string, s *compare.ResultDescription) {
+	p.writeParagraph(letter+spaces(spacesBetweenColumns), styleBold, sanitizeLine(comparisonSideName(s)))
+	if !p.showFullOutput {
 		return
 	}
-	for _, line := range joinWrapped(sideMetadata(s), ", ", p.width-3) {
+	for _, line := range joinAndWrap(comparisonSideMetadata(s), ", ", p.width-3) {
 		p.writeLine(spaces(3) + line)
 	}
 }
 
-// sideName returns the scenario name of a compared result, followed by its overrides.
-func sideName(s *compare.Side) string {
+// comparisonSideName returns the scenario name of a compared result, followed by its overrides.
+func comparisonSideName(s *compare.ResultDescription) string {
 	if len(s.Overrides) == 0 {
 		return s.Scenario
 	}
 	return s.Scenario + " with " + strings.Join(s.Overrides, ", ")
 }
 
-// sideMetadata returns the origin, model, run count, seed, spec hash and version of a compared
-// result.
-func sideMetadata(s *compare.Side) []string {
-	parts := []string{s.Origin, s.Model, result.Plural(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
+// comparisonSideMetadata returns the origin (simulated or measured), model, run count, seed,
+// scenario hash and kafkasim version of one of the two compared results.
+func comparisonSideMetadata(s *compare.ResultDescription) []string {
+	parts := []string{s.Origin, s.Model, result.FormatCount(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
 	if s.Partial {
 		parts = append(parts, "partial")
 	}
@@ -96,12 +97,13 @@ func sideMetadata(s *compare.Side) []string {
 	return parts
 }
 
-// comparisonGroups returns the distinct group names of a comparison's rows, in order of appearance.
-func comparisonGroups(c *compare.Comparison) []string {
+// metricGroupNames returns the distinct names of the metric groups to which a comparison's rows
+// belong, in order of appearance. Each metric group gets its own table.
+func metricGroupNames(c *compare.Comparison) []string {
 	var out []string
 	seen := map[string]bool{}
 	for i := range c.Rows {
-		if g := c.Rows[i].Group; !seen[g] {
+		if g := c.Rows[i].Category; !seen[g] {
 			seen[g] = true
 			out = append(out, g)
 		}
@@ -109,25 +111,26 @@ func comparisonGroups(c *compare.Comparison) []string {
 	return out
 }
 
-// comparisonTable returns a table of the rows in a group, except those that are equal in every run.
-func comparisonTable(c *compare.Comparison, group string) *table {
+// metricGroupComparisonTable returns a table that compares the metrics of one metric group. It
+// omits the metrics on which both results are equal in every run.
+func metricGroupComparisonTable(c *compare.Comparison, group string) *table {
 	t := &table{
 		title:   group,
 		headers: []columnHeader{{"A", 1}, {"±", 3}, {"B", 1}, {"±", 3}, {"change", 0}, {"in a pair, 95 %", 5}, {"p", 2}, {"n", 4}},
 	}
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.Group != group || r.Verdict == compare.Equal || !isRowShown(r) {
+		if r.Category != group || r.Verdict == compare.Equal || !isRowShown(r) {
 			continue
 		}
-		t.rows = append(t.rows, tableRow{name: sanitizeLine(rowName(r)), cells: []string{
-			formatEstimate(&r.A, r.Unit), formatErrorMargin(&r.A, r.Unit), formatEstimate(&r.B, r.Unit), formatErrorMargin(&r.B, r.Unit),
-			formatChange(r), formatPairedInterval(r), formatPValue(float64(r.AdjustedPValue)), formatSampleSizes(r),
-		}, style: comparisonStyle(r)})
+		t.rows = append(t.rows, tableRow{name: sanitizeLine(comparisonRowTitle(r)), cells: []string{
+			formatEstimate(&r.EstimateA, r.Unit), formatErrorMargin(&r.EstimateA, r.Unit), formatEstimate(&r.EstimateB, r.Unit), formatErrorMargin(&r.EstimateB, r.Unit),
+			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), formatPValue(float64(r.AdjustedPValue)), formatSampleSizes(r),
+		}, style: comparisonRowStyle(r)})
 	}
 	for _, m := range c.GeometricMeans {
-		if m.Group == group && len(t.rows) > 0 {
-			t.rows = append(t.rows, tableRow{name: fmt.Sprintf("geomean of %d rows", m.IncludedRows), cells: []string{
+		if m.Category == group && len(t.rows) > 0 {
+			t.rows = append(t.rows, tableRow{name: fmt.Sprintf("geomean of %d rows", m.IncludedRowCount), cells: []string{
 				"", "", "", "", formatRelativeChange(float64(m.Ratio) - 1), "", "", "",
 			}, style: styleBold})
 		}
@@ -136,13 +139,13 @@ func comparisonTable(c *compare.Comparison, group string) *table {
 }
 
 // isRowShown reports whether a comparison row belongs in a table. A row that duplicates an earlier
-// one appears only in the JSON, unless its unit is nines, which is a different way to read the
-// value.
+// row appears only in the JSON. Rows in nines (99.9 % is 3 nines) are shown anyway, because they
+// express the same value in a different way.
 func isRowShown(r *compare.Row) bool { return r.DuplicateOf == "" || r.Unit == "nines" }
 
-// rowName returns the title of a comparison row, with "(mean)" appended if the row compares means
+// comparisonRowTitle returns the title of a comparison row, with "(mean)" appended if the row compares means
 // instead of medians.
-func rowName(r *compare.Row) string {
+func comparisonRowTitle(r *compare.Row) string {
 	name := strings.TrimPrefix(r.Title(), "records.")
 	if r.Estimator == "mean" {
 		name += " (mean)"
@@ -151,7 +154,7 @@ func rowName(r *compare.Row) string {
 }
 
 func formatEstimate(v *compare.Estimate, unit string) string {
-	if v.IsBound {
+	if v.IsOneSidedBound {
 		return "≥ " + result.FormatQuantity(float64(v.Value), unit)
 	}
 	return result.FormatQuantity(float64(v.Value), unit)
@@ -162,7 +165,7 @@ func formatEstimate(v *compare.Estimate, unit string) string {
 // percentage points, and for a value of 0 the upper end of the interval is shown instead.
 func formatErrorMargin(v *compare.Estimate, unit string) string {
 	value, low, high := float64(v.Value), float64(v.Low), float64(v.High)
-	if v.IsBound || math.IsNaN(value) {
+	if v.IsOneSidedBound || math.IsNaN(value) {
 		return ""
 	}
 	if math.IsNaN(low) || math.IsNaN(high) {
@@ -171,9 +174,9 @@ func formatErrorMargin(v *compare.Estimate, unit string) string {
 	margin := max(value-low, high-value)
 	switch {
 	case unit == "ratio":
-		return "±" + formatTwoDigits(100*margin) + " pp"
+		return "±" + formatTwoSignificantDigits(100*margin) + " pp"
 	case unit == "nines":
-		return "±" + formatTwoDigits(margin)
+		return "±" + formatTwoSignificantDigits(margin)
 	case value == 0 && margin > 0:
 		return "… " + result.FormatQuantity(high, unit)
 	case value == 0:
@@ -191,32 +194,35 @@ func formatCoarsePercent(v float64) string {
 }
 
 // formatPercentagePoints formats a difference between two ratios in percentage points.
-func formatPercentagePoints(share float64) string { return formatThreeDigits(100*share) + " pp" }
+func formatPercentagePoints(fraction float64) string {
+	return formatThreeSignificantDigits(100*fraction) + " pp"
+}
 
-// formatThreeDigits formats v with at most 3 significant digits, so that a small difference between
+// formatThreeSignificantDigits formats v with at most 3 significant digits, so that a small difference between
 // large ratios is not rounded to zero.
-func formatThreeDigits(v float64) string {
+func formatThreeSignificantDigits(v float64) string {
 	if a := math.Abs(v); a > 0 && a < 1e-4 {
 		return fmt.Sprintf("%.0e", v)
 	}
 	return result.FormatNumber(result.RoundSignificant(v, 3))
 }
 
-// formatChange formats the difference between B and A, followed by its verdict. Like benchstat, it
-// omits a difference that is not statistically significant.
-func formatChange(r *compare.Row) string {
+// formatChangeWithVerdict formats the difference between results B and A, followed by a verdict
+// such as "better". Like benchstat, it omits a difference that is not statistically significant.
+func formatChangeWithVerdict(r *compare.Row) string {
 	if r.Verdict == compare.NotSignificant || r.Verdict == compare.NoData {
 		return string(r.Verdict)
 	}
 	return formatDifference(r) + " " + verdictLabel(r)
 }
 
-// formatDifference formats B's value minus A's, as a relative change where possible.
+// formatDifference formats the value of result B minus that of result A, as a relative change where
+// possible.
 func formatDifference(r *compare.Row) string {
 	d := float64(r.Difference)
 	switch {
 	case math.IsNaN(d):
-		return noValue
+		return missingValuePlaceholder
 	case d == 0:
 		return "0 %"
 	case !math.IsNaN(float64(r.RelativeChange)):
@@ -229,11 +235,11 @@ func formatDifference(r *compare.Row) string {
 
 // formatRelativeChange formats a relative change as a signed percentage, or as a factor if it is
 // very large.
-func formatRelativeChange(share float64) string {
-	if share >= 10 {
-		return "×" + formatThreeDigits(1+share)
+func formatRelativeChange(fraction float64) string {
+	if fraction >= 10 {
+		return "×" + formatThreeSignificantDigits(1+fraction)
 	}
-	return signPrefix(share) + formatPercent(math.Abs(share))
+	return signPrefix(fraction) + formatPercent(math.Abs(fraction))
 }
 
 func signPrefix(v float64) string {
@@ -243,9 +249,10 @@ func signPrefix(v float64) string {
 	return "+"
 }
 
-// formatPairedInterval formats the confidence interval of the typical difference between paired
-// runs.
-func formatPairedInterval(r *compare.Row) string {
+// formatPairedDifferenceInterval formats the confidence interval of the typical difference between
+// a run of result B and the run of result A that used the same random numbers. It returns "" if the
+// runs are not paired.
+func formatPairedDifferenceInterval(r *compare.Row) string {
 	if r.PairedDifference == nil {
 		return ""
 	}
@@ -253,11 +260,11 @@ func formatPairedInterval(r *compare.Row) string {
 	if math.IsNaN(low) || math.IsNaN(high) {
 		return ""
 	}
-	if noise := 1e-9 * math.Abs(low); high-low <= noise { // floating-point rounding error
+	if noise := 1e-9 * math.Abs(low); high-low <= noise { // an interval this narrow is only floating-point rounding error
 		high = low
 	}
 	if r.Unit == "ratio" {
-		return signPrefix(low) + formatThreeDigits(100*math.Abs(low)) + " … " + signPrefix(high) + formatPercentagePoints(math.Abs(high))
+		return signPrefix(low) + formatThreeSignificantDigits(100*math.Abs(low)) + " … " + signPrefix(high) + formatPercentagePoints(math.Abs(high))
 	}
 	return result.FormatRange(low, high, r.Unit)
 }
@@ -273,11 +280,12 @@ func formatPValue(p float64) string {
 	return fmt.Sprintf("%.3f", p)
 }
 
-// formatSampleSizes formats the number of pairs behind a row, or the sample size of each side if
-// they are unpaired and differ.
+// formatSampleSizes formats the number of run pairs on which a comparison row is based. If the runs
+// are unpaired and the two results have different run counts, it formats both counts, as in
+// "20+30".
 func formatSampleSizes(r *compare.Row) string {
-	if r.PairedDifference == nil && r.A.ObservedRuns != r.B.ObservedRuns {
-		return fmt.Sprintf("%d+%d", r.A.ObservedRuns, r.B.ObservedRuns)
+	if r.PairedDifference == nil && r.EstimateA.ObservedRunCount != r.EstimateB.ObservedRunCount {
+		return fmt.Sprintf("%d+%d", r.EstimateA.ObservedRunCount, r.EstimateB.ObservedRunCount)
 	}
 	return result.FormatNumber(float64(r.SampleSize))
 }
@@ -290,7 +298,7 @@ func verdictLabel(r *compare.Row) string {
 	return string(r.Verdict)
 }
 
-func comparisonStyle(r *compare.Row) style {
+func comparisonRowStyle(r *compare.Row) style {
 	switch r.Verdict {
 	case compare.Better:
 		return styleSuccess
@@ -303,7 +311,7 @@ func comparisonStyle(r *compare.Row) style {
 	return styleNormal
 }
 
-func gateStyle(v compare.GateVerdict) style {
+func regressionCheckStyle(v compare.RegressionVerdict) style {
 	switch v {
 	case compare.GatePass:
 		return styleSuccess
@@ -325,26 +333,29 @@ func (p *printer) writeOmittedRows(c *compare.Comparison) {
 	}
 }
 
-// describeOmittedRows returns up to four lists of the metrics that appear in no comparison table:
-// those that are 0 in every replication, other equal ones with their value, duplicates of another
-// row, and those that could not be compared, with the reason.
+// describeOmittedRows returns up to four labelled lists of the metrics that appear in no comparison
+// table:
+//   - metrics that are 0 in every run;
+//   - other metrics that are equal in both results, with their value;
+//   - metrics that duplicate another row;
+//   - metrics that could not be compared, with the reason.
 func describeOmittedRows(c *compare.Comparison) []string {
 	var zero, same, duplicates, absent []string
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		switch {
 		case r.Verdict != compare.Equal && !isRowShown(r):
-			duplicates = append(duplicates, rowName(r)+" (as "+strings.TrimPrefix(r.DuplicateOf, "records.")+")")
+			duplicates = append(duplicates, comparisonRowTitle(r)+" (as "+strings.TrimPrefix(r.DuplicateOf, "records.")+")")
 		case r.Verdict != compare.Equal:
-		case r.A.Value == 0: // rows that are only mostly zero use the mean, so this one is always zero
-			zero = append(zero, rowName(r))
+		case r.EstimateA.Value == 0: // always zero: a metric that is only mostly zero would show its mean
+			zero = append(zero, comparisonRowTitle(r))
 		default:
-			same = append(same, rowName(r)+" "+formatEstimate(&r.A, r.Unit))
+			same = append(same, comparisonRowTitle(r)+" "+formatEstimate(&r.EstimateA, r.Unit))
 		}
 	}
 	byReason := map[string][]string{}
 	var reasons []string
-	for _, a := range c.Skipped {
+	for _, a := range c.SkippedMetrics {
 		if byReason[a.Reason] == nil {
 			reasons = append(reasons, a.Reason)
 		}
@@ -355,7 +366,7 @@ func describeOmittedRows(c *compare.Comparison) []string {
 	}
 	var out []string
 	for _, list := range []struct {
-		words string
+		label string
 		names []string
 	}{
 		{"all zero", zero},
@@ -364,7 +375,7 @@ func describeOmittedRows(c *compare.Comparison) []string {
 		{"not compared", absent},
 	} {
 		if len(list.names) > 0 {
-			out = append(out, list.words+": "+strings.Join(list.names, ", "))
+			out = append(out, list.label+": "+strings.Join(list.names, ", "))
 		}
 	}
 	return out

@@ -16,9 +16,9 @@ func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 	var b strings.Builder
 	for _, s := range []struct {
 		letter string
-		side   *compare.Side
+		side   *compare.ResultDescription
 	}{{"A", &c.A}, {"B", &c.B}} {
-		fmt.Fprintf(&b, "- **%s** %s (%s)\n", s.letter, escapeMarkdown(sideName(s.side)), escapeMarkdown(strings.Join(sideMetadata(s.side), ", ")))
+		fmt.Fprintf(&b, "- **%s** %s (%s)\n", s.letter, escapeMarkdown(comparisonSideName(s.side)), escapeMarkdown(strings.Join(comparisonSideMetadata(s.side), ", ")))
 	}
 	for _, inputWarning := range c.ScenarioWarnings {
 		fmt.Fprintf(&b, "\nWarning: %s.\n", escapeMarkdown(inputWarning))
@@ -29,14 +29,14 @@ func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 	keyDifferencesTable(c).writeMarkdown(&b)
 	alertComparisonTable(c.A.Alerts, c.B.Alerts).writeMarkdown(&b)
 	fmt.Fprintf(&b, "\n%s\n", escapeMarkdown(strings.Join(c.Methodology, " ")))
-	if g := c.Gate; g != nil {
+	if g := c.RegressionCheck; g != nil {
 		fmt.Fprintf(&b, "\n**%s**: %s\n", g.Verdict, escapeMarkdown(g.Message))
 	}
 	for _, warning := range c.Warnings {
 		fmt.Fprintf(&b, "\n> **Warning:** %s\n", escapeMarkdown(warning))
 	}
-	for _, group := range comparisonGroups(c) {
-		writeGroupTableMarkdown(&b, c, group)
+	for _, group := range metricGroupNames(c) {
+		writeMetricGroupTableMarkdown(&b, c, group)
 	}
 	for _, list := range describeOmittedRows(c) {
 		fmt.Fprintf(&b, "\n%s\n", escapeMarkdown(list))
@@ -47,12 +47,12 @@ func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 	return nil
 }
 
-// writeGroupTableMarkdown writes the comparison rows of one metric group as a Markdown table.
-func writeGroupTableMarkdown(b *strings.Builder, c *compare.Comparison, group string) {
+// writeMetricGroupTableMarkdown writes the comparison rows of one metric group as a Markdown table.
+func writeMetricGroupTableMarkdown(b *strings.Builder, c *compare.Comparison, group string) {
 	hasHeader := false
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.Group != group || r.Verdict == compare.Equal || !isRowShown(r) {
+		if r.Category != group || r.Verdict == compare.Equal || !isRowShown(r) {
 			continue
 		}
 		if !hasHeader {
@@ -64,21 +64,21 @@ func writeGroupTableMarkdown(b *strings.Builder, c *compare.Comparison, group st
 		if r.Verdict == compare.Better || r.Verdict == compare.Worse {
 			verdict = "**" + verdict + "**"
 		}
-		fmt.Fprintf(b, "| %s | %s | %s | %s | %s | %s | %s | %s |\n", escapeMarkdown(rowName(r)),
-			formatWithInterval(&r.A, r.Unit), formatWithInterval(&r.B, r.Unit), formatDifference(r), formatPairedInterval(r), escapeMarkdown(formatPValue(float64(r.AdjustedPValue))), formatSampleSizes(r), verdict)
+		fmt.Fprintf(b, "| %s | %s | %s | %s | %s | %s | %s | %s |\n", escapeMarkdown(comparisonRowTitle(r)),
+			formatWithConfidenceInterval(&r.EstimateA, r.Unit), formatWithConfidenceInterval(&r.EstimateB, r.Unit), formatDifference(r), formatPairedDifferenceInterval(r), escapeMarkdown(formatPValue(float64(r.AdjustedPValue))), formatSampleSizes(r), verdict)
 	}
 	for _, m := range c.GeometricMeans {
-		if m.Group == group && hasHeader {
-			fmt.Fprintf(b, "| *geometric mean* of %d of %d rows | | | %s | | | | |\n", m.IncludedRows, m.TotalRows, formatRelativeChange(float64(m.Ratio)-1))
+		if m.Category == group && hasHeader {
+			fmt.Fprintf(b, "| *geometric mean* of %d of %d rows | | | %s | | | | |\n", m.IncludedRowCount, m.TotalRowCount, formatRelativeChange(float64(m.Ratio)-1))
 		}
 	}
 }
 
-// formatWithInterval formats a value followed by its confidence interval in parentheses.
-func formatWithInterval(v *compare.Estimate, unit string) string {
+// formatWithConfidenceInterval formats a value followed by its confidence interval in parentheses.
+func formatWithConfidenceInterval(v *compare.Estimate, unit string) string {
 	text := formatEstimate(v, unit)
 	interval := result.FormatInterval(result.Interval{Low: float64(v.Low), High: float64(v.High)}, unit)
-	if interval == "" || v.IsBound {
+	if interval == "" || v.IsOneSidedBound {
 		return text
 	}
 	return text + " (" + interval + ")"

@@ -16,42 +16,42 @@ func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) e
 }
 
 func comparisonReport(c *compare.Comparison, a, b *result.Set) *document {
-	d := &document{title: c.A.Scenario + " and " + c.B.Scenario, metadata: []string{result.Plural(c.A.Replications, "run") + " of A", result.Plural(c.B.Replications, "run") + " of B", "kafkasim " + c.Version}}
+	d := &document{title: c.A.Scenario + " and " + c.B.Scenario, metadata: []string{result.FormatCount(c.A.Replications, "run") + " of A", result.FormatCount(c.B.Replications, "run") + " of B", "kafkasim " + c.Version}}
 	if c.A.Scenario == c.B.Scenario {
 		d.title = c.A.Scenario + ", compared"
 	}
-	overview := append([]block{{summary: []summaryLine{{label: "A", text: sideName(&c.A)}, {label: "B", text: sideName(&c.B)}}}}, inputWarningBlocks(c.ScenarioWarnings)...)
-	overview = append(overview, []block{
+	overview := append([]contentBlock{{summaryLines: []summaryLine{{label: "A", text: comparisonSideName(&c.A)}, {label: "B", text: comparisonSideName(&c.B)}}}}, inputWarningBlocks(c.ScenarioWarnings)...)
+	overview = append(overview, []contentBlock{
 		paragraphBlock(strings.Join(summarizeComparison(c), " ")),
 		{table: keyDifferencesTable(c)},
 		{table: alertComparisonTable(c.A.Alerts, c.B.Alerts)},
-		labelledBlock("", styleFaint, capitalize(describeSampling(c))+"."),
+		labelledBlock("", styleFaint, capitalize(describeComparedRunCounts(c))+"."),
 	}...)
-	if g := c.Gate; g != nil {
-		overview = append(overview, labelledBlock(string(g.Verdict)+": ", gateStyle(g.Verdict), g.Message))
+	if g := c.RegressionCheck; g != nil {
+		overview = append(overview, labelledBlock(string(g.Verdict)+": ", regressionCheckStyle(g.Verdict), g.Message))
 	}
 	for _, warning := range c.Warnings {
 		overview = append(overview, labelledBlock("Warning: ", styleWarning, warning))
 	}
 	d.addSection(section{"words", "What differs", overview})
-	d.addSection(section{"cause-a", "Root cause in A", causeBlocks(a)})
-	d.addSection(section{"cause-b", "Root cause in B", causeBlocks(b)})
-	if figures := plot.Comparison(a, b); len(figures) > 0 {
-		d.addSection(section{"time", "Over time", []block{
+	d.addSection(section{"cause-a", "Root cause in A", rootCauseBlocks(a)})
+	d.addSection(section{"cause-b", "Root cause in B", rootCauseBlocks(b)})
+	if figures := plot.ComparisonFigures(a, b); len(figures) > 0 {
+		d.addSection(section{"time", "Over time", []contentBlock{
 			paragraphBlock("Point at a figure to read its values; a dashed line is a fault, tinted while it lasts."), {figures: figures},
 		}})
 	}
-	numbers := []block{paragraphBlock(strings.Join(c.Methodology, " "))}
-	for _, group := range comparisonGroups(c) {
-		numbers = append(numbers, block{table: comparisonTable(c, group)})
+	numbers := []contentBlock{paragraphBlock(strings.Join(c.Methodology, " "))}
+	for _, group := range metricGroupNames(c) {
+		numbers = append(numbers, contentBlock{table: metricGroupComparisonTable(c, group)})
 	}
 	for _, list := range describeOmittedRows(c) {
 		numbers = append(numbers, labelledBlock("= ", styleFaint, list))
 	}
 	d.addSection(section{"numbers", "In numbers", numbers})
-	d.addSection(section{"scenarios", "The scenarios", []block{{collapsed: []section{
-		{title: "A: " + sideName(&c.A), blocks: scenarioBlocks(&a.About, a.SpecSHA256)},
-		{title: "B: " + sideName(&c.B), blocks: scenarioBlocks(&b.About, b.SpecSHA256)},
+	d.addSection(section{"scenarios", "The scenarios", []contentBlock{{collapsedSections: []section{
+		{title: "A: " + comparisonSideName(&c.A), blocks: scenarioBlocks(&a.About, a.SpecSHA256)},
+		{title: "B: " + comparisonSideName(&c.B), blocks: scenarioBlocks(&b.About, b.SpecSHA256)},
 	}}}})
 	return d
 }

@@ -9,13 +9,14 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare"
 )
 
-// A keyMetric is a comparison row that most users look for first, with a plain-language title.
-type keyMetric struct{ metric, column, title string }
+// A keyMetric is a metric and statistic, such as the p99 of produce.latency, that the short form of
+// a comparison shows under a plain-language title.
+type keyMetric struct{ metricName, statistic, title string }
 
 func keyMetrics() []keyMetric {
 	all := []keyMetric{}
-	for _, l := range lossKinds() {
-		all = append(all, keyMetric{l.metric, "value", l.plural})
+	for _, l := range recordLossKinds() {
+		all = append(all, keyMetric{l.metricName, "value", l.pluralDescription})
 	}
 	for i := range all {
 		all[i].title = "lost: " + all[i].title
@@ -44,8 +45,8 @@ func keyMetrics() []keyMetric {
 	)
 }
 
-// minRelativeChange is the smallest relative difference that the short form of a comparison shows.
-const minRelativeChange = 0.02
+// minShownRelativeChange is the smallest relative difference that the short form of a comparison shows.
+const minShownRelativeChange = 0.02
 
 // keyDifferencesTable returns a table of the key metrics whose difference is statistically
 // significant and not negligible.
@@ -54,8 +55,8 @@ func keyDifferencesTable(c *compare.Comparison) *table {
 	for _, q := range keyMetrics() {
 		for i := range c.Rows {
 			r := &c.Rows[i]
-			if r.Metric == q.metric && r.Column == q.column && isNotableDifference(r) {
-				t.rows = append(t.rows, briefRow(q.title, r))
+			if r.Metric == q.metricName && r.Statistic == q.statistic && isNotableDifference(r) {
+				t.rows = append(t.rows, shortComparisonRow(q.title, r))
 			}
 		}
 	}
@@ -68,26 +69,27 @@ func allDifferencesTable(c *compare.Comparison) *table {
 	t := &table{title: "a run", headers: []columnHeader{{"A", 0}, {"B", 0}, {"change", 0}}}
 	for i := range c.Rows {
 		if r := &c.Rows[i]; isRowShown(r) && isNotableDifference(r) {
-			t.rows = append(t.rows, briefRow(sanitizeLine(rowName(r)), r))
+			t.rows = append(t.rows, shortComparisonRow(sanitizeLine(comparisonRowTitle(r)), r))
 		}
 	}
 	return t
 }
 
-// isNotableDifference reports whether a row's difference is statistically significant and either at
-// least minRelativeChange or a regression that failed the comparison.
+// isNotableDifference reports whether a comparison row is worth showing in short output. Its
+// difference must be statistically significant. It must also be at least minShownRelativeChange,
+// unless it is a regression that made the comparison fail.
 func isNotableDifference(r *compare.Row) bool {
 	significant := r.Verdict != compare.Equal && r.Verdict != compare.NoData && r.Verdict != compare.NotSignificant
-	base := float64(r.A.Value)
-	if r.Unit == "ratio" { // 99 % differs from 99.9 % as much as 1 % does from 0.1 %
+	base := float64(r.EstimateA.Value)
+	if r.Unit == "ratio" { // a ratio near 1 is judged by its complement: 99 % vs 99.9 % is like 1 % vs 0.1 %
 		base = min(base, 1-base)
 	}
-	negligible := math.Abs(float64(r.Difference)) < minRelativeChange*base // always false if A is 0
+	negligible := math.Abs(float64(r.Difference)) < minShownRelativeChange*base // no difference is negligible if result A's value is 0
 	return significant && (r.IsRegression || !negligible)
 }
 
-func briefRow(name string, r *compare.Row) tableRow {
-	return tableRow{name: name, cells: []string{formatRoundedValue(&r.A, r.Unit), formatRoundedValue(&r.B, r.Unit), formatChange(r)}, style: comparisonStyle(r)}
+func shortComparisonRow(name string, r *compare.Row) tableRow {
+	return tableRow{name: name, cells: []string{formatRoundedValue(&r.EstimateA, r.Unit), formatRoundedValue(&r.EstimateB, r.Unit), formatChangeWithVerdict(r)}, style: comparisonRowStyle(r)}
 }
 
 func formatRoundedValue(v *compare.Estimate, unit string) string {
@@ -99,7 +101,7 @@ func formatRoundedValue(v *compare.Estimate, unit string) string {
 func summarizeComparison(c *compare.Comparison) []string {
 	var sentences []string
 	faults := [2]string{}
-	for i, s := range []*compare.Side{&c.A, &c.B} {
+	for i, s := range []*compare.ResultDescription{&c.A, &c.B} {
 		if s.About != nil {
 			faults[i] = describeFaults(s.About)
 		}
@@ -115,37 +117,37 @@ func summarizeComparison(c *compare.Comparison) []string {
 			sentences = append(sentences, letter+": "+faults[i]+".")
 		}
 	}
-	return append(append(sentences, compareAvailability(c)...), compareSilentLoss(c)...)
+	return append(append(sentences, describeAvailabilityComparison(c)...), describeSilentLossComparison(c)...)
 }
 
-// compareAvailability returns a sentence with the fraction of requests that each compared result
+// describeAvailabilityComparison returns a sentence with the fraction of requests that each compared result
 // answered.
-func compareAvailability(c *compare.Comparison) []string {
+func describeAvailabilityComparison(c *compare.Comparison) []string {
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.Metric != "requests.availability" || r.Column != "value" {
+		if r.Metric != "requests.availability" || r.Statistic != "value" {
 			continue
 		}
-		if r.A.Value == 1 && r.B.Value == 1 {
+		if r.EstimateA.Value == 1 && r.EstimateB.Value == 1 {
 			return []string{"Both answer all requests."}
 		}
-		return []string{fmt.Sprintf("A answers %s of the requests, B %s.", formatRounded(float64(r.A.Value), "ratio"), formatRounded(float64(r.B.Value), "ratio"))}
+		return []string{fmt.Sprintf("A answers %s of the requests, B %s.", formatRounded(float64(r.EstimateA.Value), "ratio"), formatRounded(float64(r.EstimateB.Value), "ratio"))}
 	}
 	return nil
 }
 
-// compareSilentLoss returns a sentence about the records that each compared result loses without
+// describeSilentLossComparison returns a sentence about the records that each compared result loses without
 // the producer noticing: acknowledged records and records sent with acks=0.
-func compareSilentLoss(c *compare.Comparison) []string {
+func describeSilentLossComparison(c *compare.Comparison) []string {
 	var a, b, unconfirmed float64
 	found := false
 	for i := range c.Rows {
 		switch r := &c.Rows[i]; r.Metric {
 		case "records.lost.unconfirmed":
-			unconfirmed = float64(r.A.Value + r.B.Value)
+			unconfirmed = float64(r.EstimateA.Value + r.EstimateB.Value)
 			fallthrough
 		case "records.lost.acked":
-			a, b, found = a+float64(r.A.Value), b+float64(r.B.Value), true
+			a, b, found = a+float64(r.EstimateA.Value), b+float64(r.EstimateB.Value), true
 		}
 	}
 	suffix := " acknowledged records a run"
@@ -173,12 +175,12 @@ func capitalize(s string) string {
 	return strings.ToUpper(s[:1]) + s[1:]
 }
 
-// describeSampling returns the number of runs on each side of a comparison, and whether they used
-// common random numbers.
-func describeSampling(c *compare.Comparison) string {
-	text := result.Plural(c.A.Replications, "run") + " of each"
+// describeComparedRunCounts describes the number of runs in each of the two compared results, and
+// whether both results used the same random numbers.
+func describeComparedRunCounts(c *compare.Comparison) string {
+	text := result.FormatCount(c.A.Replications, "run") + " of each"
 	if c.A.Replications != c.B.Replications {
-		text = fmt.Sprintf("%s of A, %s of B", result.Plural(c.A.Replications, "run"), result.FormatNumber(float64(c.B.Replications)))
+		text = fmt.Sprintf("%s of A, %s of B", result.FormatCount(c.A.Replications, "run"), result.FormatNumber(float64(c.B.Replications)))
 	}
 	if c.Paired {
 		text += " with the same random numbers"

@@ -13,35 +13,35 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// acksOneAndAllResults returns two synthetic results of a paused leader with twenty replications
-// each: a with acks=1 and b with acks=all.
-func acksOneAndAllResults(t *testing.T) (a, b *result.Set) {
+// resultsForAcksOneAndAcksAll returns two synthetic results of a scenario with a paused partition
+// leader, each with twenty runs. Result a uses acks=1, and result b uses acks=all.
+func resultsForAcksOneAndAcksAll(t *testing.T) (a, b *result.Set) {
 	t.Helper()
 	build := func(acksAll bool) *result.Set {
 		var runs []*resulttest.RunBuilder
 		for i := range 20 {
-			noise := float64(i * 7 % 20) // identical in both results
+			noise := float64(i * 7 % 20) // run i gets the same noise in both results
 			lost, latencyMillis, stall := 3000+10*noise, 5.2, 15+0.001*noise
 			if acksAll {
 				lost, latencyMillis, stall = 0, 6.1+0.01*noise, stall+0.1
 			}
-			r := resulttest.NewRunBuilder().Count("acked", 36_000).Count("delivered", 36_000-lost).Count("lost.acked", lost).
-				Count("truncated", lost).Count("duplicated.consumed", float64(i%3)*100).
-				Value("produce.stall", stall).Value("leaderless.time", 0).
-				Value("loss.bound.acked", lost*2).
-				Ratio("produce.availability", 95-latencyMillis+0.02*noise, 100).
-				Value("elections.clean", 1).Value("lag.drain", float64((i*13+int(lost))%7)).
-				Distribution("produce.latency", int64(latencyMillis*1e6), int64(latencyMillis*1e6), int64(1e9*stall)).
-				Distribution("network.in", int64(4e5+1e3*noise+3e4*latencyMillis)).
-				Distribution("leader.failover")
+			r := resulttest.NewRunBuilder().WithRecordCount("acked", 36_000).WithRecordCount("delivered", 36_000-lost).WithRecordCount("lost.acked", lost).
+				WithRecordCount("truncated", lost).WithRecordCount("duplicated.consumed", float64(i%3)*100).
+				WithValue("produce.stall", stall).WithValue("leaderless.time", 0).
+				WithValue("loss.bound.acked", lost*2).
+				WithRatio("produce.availability", 95-latencyMillis+0.02*noise, 100).
+				WithValue("elections.clean", 1).WithValue("lag.drain", float64((i*13+int(lost))%7)).
+				WithDistribution("produce.latency", int64(latencyMillis*1e6), int64(latencyMillis*1e6), int64(1e9*stall)).
+				WithDistribution("network.in", int64(4e5+1e3*noise+3e4*latencyMillis)).
+				WithDistribution("leader.failover")
 			runs = append(runs, r)
 		}
-		h := resulttest.SampleHeader()
+		h := resulttest.NewExampleHeader()
 		h.Scenario = "leader-pause-15s"
 		if acksAll {
 			h.SpecSHA256 = "00" + h.SpecSHA256[2:]
 		}
-		return resulttest.NewSet(t, h, runs...)
+		return resulttest.NewResultSet(t, h, runs...)
 	}
 	return build(false), build(true)
 }
@@ -67,36 +67,36 @@ func renderComparison(t *testing.T, c *compare.Comparison, options render.Termin
 
 func TestComparisonMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
-	a, b := acksOneAndAllResults(t)
+	a, b := resultsForAcksOneAndAcksAll(t)
 	c := mustCompare(t, a, b, compare.Options{FailOnRegression: true, TolerancePercent: 1})
 	for _, width := range []int{40, 80, 120} {
-		checkGolden(t, fmt.Sprintf("comparison-%d.txt", width), renderComparison(t, c, render.TerminalOptions{Width: width, Full: true}))
+		checkGoldenFile(t, fmt.Sprintf("comparison-%d.txt", width), renderComparison(t, c, render.TerminalOptions{Width: width, ShowAllTables: true}))
 	}
-	checkGolden(t, "comparison-first-80.txt", renderComparison(t, c, render.TerminalOptions{Width: 80, Footer: "--full shows all rows"}))
-	coloured := renderComparison(t, c, render.TerminalOptions{Width: 80, Colour: true, Full: true})
-	checkGolden(t, "comparison-colour-80.txt", coloured)
+	checkGoldenFile(t, "comparison-first-80.txt", renderComparison(t, c, render.TerminalOptions{Width: 80, Footer: "--full shows all rows"}))
+	coloured := renderComparison(t, c, render.TerminalOptions{Width: 80, Colour: true, ShowAllTables: true})
+	checkGoldenFile(t, "comparison-colour-80.txt", coloured)
 	plain := coloured
 	for _, code := range []string{"\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[31m", "\x1b[32m", "\x1b[33m"} {
 		plain = strings.ReplaceAll(plain, code, "")
 	}
-	if plain != renderComparison(t, c, render.TerminalOptions{Width: 80, Full: true}) {
+	if plain != renderComparison(t, c, render.TerminalOptions{Width: 80, ShowAllTables: true}) {
 		t.Error("without its colours the comparison is another")
 	}
 	b.Seed, b.Plane, b.Partial = 2, "flow", true
-	checkGolden(t, "comparison-unpaired-80.txt", renderComparison(t, mustCompare(t, a, b, compare.Options{}), render.TerminalOptions{Width: 80, Full: true}))
+	checkGoldenFile(t, "comparison-unpaired-80.txt", renderComparison(t, mustCompare(t, a, b, compare.Options{}), render.TerminalOptions{Width: 80, ShowAllTables: true}))
 	var markdown bytes.Buffer
 	if err := render.WriteComparisonMarkdown(&markdown, c); err != nil {
 		t.Fatal(err)
 	}
-	checkGolden(t, "comparison.md", markdown.String())
+	checkGoldenFile(t, "comparison.md", markdown.String())
 }
 
-// TestShortComparisonHidesNegligibleDifferences checks that if no key metric differs, the short
-// output shows the other significant differences, or else a sentence that there are none. Equal
-// metrics appear only with --full.
+// TestShortComparisonHidesNegligibleDifferences checks the comparison output without --full when no
+// key metric differs. The output must show the significant differences in other metrics, or state
+// that there are none. It must not show equal metrics.
 func TestShortComparisonHidesNegligibleDifferences(t *testing.T) {
 	t.Parallel()
-	a, _ := acksOneAndAllResults(t)
+	a, _ := resultsForAcksOneAndAcksAll(t)
 	a.Warnings = []string{"a setting has no bearing"}
 	options := render.TerminalOptions{Width: 100, Footer: "--full shows all rows"}
 	same := renderComparison(t, mustCompare(t, a, a, compare.Options{}), options)
@@ -110,9 +110,9 @@ func TestShortComparisonHidesNegligibleDifferences(t *testing.T) {
 	build := func(elections, utilization float64) *result.Set {
 		var runs []*resulttest.RunBuilder
 		for range 20 {
-			runs = append(runs, resulttest.NewRunBuilder().Count("acked", 100).Value("elections.clean", elections).Value("isr.shrinks", 1).Value("broker.utilization", utilization))
+			runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("acked", 100).WithValue("elections.clean", elections).WithValue("isr.shrinks", 1).WithValue("broker.utilization", utilization))
 		}
-		return resulttest.NewSet(t, resulttest.SampleHeader(), runs...)
+		return resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 	}
 	other := renderComparison(t, mustCompare(t, build(1, 0.5), build(3, 0.501), compare.Options{}), options)
 	if !strings.Contains(other, "elections.clean  1  3") || strings.Contains(other, "isr.shrinks") || strings.Contains(other, "utilization") {
@@ -124,16 +124,16 @@ func TestShortComparisonHidesNegligibleDifferences(t *testing.T) {
 	}
 }
 
-func TestComparisonLinesFitWidth(t *testing.T) {
+func TestComparisonLinesFitTerminalWidth(t *testing.T) {
 	t.Parallel()
-	a, b := acksOneAndAllResults(t)
+	a, b := resultsForAcksOneAndAcksAll(t)
 	c := mustCompare(t, a, b, compare.Options{FailOnRegression: true})
 	c.A.Scenario = strings.Repeat("a-very-long-name", 20)
 	c.B.Overrides = []string{strings.Repeat("x", 300) + "=1"}
 	c.Warnings = append(c.Warnings, strings.Repeat("y", 300)+strings.Repeat(" word", 100))
 	c.Rows[len(c.Rows)-1].Metric += "{group=" + strings.Repeat("g", 249) + "}"
 	for width := 40; width <= 200; width++ {
-		for i, line := range strings.Split(renderComparison(t, c, render.TerminalOptions{Width: width, Full: width%2 == 0}), "\n") {
+		for i, line := range strings.Split(renderComparison(t, c, render.TerminalOptions{Width: width, ShowAllTables: width%2 == 0}), "\n") {
 			if n := utf8.RuneCountInString(line); n > width {
 				t.Fatalf("width %d, line %d has %d columns: %s", width, i+1, n, line)
 			}
@@ -145,7 +145,7 @@ func TestComparisonLinesFitWidth(t *testing.T) {
 // a name have no effect.
 func TestComparisonEscapesScenarioNames(t *testing.T) {
 	t.Parallel()
-	a, b := acksOneAndAllResults(t)
+	a, b := resultsForAcksOneAndAcksAll(t)
 	c := mustCompare(t, a, b, compare.Options{})
 	c.A.Scenario = "a|b <script> *c* \x1b[2J"
 	var markdown bytes.Buffer
@@ -165,7 +165,7 @@ func TestComparisonEscapesScenarioNames(t *testing.T) {
 func TestComparisonCountsAcksZeroLossAsSilentLoss(t *testing.T) {
 	t.Parallel()
 	row := func(metric string, a, b float64) compare.Row {
-		return compare.Row{Metric: metric, Column: "value", Unit: "records", Verdict: compare.Differs, A: compare.Estimate{Value: result.Figure(a)}, B: compare.Estimate{Value: result.Figure(b)}}
+		return compare.Row{Metric: metric, Statistic: "value", Unit: "records", Verdict: compare.Differs, EstimateA: compare.Estimate{Value: result.Figure(a)}, EstimateB: compare.Estimate{Value: result.Figure(b)}}
 	}
 	rows := []compare.Row{row("records.lost.acked", 600, 0), row("records.lost.unconfirmed", 0, 1117)}
 	text, want := renderComparison(t, &compare.Comparison{Rows: rows}, render.TerminalOptions{Width: 120}), "A loses 600 records a run in silence, B 1,117."

@@ -1,12 +1,13 @@
-// Package render formats results for people and for programs. It reads only the result, so a report
-// can be rendered again from its JSON, and `report` and --report produce the same bytes. For that
-// reason a result also holds the scenario details that a report shows (its text, its overrides and
-// its scheduled faults), the histogram of every distribution, and time series on a common grid.
+// Package render formats simulation results for people and for programs. It reads only the result,
+// so a report can be rendered again from the result's JSON, and the `report` command and the
+// --report flag produce the same bytes. For that reason a result also holds the scenario details
+// that a report shows (its text, its overrides and its scheduled faults), the histogram of every
+// distribution, and time series on a common grid.
 //
 // A report starts with a short summary. The function summarizers (summary.go) lists the functions
-// that contribute to it, and sectionBuilders (report.go) lists the sections below it. The root
-// cause of the worst outcome comes from a single run, which `run` and `merge` replay
-// (reports/replay), and is stored in the result.
+// that contribute to the summary, and sectionBuilders (report.go) lists the sections below it. The
+// root cause of the worst outcome is stored in the result. It comes from a single run, which the
+// `run` and `merge` commands replay (reports/replay).
 //
 // A report is first built as a document of sections and then written as HTML or Markdown, so both
 // formats have the same content. An HTML report is a single file without scripts. Its figures are

@@ -18,23 +18,23 @@ type document struct {
 // A section is a heading and the content blocks below it.
 type section struct {
 	id, title string
-	blocks    []block
+	blocks    []contentBlock
 }
 
-// A block is one piece of content in a section, such as a paragraph or a table. Only one of its
-// content fields is set.
-type block struct {
-	paragraph     *styledText
-	summary       []summaryLine
-	racks         []rack
-	timeline      []timelineStep
-	table         *table
-	verdicts      []verdictEntry
-	losses        []lossEntry
-	figures       []*plot.Figure
-	unevenHeights bool      // the figures differ greatly in height
-	sourceText    string    // verbatim text, such as a scenario file
-	collapsed     []section // subsections that are hidden until the user expands them
+// A contentBlock is one piece of content in a report section, such as a paragraph or a table. Only
+// one of its content fields is set.
+type contentBlock struct {
+	paragraph              *styledText
+	summaryLines           []summaryLine
+	rackDiagram            []diagramRack
+	timeline               []timelineEvent
+	table                  *table
+	verdicts               []verdictEntry
+	recordLosses           []recordLossEntry
+	figures                []*plot.Figure
+	hasUnevenFigureHeights bool      // the figures differ greatly in height
+	preformattedText       string    // verbatim text, such as a scenario file
+	collapsedSections      []section // subsections that are hidden until the user expands them
 }
 
 // A styledText is a paragraph with a style and an optional label.
@@ -44,29 +44,32 @@ type styledText struct {
 	text  string
 }
 
-// A verdictEntry shows the outcome of one objective, or of one scenario in a verification.
+// A verdictEntry is one item in a report's list of verdicts. It shows whether an objective passed,
+// or whether the prediction for a scenario matched the measurement on real Kafka.
 type verdictEntry struct {
-	label     string
-	style     style
-	subject   string
-	evidence  string
-	sectionID string // ID of the section with the details; may be empty
+	verdictLabel     string
+	style            style
+	evaluatedItem    string
+	evidence         string
+	detailsSectionID string // ID of the section with the details; may be empty
 }
 
-// A lossEntry describes one kind of record loss in a report.
-type lossEntry struct {
-	name        string
-	values      []namedValue
+// A recordLossEntry describes one kind of record loss in a report.
+type recordLossEntry struct {
+	metricName  string
+	statistics  []namedValue
 	explanation string
 }
 
 // A namedValue is a formatted number with its label.
 type namedValue struct{ name, value string }
 
-func paragraphBlock(text string) block { return block{paragraph: &styledText{text: text}} }
+func paragraphBlock(text string) contentBlock {
+	return contentBlock{paragraph: &styledText{text: text}}
+}
 
-func labelledBlock(label string, s style, text string) block {
-	return block{paragraph: &styledText{label: label, style: s, text: text}}
+func labelledBlock(label string, s style, text string) contentBlock {
+	return contentBlock{paragraph: &styledText{label: label, style: s, text: text}}
 }
 
 // addSection appends a section to the document, unless the section has no content.
@@ -78,14 +81,14 @@ func (d *document) addSection(s section) {
 }
 
 // nonEmptyBlocks returns the blocks that have content.
-func nonEmptyBlocks(blocks []block) []block {
-	var out []block
+func nonEmptyBlocks(blocks []contentBlock) []contentBlock {
+	var out []contentBlock
 	for _, b := range blocks {
 		switch {
 		case b.table != nil && len(b.table.rows) == 0:
 		case b.paragraph != nil && b.paragraph.text == "" && b.paragraph.label == "":
-		case b.paragraph == nil && b.table == nil && b.sourceText == "" &&
-			len(b.summary)+len(b.racks)+len(b.timeline)+len(b.verdicts)+len(b.losses)+len(b.figures)+len(b.collapsed) == 0:
+		case b.paragraph == nil && b.table == nil && b.preformattedText == "" &&
+			len(b.summaryLines)+len(b.rackDiagram)+len(b.timeline)+len(b.verdicts)+len(b.recordLosses)+len(b.figures)+len(b.collapsedSections) == 0:
 		default:
 			out = append(out, b)
 		}
@@ -94,9 +97,9 @@ func nonEmptyBlocks(blocks []block) []block {
 }
 
 // zeroMetricsBlock returns a paragraph that lists the metrics that are 0 in every run.
-func zeroMetricsBlock(names []string) block {
+func zeroMetricsBlock(names []string) contentBlock {
 	if len(names) == 0 {
-		return block{}
+		return contentBlock{}
 	}
 	return labelledBlock(allZeroLabel, styleFaint, strings.Join(names, ", "))
 }

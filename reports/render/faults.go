@@ -7,10 +7,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// maxSummaryFaults is the number of faults that the summary of a report lists.
+// maxSummaryFaults is the number of injected faults that the summary of a report lists.
 const maxSummaryFaults = 3
 
-// describeFaults returns the faults of a scenario as a semicolon-separated list.
+// describeFaults returns the faults that a scenario injects, as a semicolon-separated list.
 func describeFaults(about *result.About) string {
 	var all []string
 	for _, text := range about.Random {

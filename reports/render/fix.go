@@ -7,47 +7,49 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// summarizeFixes returns summary lines for the tested fixes, each with its gain, its trade-off and
-// all the flags needed to get that gain. Any remaining loss is shown after the last step of a
-// multi-step fix.
+// summarizeFixes returns summary lines for the configuration changes (fixes) that were tested
+// against the root cause. Each fix is shown with its benefit, its trade-off and the command-line
+// flags that apply it. If a fix consists of several successive changes, the records that are still
+// lost are shown after the last change.
 func summarizeFixes(set *result.Set) []summaryLine {
 	var lines []summaryLine
 	fixes := reportableFixes(set)
 	for i := range fixes {
 		fix := &fixes[i]
-		if i > 0 && fix.Step == 0 && fix.NeedsHardware == fixes[i-1].NeedsHardware {
-			continue // a stored result without steps lists alternatives; show only the best of each kind
+		if i > 0 && fix.StepNumber == 0 && fix.NeedsHardware == fixes[i-1].NeedsHardware {
+			continue // fixes without step numbers are alternatives: show the best with and without new hardware
 		}
 		line := summaryLine{label: "Fix", text: fix.Headline(), style: styleSuccess}
-		if i > 0 && fix.Step == 1 {
+		if i > 0 && fix.StepNumber == 1 {
 			line.text = "alternatively, " + line.text
 		}
-		if fix.Gain != "" {
-			line.text += ": " + fix.Gain
+		if fix.Improvement != "" {
+			line.text += ": " + fix.Improvement
 		}
 		remaining := describeRemainingLoss(set, fix)
 		if remaining != "" || fix.Effect != nil && fix.Effect.FailsObjective {
 			line = summaryLine{label: line.label, text: line.text} // not highlighted, because the problem remains
 		}
 		lines = append(lines, line)
-		if isLast := i == len(fixes)-1 || fixes[i+1].Step <= fix.Step; isLast && remaining != "" {
+		if isLast := i == len(fixes)-1 || fixes[i+1].StepNumber <= fix.StepNumber; isLast && remaining != "" {
 			lines = append(lines, summaryLine{"Still lost", remaining, styleError})
 		}
-		lines = append(lines, summaryLine{label: "Trade-off", text: fix.Cost})
-		for _, flag := range fix.Flags() {
-			lines = append(lines, summaryLine{label: tryLabel, text: flag})
+		lines = append(lines, summaryLine{label: "Trade-off", text: fix.TradeOff})
+		for _, flag := range fix.OverrideFlags() {
+			lines = append(lines, summaryLine{label: suggestedFlagLabel, text: flag})
 		}
 	}
 	return lines
 }
 
-// reportableFixes returns the fixes to show. For the yearly model it returns only the tested ones,
-// because a change that prevents one incident may make others worse.
+// reportableFixes returns the suggested fixes that a report shows. For the yearly model it returns
+// only fixes whose benefit was tested, because a change that prevents one incident may make other
+// incidents worse.
 func reportableFixes(set *result.Set) []result.Fix {
 	if set.Plane != "years" {
 		return set.Cause.Cures
 	}
-	return slices.DeleteFunc(slices.Clone(set.Cause.Cures), func(c result.Fix) bool { return c.Gain == "" })
+	return slices.DeleteFunc(slices.Clone(set.Cause.Cures), func(c result.Fix) bool { return c.Improvement == "" })
 }
 
 // describeRemainingLoss describes the records that are still lost after a fix is applied. It
@@ -57,21 +59,21 @@ func describeRemainingLoss(set *result.Set, fix *result.Fix) string {
 		return ""
 	}
 	var all []string
-	for _, kind := range lossKinds() {
-		for _, loss := range fix.Effect.Remaining {
-			if loss.Metric != kind.metric {
+	for _, kind := range recordLossKinds() {
+		for _, loss := range fix.Effect.RemainingLosses {
+			if loss.Metric != kind.metricName {
 				continue
 			}
-			noun := kind.plural
-			if loss.Mean == 1 {
-				noun = kind.singular
+			noun := kind.pluralDescription
+			if loss.MeanRecordsPerRun == 1 {
+				noun = kind.singularDescription
 			}
-			text := formatRounded(float64(loss.Mean), "records") + " " + insertPerRun(set, noun)
+			text := formatRounded(float64(loss.MeanRecordsPerRun), "records") + " " + insertPerRunSuffix(set, noun)
 			if topics := formatTopicNames(set, loss.Topics); topics != "" {
 				text += ", in " + topics
 			}
-			if loss.Why != "" {
-				text += " (" + loss.Why + ")"
+			if loss.Cause != "" {
+				text += " (" + loss.Cause + ")"
 			}
 			all = append(all, text)
 		}
@@ -95,22 +97,22 @@ func formatTopicNames(set *result.Set, topics []string) string {
 	return result.FormatNames("topic", topics)
 }
 
-// lossTopicsSuffix returns the part of the summary's "Lost" line that names the topics affected by
-// a loss metric, or "".
+// lossTopicsSuffix returns a phrase such as ", in topic a" for the "Lost" line of the summary. It
+// names the topics in which the given loss metric is not zero, and is "" if there are none to name.
 func lossTopicsSuffix(set *result.Set, metric string) string {
-	if names := formatTopicNames(set, result.TopicsWithNonzero(metric, set)); names != "" {
+	if names := formatTopicNames(set, result.TopicsWithNonzeroMetric(metric, set)); names != "" {
 		return ", in " + names
 	}
 	return ""
 }
 
-// causeTopicsSuffix returns the part of the summary's "Why" line that names the affected topics, or
-// "".
+// causeTopicsSuffix returns a phrase such as " (topic a)" for the "Why" line of the summary. It
+// names the topics that the root cause affected, and is "" if there are none to name.
 func causeTopicsSuffix(set *result.Set) string {
 	c := set.Cause
 	topics := c.Topics
-	if len(topics) == 0 && slices.Contains(result.LostNames(), c.Metric) {
-		topics = result.TopicsWithNonzero(c.Metric, set)
+	if len(topics) == 0 && slices.Contains(result.LostRecordMetricNames(), c.Metric) {
+		topics = result.TopicsWithNonzeroMetric(c.Metric, set)
 	}
 	if names := formatTopicNames(set, topics); names != "" {
 		return " (" + names + ")"

@@ -7,20 +7,20 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A fix that still loses records is not highlighted, and the remaining loss is shown after the
-// fix's last step.
+// A suggested fix that still loses records is not highlighted as a success. If the fix consists of
+// several changes, the remaining loss is shown after the last change.
 func TestRemainingLossIsShownAfterLastFixStep(t *testing.T) {
 	t.Parallel()
-	effectWithLoss := func(mean result.Figure) *result.Effect {
-		return &result.Effect{Remaining: []result.RemainingLoss{{Metric: "records.lost.acked", Mean: mean, Topics: []string{"b"}, Why: "an unclean election"}}}
+	effectWithLoss := func(mean result.Figure) *result.FixEffect {
+		return &result.FixEffect{RemainingLosses: []result.RemainingLoss{{Metric: "records.lost.acked", MeanRecordsPerRun: mean, Topics: []string{"b"}, Cause: "an unclean election"}}}
 	}
 	set := &result.Set{
 		Replications: 20,
 		Metrics:      []result.Metric{{Name: "records.generated{topic=a}"}, {Name: "records.generated{topic=b}"}},
 		Cause: &result.Cause{Cures: []result.Fix{
-			{Setting: "first", Step: 1, Effect: effectWithLoss(9)},
-			{Setting: "in addition, second", Step: 2, Effect: effectWithLoss(3)},
-			{Setting: "third", Step: 1, NeedsHardware: true, Effect: &result.Effect{}},
+			{Setting: "first", StepNumber: 1, Effect: effectWithLoss(9)},
+			{Setting: "in addition, second", StepNumber: 2, Effect: effectWithLoss(3)},
+			{Setting: "third", StepNumber: 1, NeedsHardware: true, Effect: &result.FixEffect{}},
 		}},
 	}
 	var lines []string
@@ -44,7 +44,7 @@ Fix: alternatively, third`
 func TestFixThatFailsAnObjectiveIsNotHighlighted(t *testing.T) {
 	t.Parallel()
 	for _, fails := range []bool{false, true} {
-		set := &result.Set{Cause: &result.Cause{Cures: []result.Fix{{Setting: "more consumers", Step: 1, Effect: &result.Effect{FailsObjective: fails}}}}}
+		set := &result.Set{Cause: &result.Cause{Cures: []result.Fix{{Setting: "more consumers", StepNumber: 1, Effect: &result.FixEffect{FailsObjective: fails}}}}}
 		if highlighted := summarizeFixes(set)[0].style == styleSuccess; highlighted == fails {
 			t.Errorf("the objective fails: %v, and the fix is highlighted: %v", fails, highlighted)
 		}

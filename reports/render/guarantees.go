@@ -8,10 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// writeGuarantees briefly lists which guarantees the configuration gives all clients, and which it
-// does not give.
+// writeGuarantees briefly lists the guarantees, such as no duplicates, that the Kafka configuration
+// gives to all clients, and then the guarantees that it does not give.
 func (p *printer) writeGuarantees() {
-	met, unmet := summarizeGuarantees(p.set.Guarantees)
+	met, unmet := summarizeGuarantees(p.results.Guarantees)
 	if len(met)+len(unmet) == 0 {
 		return
 	}
@@ -27,16 +27,17 @@ func (p *printer) writeGuarantees() {
 	}
 }
 
-// maxListedGuarantees is the number of met guarantees that terminal output lists. Those about
-// broker and rack failures come first.
+// maxListedGuarantees is the number of satisfied configuration guarantees that terminal output
+// lists. Guarantees about broker and rack failures are listed first.
 const maxListedGuarantees = 4
 
-// summarizeGuarantees returns short descriptions of the met and unmet guarantees. It uses only the
-// weakest guarantee of each kind, which is the first of that kind in all. Unmet guarantees are
-// grouped by the settings that cause them, and name the affected clients unless all are affected.
+// summarizeGuarantees returns short descriptions of the guarantees that the configuration meets and
+// does not meet. If clients differ in a guarantee, only the weakest entry is used; the input lists
+// that entry first. Unmet guarantees are grouped by the settings that cause them. Their
+// descriptions name the affected clients, unless all clients are affected.
 func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 	var reasons []string
-	singleReplica := false // a record may have one replica, which implies loss on a rack or power failure
+	singleReplica := false // set if a record may be on one replica only; rack and power loss then need no mention
 	for i := range all {
 		g := &all[i]
 		if i > 0 && all[i-1].Kind == g.Kind {
@@ -52,9 +53,9 @@ func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 		case singleReplica && (g.Kind == "racks.lost" || g.Kind == "on_disk"):
 			continue
 		}
-		why := g.Why()
+		why := g.DescribeSettings()
 		if i+1 < len(all) && all[i+1].Kind == g.Kind {
-			why = g.Subject() + ": " + why
+			why = g.DescribeScope() + ": " + why
 		}
 		if at := slices.IndexFunc(reasons, func(r string) bool { return strings.HasPrefix(why, r) }); at >= 0 {
 			unmet[at] += ", " + text
@@ -68,25 +69,25 @@ func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 	return met, unmet
 }
 
-// guaranteeBlocks returns a paragraph for every guarantee with the settings that determine it.
-// Unmet guarantees come first.
-func (p *printer) guaranteeBlocks() []block {
-	if len(p.set.Guarantees) == 0 {
+// guaranteeBlocks returns a paragraph for each guarantee of the Kafka configuration, with the
+// settings that determine it. Unmet guarantees come first.
+func (p *printer) guaranteeBlocks() []contentBlock {
+	if len(p.results.Guarantees) == 0 {
 		return nil
 	}
-	var met, unmet []block
-	for i := range p.set.Guarantees {
-		g := &p.set.Guarantees[i]
-		text := g.Words + " (" + g.Why() + ")."
+	var met, unmet []contentBlock
+	for i := range p.results.Guarantees {
+		g := &p.results.Guarantees[i]
+		text := g.Words + " (" + g.DescribeSettings() + ")."
 		if _, holds := g.Summary(); holds {
-			met = append(met, labelledBlock(g.Subject()+": ", styleNormal, text))
+			met = append(met, labelledBlock(g.DescribeScope()+": ", styleNormal, text))
 		} else {
-			unmet = append(unmet, labelledBlock(g.Subject()+": ", styleWarning, text))
+			unmet = append(unmet, labelledBlock(g.DescribeScope()+": ", styleWarning, text))
 		}
 	}
 	text := "Settings, placement and racks promise this by themselves, whatever a run does."
 	if len(unmet) > 0 {
 		text += " What is marked they do not promise."
 	}
-	return slices.Concat([]block{paragraphBlock(text)}, unmet, met)
+	return slices.Concat([]contentBlock{paragraphBlock(text)}, unmet, met)
 }

@@ -8,9 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// TestTerminalShowsWeakestGuaranteeOfEachKind also checks that unmet guarantees are grouped by
-// reason, name the affected clients unless all are affected, and omit guarantees that fail only as
-// a consequence.
+// TestTerminalShowsWeakestGuaranteeOfEachKind checks that, where clients differ in a guarantee,
+// only the weakest is shown. It also checks that unmet guarantees are grouped by reason and name
+// the affected clients, unless all clients are affected. A guarantee that fails only because
+// another one fails must be omitted.
 func TestTerminalShowsWeakestGuaranteeOfEachKind(t *testing.T) {
 	t.Parallel()
 	guarantee := func(kind, subject string, level int, settings ...string) result.Guarantee {
@@ -28,7 +29,7 @@ func TestTerminalShowsWeakestGuaranteeOfEachKind(t *testing.T) {
 		guarantee("none_skipped", "group g", 2, "commit=after_each_poll"), guarantee("from_positions", "group g", 2, "auto.offset.reset=earliest"),
 		guarantee("of_a_later_version", "t", 1, "x=1"),
 	}}}
-	_, got, _ := strings.Cut(renderTerminal(t, set, render.TerminalOptions{Width: 80, Full: true}), "\n\nguaranteed: ")
+	_, got, _ := strings.Cut(renderTerminal(t, set, render.TerminalOptions{Width: 80, ShowAllTables: true}), "\n\nguaranteed: ")
 	want := `writes with 1 broker down, clean elections, nothing skipped when a
             consumer dies, new partitions read from their beginning, and 1 more
 not guaranteed: 2 replicas of each acknowledged record (a → t: acks=1); writes

@@ -8,9 +8,9 @@ import (
 func TestWriteHangingIndent(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		name, head, text string
-		width            int
-		want             string
+		name, prefix, text string
+		width              int
+		want               string
 	}{
 		{"fits", "a  ", "one two", 40, "a  one two\n"},
 		{"breaks at spaces, below the first", "a  ", "one two three four five six", 23, "a  one two three four\n   five six\n"},
@@ -22,7 +22,7 @@ func TestWriteHangingIndent(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			var got bytes.Buffer
-			WriteHangingIndent(&got, c.head, c.text, c.width)
+			WriteHangingIndent(&got, c.prefix, c.text, c.width)
 			if got.String() != c.want {
 				t.Errorf("got\n%s\nwant\n%s", got.String(), c.want)
 			}

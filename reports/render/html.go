@@ -19,8 +19,8 @@ var stylesheet string
 // other external files. Equal results produce identical bytes. It fails only if writing to w fails.
 func WriteHTML(w io.Writer, set *result.Set) error { return resultReport(set).writeHTML(w) }
 
-// WriteVerificationHTML writes a verification as an HTML page whose charts overlay predicted and
-// measured values.
+// WriteVerificationHTML writes a comparison of simulated predictions with measurements of real
+// Kafka as an HTML page. Its charts overlay the predicted and measured values.
 func WriteVerificationHTML(w io.Writer, v *verify.Verification) error {
 	return verificationReport(v).writeHTML(w)
 }
@@ -84,48 +84,48 @@ func colourVariablesCSS() string {
 	return ":root{" + light.String() + "}\n@media screen and (prefers-color-scheme:dark){:root{" + dark.String() + "}}\n"
 }
 
-func (s *section) writeHTML(h *htmlWriter, level int) {
-	h.writef("<section id=\"%s\">\n<h%d>%s</h%d>\n", s.id, level, s.title, level)
+func (s *section) writeHTML(h *htmlWriter, headingLevel int) {
+	h.writef("<section id=\"%s\">\n<h%d>%s</h%d>\n", s.id, headingLevel, s.title, headingLevel)
 	for i := range s.blocks {
-		s.blocks[i].writeHTML(h, level)
+		s.blocks[i].writeHTML(h, headingLevel)
 	}
 	h.writef("</section>\n")
 }
 
-func (k *block) writeHTML(h *htmlWriter, level int) {
+func (c *contentBlock) writeHTML(h *htmlWriter, headingLevel int) {
 	switch {
-	case k.paragraph != nil:
-		h.writef("<p class=\"%s\">", k.paragraph.style.cssClass())
-		if k.paragraph.label != "" {
-			h.writef("<b>%s</b> ", k.paragraph.label)
+	case c.paragraph != nil:
+		h.writef("<p class=\"%s\">", c.paragraph.style.cssClass())
+		if c.paragraph.label != "" {
+			h.writef("<b>%s</b> ", c.paragraph.label)
 		}
-		h.writef("%s</p>\n", k.paragraph.text)
-	case len(k.summary) > 0:
-		writeSummaryHTML(h, k.summary)
-	case len(k.racks) > 0:
-		writeRacksHTML(h, k.racks)
-	case len(k.timeline) > 0:
-		writeTimelineHTML(h, k.timeline)
-	case k.table != nil:
-		k.table.writeHTML(h)
-	case len(k.verdicts) > 0:
-		writeVerdictsHTML(h, k.verdicts)
-	case len(k.losses) > 0:
-		for i := range k.losses {
-			k.losses[i].writeHTML(h, level+1)
+		h.writef("%s</p>\n", c.paragraph.text)
+	case len(c.summaryLines) > 0:
+		writeSummaryHTML(h, c.summaryLines)
+	case len(c.rackDiagram) > 0:
+		writeRacksHTML(h, c.rackDiagram)
+	case len(c.timeline) > 0:
+		writeTimelineHTML(h, c.timeline)
+	case c.table != nil:
+		c.table.writeHTML(h)
+	case len(c.verdicts) > 0:
+		writeVerdictsHTML(h, c.verdicts)
+	case len(c.recordLosses) > 0:
+		for i := range c.recordLosses {
+			c.recordLosses[i].writeHTML(h, headingLevel+1)
 		}
-	case len(k.figures) > 0:
-		writeFiguresHTML(h, k.figures, k.unevenHeights)
-	case k.sourceText != "":
+	case len(c.figures) > 0:
+		writeFiguresHTML(h, c.figures, c.hasUnevenFigureHeights)
+	case c.preformattedText != "":
 		h.writef("<pre>")
-		h.WriteString(html.EscapeString(SanitizeLines(k.sourceText)))
+		h.WriteString(html.EscapeString(SanitizeLines(c.preformattedText)))
 		h.writef("</pre>\n")
-	case len(k.collapsed) > 0:
-		for i := range k.collapsed {
-			s := &k.collapsed[i]
+	case len(c.collapsedSections) > 0:
+		for i := range c.collapsedSections {
+			s := &c.collapsedSections[i]
 			h.writef("<details>\n<summary>%s</summary>\n", s.title)
 			for i := range s.blocks {
-				s.blocks[i].writeHTML(h, level+1)
+				s.blocks[i].writeHTML(h, headingLevel+1)
 			}
 			h.writef("</details>\n")
 		}
@@ -153,11 +153,11 @@ func (s style) cssClass() string {
 func writeVerdictsHTML(h *htmlWriter, verdicts []verdictEntry) {
 	h.writef("<ul class=\"verdicts\">\n")
 	for _, v := range verdicts {
-		h.writef("<li class=\"%s\"><b class=\"word\">%s</b><div>", v.style.cssClass(), v.label)
-		if v.sectionID != "" {
-			h.writef("<a href=\"#%s\"><code>%s</code></a>", v.sectionID, v.subject)
+		h.writef("<li class=\"%s\"><b class=\"word\">%s</b><div>", v.style.cssClass(), v.verdictLabel)
+		if v.detailsSectionID != "" {
+			h.writef("<a href=\"#%s\"><code>%s</code></a>", v.detailsSectionID, v.evaluatedItem)
 		} else {
-			h.writef("<code>%s</code>", v.subject)
+			h.writef("<code>%s</code>", v.evaluatedItem)
 		}
 		if v.evidence != "" {
 			h.writef("<p>%s</p>", v.evidence)
@@ -167,9 +167,9 @@ func writeVerdictsHTML(h *htmlWriter, verdicts []verdictEntry) {
 	h.writef("</ul>\n")
 }
 
-func (l *lossEntry) writeHTML(h *htmlWriter, level int) {
-	h.writef("<article class=\"loss\">\n<h%d><code>%s</code></h%d>\n<dl>", level, l.name, level)
-	for _, f := range l.values {
+func (l *recordLossEntry) writeHTML(h *htmlWriter, headingLevel int) {
+	h.writef("<article class=\"loss\">\n<h%d><code>%s</code></h%d>\n<dl>", headingLevel, l.metricName, headingLevel)
+	for _, f := range l.statistics {
 		if f.value != "" {
 			h.writef("<div><dt>%s</dt><dd>%s</dd></div>", f.name, f.value)
 		}
@@ -211,7 +211,7 @@ func writeFiguresHTML(h *htmlWriter, figures []*plot.Figure, unevenHeights bool)
 			h.writef(" <span>%s</span>", f.Note)
 		}
 		h.writef("</figcaption>\n")
-		if err := f.WriteInline(h); err != nil {
+		if err := f.WriteInlineSVG(h); err != nil {
 			panic(fmt.Sprintf("render: drawing into memory: %v", err))
 		}
 		h.writef("</figure>\n")

@@ -11,26 +11,26 @@ import (
 
 // The JUnit XML elements that common CI servers read (https://github.com/testmoapp/junitxml).
 type (
-	junitSuites struct {
-		XMLName  xml.Name   `xml:"testsuites"`
-		Name     string     `xml:"name,attr"`
-		Tests    int        `xml:"tests,attr"`
-		Failures int        `xml:"failures,attr"`
-		Errors   int        `xml:"errors,attr"`
-		Skipped  int        `xml:"skipped,attr"`
-		Time     string     `xml:"time,attr"`
-		Suite    junitSuite `xml:"testsuite"`
+	junitTestSuites struct {
+		XMLName  xml.Name       `xml:"testsuites"`
+		Name     string         `xml:"name,attr"`
+		Tests    int            `xml:"tests,attr"`
+		Failures int            `xml:"failures,attr"`
+		Errors   int            `xml:"errors,attr"`
+		Skipped  int            `xml:"skipped,attr"`
+		Time     string         `xml:"time,attr"`
+		Suite    junitTestSuite `xml:"testsuite"`
 	}
-	junitSuite struct {
-		Name     string      `xml:"name,attr"`
-		Tests    int         `xml:"tests,attr"`
-		Failures int         `xml:"failures,attr"`
-		Errors   int         `xml:"errors,attr"`
-		Skipped  int         `xml:"skipped,attr"`
-		Time     string      `xml:"time,attr"`
-		Cases    []junitCase `xml:"testcase"`
+	junitTestSuite struct {
+		Name     string          `xml:"name,attr"`
+		Tests    int             `xml:"tests,attr"`
+		Failures int             `xml:"failures,attr"`
+		Errors   int             `xml:"errors,attr"`
+		Skipped  int             `xml:"skipped,attr"`
+		Time     string          `xml:"time,attr"`
+		Cases    []junitTestCase `xml:"testcase"`
 	}
-	junitCase struct {
+	junitTestCase struct {
 		Class   string        `xml:"classname,attr"`
 		Name    string        `xml:"name,attr"`
 		File    string        `xml:"file,attr,omitempty"`
@@ -50,15 +50,15 @@ type (
 // WriteJUnit writes the result of `kafkasim check` as JUnit XML, with one test case per scenario.
 // An inconclusive scenario is reported as skipped. It fails only if writing to w fails.
 func WriteJUnit(w io.Writer, r *gate.Report) error {
-	suite := junitSuite{Name: "kafkasim check", Tests: len(r.Scenarios), Failures: r.CountInState(gate.Regressed), Errors: r.CountInState(gate.Invalid), Skipped: r.CountInState(gate.Inconclusive)}
+	suite := junitTestSuite{Name: "kafkasim check", Tests: len(r.Scenarios), Failures: r.CountInState(gate.StateRegressed), Errors: r.CountInState(gate.StateInvalid), Skipped: r.CountInState(gate.StateInconclusive)}
 	seconds := 0.0
 	for i := range r.Scenarios {
 		c := &r.Scenarios[i]
 		seconds += c.ElapsedSeconds
-		suite.Cases = append(suite.Cases, newJUnitCase(c))
+		suite.Cases = append(suite.Cases, newJUnitTestCase(c))
 	}
 	suite.Time = fmt.Sprintf("%.3f", seconds)
-	all := junitSuites{
+	all := junitTestSuites{
 		Name: suite.Name, Tests: suite.Tests, Failures: suite.Failures, Errors: suite.Errors, Skipped: suite.Skipped, Time: suite.Time, Suite: suite,
 	}
 	text, err := xml.MarshalIndent(&all, "", "  ")
@@ -71,13 +71,13 @@ func WriteJUnit(w io.Writer, r *gate.Report) error {
 	return nil
 }
 
-func newJUnitCase(c *gate.ScenarioReport) junitCase {
-	out := junitCase{Class: c.Source, Name: c.Name, File: c.Source, Time: fmt.Sprintf("%.3f", c.ElapsedSeconds)}
+func newJUnitTestCase(c *gate.ScenarioReport) junitTestCase {
+	out := junitTestCase{Class: c.Source, Name: c.Name, File: c.Source, Time: fmt.Sprintf("%.3f", c.ElapsedSeconds)}
 	var first string
 	var lines []string
 	for _, f := range c.Findings {
 		line := f.Message
-		if f.Severity == gate.SeverityKnown {
+		if f.Severity == gate.SeverityPreexisting {
 			line = "known: " + line
 		}
 		if f.Detail != "" {
@@ -90,15 +90,15 @@ func newJUnitCase(c *gate.ScenarioReport) junitCase {
 	}
 	msg := &junitMessage{Message: first, Text: strings.Join(lines, "\n")}
 	switch state := c.State(); state {
-	case gate.Regressed:
+	case gate.StateRegressed:
 		msg.Type = state.String()
 		out.Failure = msg
-	case gate.Invalid:
+	case gate.StateInvalid:
 		msg.Type = state.String()
 		out.Error = msg
-	case gate.Inconclusive:
+	case gate.StateInconclusive:
 		out.Skipped = msg
-	case gate.OK, gate.NewScenario:
+	case gate.StateOK, gate.StateNew:
 		out.Out = msg.Text
 	}
 	return out

@@ -32,43 +32,44 @@ func explainLossMetric(name string) string {
 	return ""
 }
 
-// lossEntries returns an entry for each kind of record loss that occurred in any replication.
-func (p *printer) lossEntries() []lossEntry {
+// lossEntries returns a report entry for each kind of record loss that occurred in any run.
+func (p *printer) lossEntries() []recordLossEntry {
 	generated := math.NaN()
-	if m, found := p.set.Metric("records.generated"); found {
+	if m, found := p.results.Metric("records.generated"); found {
 		generated = m.Mean
 	}
-	var all []lossEntry
-	for _, name := range result.LostNames() {
-		m, found := p.set.Metric(name)
+	var all []recordLossEntry
+	for _, name := range result.LostRecordMetricNames() {
+		m, found := p.results.Metric(name)
 		if !found || !(m.Mean > 0) {
 			continue
 		}
 		n := 0
-		for _, v := range m.Column("value") {
+		for _, v := range m.PerRunValues("value") {
 			if v > 0 {
 				n++
 			}
 		}
-		l := lossEntry{name: name, explanation: explainLossMetric(name), values: []namedValue{
+		l := recordLossEntry{metricName: name, explanation: explainLossMetric(name), statistics: []namedValue{
 			{"mean a run", result.FormatNumber(m.Mean)},
 			{"95 % interval", result.FormatInterval(m.CI95, m.Unit)},
 			{"worst", result.FormatQuantity(worstRunValue(m, false), m.Unit)},
-			{"share of all records", formatShare(m.Mean, generated)},
-			{"lost something", fmt.Sprintf("%d of %s", n, result.Plural(p.set.Replications, "run"))},
+			{"share of all records", formatPercentOfTotal(m.Mean, generated)},
+			{"lost something", fmt.Sprintf("%d of %s", n, result.FormatCount(p.results.Replications, "run"))},
 		}}
 		if name == "records.lost.acked" {
-			l.values = append(l.values, namedValue{"at most (bound)", p.formatLossBound()})
+			l.statistics = append(l.statistics, namedValue{"at most (bound)", p.formatAckedLossUpperBound()})
 		}
 		all = append(all, l)
 	}
 	return all
 }
 
-// formatLossBound formats the upper bound on the acknowledged records that a replication's faults
-// can lose, as the mean and the maximum over replications.
-func (p *printer) formatLossBound() string {
-	m, found := p.set.Metric("loss.bound.acked")
+// formatAckedLossUpperBound formats the upper bound on the number of acknowledged records that the
+// injected faults of a run can lose. It shows the mean over all runs and, if it is higher, the
+// maximum.
+func (p *printer) formatAckedLossUpperBound() string {
+	m, found := p.results.Metric("loss.bound.acked")
 	if !found || math.IsNaN(m.Mean) {
 		return ""
 	}
@@ -80,21 +81,21 @@ func (p *printer) formatLossBound() string {
 }
 
 // lossSummaryBlocks returns paragraphs on whether records were lost and how certain that result is.
-func (p *printer) lossSummaryBlocks(losses []lossEntry) []block {
+func (p *printer) lossSummaryBlocks(losses []recordLossEntry) []contentBlock {
 	var sentences []string
 	lostAcked := false
 	for i := range losses {
-		lostAcked = lostAcked || losses[i].name == "records.lost.acked"
+		lostAcked = lostAcked || losses[i].metricName == "records.lost.acked"
 	}
 	if len(losses) == 0 {
-		sentences = append(sentences, fmt.Sprintf("Nothing was lost in %s%s.", result.Plural(p.set.Replications, "run"), p.set.TruncationClause()))
+		sentences = append(sentences, fmt.Sprintf("Nothing was lost in %s%s.", result.FormatCount(p.results.Replications, "run"), p.results.DescribeTruncatedRecords()))
 	} else if !lostAcked {
-		sentences = append(sentences, "No acknowledged record was lost"+p.set.TruncationClause()+".")
+		sentences = append(sentences, "No acknowledged record was lost"+p.results.DescribeTruncatedRecords()+".")
 	}
-	if sentences = append(sentences, p.describeLossBound()); !p.isLossImpossible() {
+	if sentences = append(sentences, p.describeAckedLossUpperBound()); !p.isAckedLossImpossible() {
 		sentences = append(sentences, p.describeLossProbability(), p.describeDurabilityNines())
 	}
-	var out []block
+	var out []contentBlock
 	for _, w := range sentences {
 		if w != "" {
 			out = append(out, paragraphBlock(w))
@@ -106,35 +107,35 @@ func (p *printer) lossSummaryBlocks(losses []lossEntry) []block {
 // describeLossProbability returns a sentence with the probability that a run loses an acknowledged
 // record.
 func (p *printer) describeLossProbability() string {
-	m, found := p.set.Metric("loss.probability")
+	m, found := p.results.Metric("loss.probability")
 	if !found || !m.CI95.Known() {
 		return ""
 	}
 	if m.Mean == 0 {
 		return fmt.Sprintf("The probability that a run loses an acknowledged record is at most %s (at 95 %%): none of %s did.",
-			result.FormatPercent(m.CI95.High), result.Plural(p.set.Replications, "run"))
+			result.FormatPercent(m.CI95.High), result.FormatCount(p.results.Replications, "run"))
 	}
 	return fmt.Sprintf("The probability that a run loses an acknowledged record is %s (95 %% interval %s).",
 		result.FormatPercent(m.Mean), result.FormatInterval(m.CI95, "ratio"))
 }
 
-// isLossImpossible reports whether the upper bound on lost acknowledged records is 0 in every run.
+// isAckedLossImpossible reports whether the upper bound on lost acknowledged records is 0 in every run.
 // In that case statistical estimates of loss add nothing.
-func (p *printer) isLossImpossible() bool {
-	m, found := p.set.Metric("loss.bound.acked")
+func (p *printer) isAckedLossImpossible() bool {
+	m, found := p.results.Metric("loss.bound.acked")
 	return found && worstRunValue(m, false) == 0
 }
 
-// describeLossBound returns a sentence with the proven upper bound on the acknowledged records that
-// the faults can lose.
-func (p *printer) describeLossBound() string {
-	m, found := p.set.Metric("loss.bound.acked")
+// describeAckedLossUpperBound returns a sentence with the proven upper bound on the number of
+// acknowledged records that the injected faults can lose.
+func (p *printer) describeAckedLossUpperBound() string {
+	m, found := p.results.Metric("loss.bound.acked")
 	if !found || math.IsNaN(m.Mean) {
 		return ""
 	}
 	highest := worstRunValue(m, false)
 	switch {
-	case p.isLossImpossible():
+	case p.isAckedLossImpossible():
 		return "The faults of a run cannot cost an acknowledged record: that is proven and not estimated (loss.bound.acked is 0)."
 	case highest > m.Mean:
 		return fmt.Sprintf("At the very most, proven and not estimated, the faults of a run can cost %s acknowledged records in the worst run, and %s in the mean over runs (loss.bound.acked).",
@@ -145,7 +146,7 @@ func (p *printer) describeLossBound() string {
 
 // describeDurabilityNines returns a sentence with the durability of acknowledged records, in nines.
 func (p *printer) describeDurabilityNines() string {
-	m, found := p.set.Metric("durability.acked.nines")
+	m, found := p.results.Metric("durability.acked.nines")
 	switch {
 	case !found || math.IsNaN(m.Mean):
 		return ""

@@ -14,7 +14,8 @@ import (
 // fails only if writing to w fails.
 func WriteMarkdown(w io.Writer, set *result.Set) error { return resultReport(set).writeMarkdown(w) }
 
-// WriteVerificationMarkdown writes the report of a verification as Markdown.
+// WriteVerificationMarkdown writes a comparison of simulated predictions with measurements of real
+// Kafka as Markdown.
 func WriteVerificationMarkdown(w io.Writer, v *verify.Verification) error {
 	return verificationReport(v).writeMarkdown(w)
 }
@@ -49,44 +50,44 @@ func (s *section) writeMarkdown(b *strings.Builder, heading string) {
 	b.WriteString("\n" + heading + escapeMarkdown(s.title) + "\n" + body.String())
 }
 
-func (k *block) writeMarkdown(b *strings.Builder, heading string) {
+func (c *contentBlock) writeMarkdown(b *strings.Builder, heading string) {
 	switch {
-	case k.paragraph != nil:
-		label := escapeMarkdown(k.paragraph.label)
+	case c.paragraph != nil:
+		label := escapeMarkdown(c.paragraph.label)
 		if trimmed := strings.TrimSpace(label); trimmed != "" {
 			label = "**" + trimmed + "** "
 		}
-		b.WriteString("\n" + label + escapeMarkdown(k.paragraph.text) + "\n")
-	case len(k.summary) > 0:
-		writeSummaryMarkdown(b, k.summary)
-	case len(k.racks) > 0:
-		writeRacksMarkdown(b, k.racks)
-	case len(k.timeline) > 0:
-		writeTimelineMarkdown(b, k.timeline)
-	case k.table != nil:
-		k.table.writeMarkdown(b)
-	case len(k.verdicts) > 0:
+		b.WriteString("\n" + label + escapeMarkdown(c.paragraph.text) + "\n")
+	case len(c.summaryLines) > 0:
+		writeSummaryMarkdown(b, c.summaryLines)
+	case len(c.rackDiagram) > 0:
+		writeRacksMarkdown(b, c.rackDiagram)
+	case len(c.timeline) > 0:
+		writeTimelineMarkdown(b, c.timeline)
+	case c.table != nil:
+		c.table.writeMarkdown(b)
+	case len(c.verdicts) > 0:
 		b.WriteString("\n| verdict | of | what it rests on |\n|---|---|---|\n")
-		for _, v := range k.verdicts {
-			fmt.Fprintf(b, "| **%s** | %s | %s |\n", escapeMarkdown(v.label), markdownCodeSpan(v.subject), escapeMarkdown(v.evidence))
+		for _, v := range c.verdicts {
+			fmt.Fprintf(b, "| **%s** | %s | %s |\n", escapeMarkdown(v.verdictLabel), markdownCodeSpan(v.evaluatedItem), escapeMarkdown(v.evidence))
 		}
-	case len(k.losses) > 0:
-		for _, l := range k.losses {
-			b.WriteString("\n- " + markdownCodeSpan(l.name) + ": ")
+	case len(c.recordLosses) > 0:
+		for _, l := range c.recordLosses {
+			b.WriteString("\n- " + markdownCodeSpan(l.metricName) + ": ")
 			var parts []string
-			for _, f := range l.values {
+			for _, f := range l.statistics {
 				if f.value != "" {
 					parts = append(parts, f.name+" "+f.value)
 				}
 			}
 			b.WriteString(escapeMarkdown(strings.Join(parts, "; ")) + ". " + escapeMarkdown(l.explanation) + "\n")
 		}
-	case k.sourceText != "":
-		fence := strings.Repeat("`", max(3, longestBacktickRun(k.sourceText)+1))
-		b.WriteString("\n" + fence + "yaml\n" + strings.TrimRight(SanitizeLines(k.sourceText), "\n") + "\n" + fence + "\n")
-	case len(k.collapsed) > 0:
-		for i := range k.collapsed {
-			k.collapsed[i].writeMarkdown(b, "#"+heading)
+	case c.preformattedText != "":
+		fence := strings.Repeat("`", max(3, longestBacktickRun(c.preformattedText)+1))
+		b.WriteString("\n" + fence + "yaml\n" + strings.TrimRight(SanitizeLines(c.preformattedText), "\n") + "\n" + fence + "\n")
+	case len(c.collapsedSections) > 0:
+		for i := range c.collapsedSections {
+			c.collapsedSections[i].writeMarkdown(b, "#"+heading)
 		}
 	}
 }

@@ -10,14 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// WriteMeasuredDay writes a text comparison of a simulated day with a measured one. No line exceeds
-// the width. It fails only if writing to w fails.
-func WriteMeasuredDay(w io.Writer, d *realday.Comparison, options TerminalOptions) error {
+// WriteMeasuredDayComparison writes a text comparison of a simulated day with a day that was
+// measured on a real cluster. No line exceeds options.Width. It fails only if writing to w fails.
+func WriteMeasuredDayComparison(w io.Writer, d *realday.Comparison, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), colour: options.Colour}
+	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
 	p.writeParagraph("", styleFaint, strings.Join(measuredDayMetadata(d), " · "))
 	p.writeLine("")
 	for _, warning := range d.Warnings {
@@ -49,16 +49,16 @@ func WriteMeasuredDayMarkdown(w io.Writer, d *realday.Comparison) error {
 
 func measuredDayReport(d *realday.Comparison) *document {
 	doc := &document{title: d.Scenario + " and a measured day", metadata: measuredDayMetadata(d)}
-	var blocks []block
+	var blocks []contentBlock
 	for _, warning := range d.Warnings {
 		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, warning))
 	}
-	blocks = append(blocks, paragraphBlock(d.Summary()), block{table: measuredDayTable(d)})
+	blocks = append(blocks, paragraphBlock(d.Summary()), contentBlock{table: measuredDayTable(d)})
 	blocks = append(blocks, paragraphBlock(strings.Join(measuredDayNotes(d), " ")))
 	doc.addSection(section{"differences", "By how much they differ", blocks})
-	doc.addSection(section{"time", "Over time", []block{
+	doc.addSection(section{"time", "Over time", []contentBlock{
 		paragraphBlock("Point at a figure to read its values; a dashed line is a fault of the simulated day, tinted while it lasts."),
-		{figures: plot.RealDay(d)},
+		{figures: plot.SimulatedVsMeasuredDayFigures(d)},
 	}})
 	return doc
 }
@@ -71,8 +71,8 @@ func measuredDayMetadata(d *realday.Comparison) []string {
 		zone = " UTC"
 	}
 	return []string{
-		d.Scenario, string(d.Origin), result.Plural(d.Replications, "run"),
-		"measured: " + strings.Join(d.Sources, ", "), d.FormatTime(d.From) + " to " + d.FormatTime(d.To) + zone,
+		d.Scenario, string(d.Origin), result.FormatCount(d.Replications, "run"),
+		"measured: " + strings.Join(d.MeasurementFileNames, ", "), d.FormatTime(d.OverlapStart) + " to " + d.FormatTime(d.OverlapEnd) + zone,
 	}
 }
 
@@ -80,16 +80,16 @@ func measuredDayTable(d *realday.Comparison) *table {
 	t := &table{title: "the day", headers: []columnHeader{{"simulated", 0}, {"when", 2}, {"measured", 0}, {"when", 2}, {"simulated is", 1}}}
 	for i := range d.Series {
 		l := &d.Series[i]
-		for k := range l.Rows {
-			r := &l.Rows[k]
-			cells := []string{l.Value(r, r.Simulated), "", l.Value(r, r.Measured), "", r.DescribeDifference()}
+		for k := range l.SummaryRows {
+			r := &l.SummaryRows[k]
+			cells := []string{l.FormatRowValue(r, r.Simulated), "", l.FormatRowValue(r, r.Measured), "", r.DescribeDifference()}
 			if r.Statistic == realday.Peak && r.Simulated > 0 {
-				cells[1] = d.FormatTime(r.SimulatedAt)
+				cells[1] = d.FormatTime(r.SimulatedPeakTime)
 			}
 			if r.Statistic == realday.Peak && r.Measured > 0 {
-				cells[3] = d.FormatTime(r.MeasuredAt)
+				cells[3] = d.FormatTime(r.MeasuredPeakTime)
 			}
-			t.rows = append(t.rows, tableRow{name: l.Name(r), cells: cells})
+			t.rows = append(t.rows, tableRow{name: l.RowLabel(r), cells: cells})
 		}
 	}
 	return t
@@ -99,8 +99,8 @@ func measuredDayTable(d *realday.Comparison) *table {
 func measuredDayNotes(d *realday.Comparison) []string {
 	var notes []string
 	for i := range d.Series {
-		if l := &d.Series[i]; len(l.Rows) == 0 {
-			notes = append(notes, fmt.Sprintf("The run does not tell its %s over time.", l.Kind))
+		if l := &d.Series[i]; len(l.SummaryRows) == 0 {
+			notes = append(notes, fmt.Sprintf("The run does not tell its %s over time.", l.Quantity))
 		}
 	}
 	for _, note := range d.Notes {

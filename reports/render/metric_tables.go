@@ -9,10 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// writeLedger writes the record ledger: how many records were generated, and how many had each
-// outcome.
-func (p *printer) writeLedger() {
-	t, zeroMetrics := p.ledgerTable()
+// writeRecordCounts writes a table of how many records were generated, and how many were
+// acknowledged, delivered, lost and so on.
+func (p *printer) writeRecordCounts() {
+	t, zeroMetrics := p.recordCountsTable()
 	p.writeTable(t)
 	p.writeZeroMetrics(zeroMetrics)
 }
@@ -27,38 +27,39 @@ func (p *printer) writeZeroMetrics(names []string) {
 // allZeroLabel starts the line that lists the metrics that are 0 in every run.
 const allZeroLabel = "all zero: "
 
-// ledgerTable returns the table of record counts, and the names of the counts that it omits because
-// they are 0 in every replication.
-func (p *printer) ledgerTable() (t *table, zeroMetrics []string) {
+// recordCountsTable returns the table of record counts by outcome. It also returns the names of the
+// counts that the table omits because they are 0 in every run.
+func (p *printer) recordCountsTable() (t *table, zeroMetrics []string) {
 	t = &table{
 		title:   "records",
 		headers: []columnHeader{{"mean", 0}, {"95 % interval", 1}, {"share", 2}, {"worst", 3}},
 	}
 	generated := math.NaN()
-	if m, found := p.set.Metric("records.generated"); found {
+	if m, found := p.results.Metric("records.generated"); found {
 		generated = m.Mean
 	}
-	for _, name := range append(result.LedgerNames(), result.ProcessingFailureNames()...) {
-		m, found := p.set.Metric(name)
+	for _, name := range append(result.RecordCountMetricNames(), result.ProcessingFailureMetricNames()...) {
+		m, found := p.results.Metric(name)
 		shortName := strings.TrimPrefix(name, "records.")
 		switch {
 		case !found:
-		case m.Mean == 0 && !isAlwaysShown(shortName):
+		case m.Mean == 0 && !isCountShownWhenZero(shortName):
 			zeroMetrics = append(zeroMetrics, shortName)
 		case !math.IsNaN(m.Mean):
 			t.rows = append(t.rows, tableRow{name: shortName, cells: []string{
 				result.FormatNumber(m.Mean),
 				result.FormatInterval(m.CI95, m.Unit),
-				formatShare(m.Mean, generated),
+				formatPercentOfTotal(m.Mean, generated),
 				result.FormatQuantity(worstRunValue(m, isHigherBetter(shortName)), m.Unit),
-			}, style: ledgerStyle(shortName, m.Mean)})
+			}, style: recordCountStyle(shortName, m.Mean)})
 		}
 	}
 	return t, zeroMetrics
 }
 
-// isAlwaysShown reports whether a record count is shown in the ledger even when it is 0.
-func isAlwaysShown(shortName string) bool {
+// isCountShownWhenZero reports whether the table of record counts shows the named count even when
+// it is 0.
+func isCountShownWhenZero(shortName string) bool {
 	switch shortName {
 	case "generated", "acked", "delivered", "lost.acked":
 		return true
@@ -70,24 +71,23 @@ func isHigherBetter(shortName string) bool {
 	return shortName == "generated" || shortName == "acked" || shortName == "delivered"
 }
 
-func ledgerStyle(shortName string, mean float64) style {
+func recordCountStyle(shortName string, mean float64) style {
 	if strings.HasPrefix(shortName, "lost.") && mean > 0 {
 		return styleError
 	}
 	return styleNormal
 }
 
-func formatShare(part, whole float64) string {
+func formatPercentOfTotal(part, whole float64) string {
 	if !(whole > 0) {
 		return ""
 	}
 	return result.FormatPercent(part / whole)
 }
 
-// worstRunValue returns a metric's value in the worst replication, or NaN if the metric was never
-// observed.
+// worstRunValue returns a metric's value in the worst run, or NaN if the metric was never observed.
 func worstRunValue(m *result.Metric, higherIsBetter bool) float64 {
-	values := result.DropNaN(m.Column("value"))
+	values := result.DropNaN(m.PerRunValues("value"))
 	switch {
 	case len(values) == 0:
 		return math.NaN()
@@ -118,13 +118,13 @@ func (p *printer) distributionTables() (tables []*table) {
 			title:   group.title,
 			headers: []columnHeader{{"p50", 1}, {"p99", 0}, {"p99.9", 2}, {"max", 0}, {"mean", 3}},
 		}
-		for _, base := range p.baseMetricNames() {
-			metrics := p.metricsToShow(base)
+		for _, baseName := range p.baseMetricNames() {
+			metrics := p.metricsToShow(baseName)
 			for _, m := range metrics {
 				if m.Kind != result.Distribution || !group.unit(m.Unit) || math.IsNaN(m.Mean) {
 					continue
 				}
-				name, indent := displayName(m, metrics[0])
+				name, indent := metricRowLabel(m, metrics[0])
 				t.rows = append(t.rows, tableRow{name: name, indent: indent, cells: []string{
 					formatQuantile(m, 0.5), formatQuantile(m, 0.99), formatQuantile(m, 0.999), formatQuantile(m, 1),
 					result.FormatQuantity(m.Mean, m.Unit),
@@ -142,15 +142,15 @@ func formatQuantile(m *result.Metric, q float64) string {
 			return result.FormatQuantity(l.Value, m.Unit)
 		}
 	}
-	return noValue
+	return missingValuePlaceholder
 }
 
 // baseMetricNames returns the distinct names of the result's metrics, without labels, in the order
-// of the metric catalogue.
+// in which scenario.Metrics lists them.
 func (p *printer) baseMetricNames() []string {
 	var out []string
 	for _, known := range scenario.Metrics() {
-		if _, found := p.set.Metric(known.Name); found || len(p.set.LabelledMetrics(known.Name)) > 0 {
+		if _, found := p.results.Metric(known.Name); found || len(p.results.LabelledMetrics(known.Name)) > 0 {
 			out = append(out, known.Name)
 		}
 	}
@@ -165,14 +165,14 @@ func (p *printer) durabilityTable() *table {
 		title:   "durability",
 		headers: []columnHeader{{"", 0}, {"95 % interval", 1}},
 	}
-	for _, base := range []string{"durability.acked", "durability.end_to_end", "loss.probability", "loss.bound.acked"} {
-		for _, name := range []string{base, base + ".nines"} {
+	for _, baseName := range []string{"durability.acked", "durability.end_to_end", "loss.probability", "loss.bound.acked"} {
+		for _, name := range []string{baseName, baseName + ".nines"} {
 			metrics := p.metricsToShow(name)
 			for _, m := range metrics {
 				if math.IsNaN(m.Mean) {
 					continue
 				}
-				shown, indent := displayName(m, metrics[0])
+				shown, indent := metricRowLabel(m, metrics[0])
 				t.rows = append(t.rows, tableRow{name: shown, indent: indent, cells: durabilityCells(m)})
 			}
 		}
@@ -187,8 +187,8 @@ func durabilityCells(m *result.Metric) []string {
 	return []string{result.FormatQuantity(m.Mean, m.Unit), result.FormatInterval(m.CI95, m.Unit)}
 }
 
-// writeOtherMetrics writes the remaining metrics that have one value per replication. Those that
-// are always 0 are listed on one line.
+// writeOtherMetrics writes the metrics that have one value per run, except record counts and
+// durability, which have their own tables. Metrics that are always 0 are listed on one line.
 func (p *printer) writeOtherMetrics() {
 	t, zeroMetrics := p.otherMetricsTable()
 	p.writeTable(t)
@@ -198,18 +198,19 @@ func (p *printer) writeOtherMetrics() {
 	p.writeZeroMetrics(zeroMetrics)
 }
 
-// otherMetricsTable returns a table of the remaining metrics that have one value per replication,
-// and the names of those that are always 0.
+// otherMetricsTable returns a table of the metrics that have one value per run, except record
+// counts and durability. It also returns the names of the metrics that the table omits because they
+// are always 0.
 func (p *printer) otherMetricsTable() (t *table, zeroMetrics []string) {
 	t = &table{
 		title:   "a run",
 		headers: []columnHeader{{"mean", 0}, {"95 % interval", 1}, {"worst", 2}},
 	}
-	for _, base := range p.baseMetricNames() {
-		if !isOtherMetric(base) {
+	for _, baseName := range p.baseMetricNames() {
+		if !belongsInOtherMetricsTable(baseName) {
 			continue
 		}
-		metrics := p.metricsToShow(base)
+		metrics := p.metricsToShow(baseName)
 		for _, m := range metrics {
 			switch {
 			case m.Kind == result.Distribution || math.IsNaN(m.Mean):
@@ -217,8 +218,8 @@ func (p *printer) otherMetricsTable() (t *table, zeroMetrics []string) {
 				zeroMetrics = append(zeroMetrics, sanitizeLine(m.Name))
 			case m.Mean == 0:
 			default:
-				name, indent := displayName(m, metrics[0])
-				if isSummedOverPartitions(base) {
+				name, indent := metricRowLabel(m, metrics[0])
+				if isSummedOverPartitions(baseName) {
 					name += " over partitions"
 				}
 				t.rows = append(t.rows, tableRow{name: name, indent: indent, cells: []string{
@@ -234,16 +235,16 @@ func (p *printer) otherMetricsTable() (t *table, zeroMetrics []string) {
 
 // isSummedOverPartitions reports whether a metric is a duration summed over partitions. For
 // example, 12 partitions that are offline for 8 s count as 96 s.
-func isSummedOverPartitions(base string) bool {
-	switch base {
+func isSummedOverPartitions(baseName string) bool {
+	switch baseName {
 	case "leaderless.time", "under_replicated.time", "under_min_isr.time":
 		return true
 	}
 	return false
 }
 
-// isOtherMetric reports whether a metric belongs in neither the record ledger nor the durability
-// table.
-func isOtherMetric(base string) bool {
-	return !strings.HasPrefix(base, "records.") && !strings.HasPrefix(base, "durability.") && !strings.HasPrefix(base, "loss.")
+// belongsInOtherMetricsTable reports whether a metric belongs in neither the table of record counts
+// nor the durability table.
+func belongsInOtherMetricsTable(baseName string) bool {
+	return !strings.HasPrefix(baseName, "records.") && !strings.HasPrefix(baseName, "durability.") && !strings.HasPrefix(baseName, "loss.")
 }

@@ -8,21 +8,21 @@ import (
 
 // addLagByTopic adds each consumer group's committed lag summed over the partitions of a topic, as
 // kafka_exporter does.
-func (e *exposition) addLagByTopic() {
-	x := exposedMetric{
-		family: "kafka_consumergroup_lag_sum", metricType: "gauge", labelName: "consumergroup",
+func (e *openMetricsEncoder) addLagByTopic() {
+	x := prometheusMetric{
+		familyName: "kafka_consumergroup_lag_sum", metricType: "gauge", firstLabelName: "consumergroup",
 		help: "High watermark minus committed offset of a group, over all partitions of a topic.",
 	}
 	var topic string
 	var sum []float64
 	flush := func() {
 		if topic != "" {
-			e.addToFamily(x, sampleSeries{"", e.formatLabels(x, topic), e.gridPoints(sum)})
+			e.addToFamily(x, labelledSeries{"", e.formatLabels(x, topic), e.pointsOnTimeGrid(sum)})
 		}
 	}
-	for i := range e.set.Series { // sorted by name, so the partitions of a topic are adjacent
-		s := &e.set.Series[i]
-		base, labels := result.SplitName(s.Name)
+	for i := range e.results.Series { // sorted by name, so the partitions of a topic are adjacent
+		s := &e.results.Series[i]
+		base, labels := result.SplitMetricName(s.Name)
 		if base != "lag.committed" || !strings.Contains(labels, ",topic=") {
 			continue
 		}

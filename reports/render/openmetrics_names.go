@@ -9,43 +9,44 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// An exposedMetric describes how a kafkasim metric is exposed to Prometheus.
-type exposedMetric struct {
-	family     string // exposed family name; for a counter, without _total
-	metricType string // gauge, counter, summary or info
-	labelName  string // exposed name of the first label; empty keeps kafkasim's name
-	unit       string
-	help       string
+// A prometheusMetric holds the name and metadata under which a kafkasim metric is exposed to
+// Prometheus.
+type prometheusMetric struct {
+	familyName     string // Prometheus metric family name; for a counter, without _total
+	metricType     string // gauge, counter, summary or info
+	firstLabelName string // Prometheus name of the first label; empty keeps kafkasim's name
+	unit           string
+	help           string
 }
 
-// exposedAs returns the Prometheus name and metadata of a metric. It uses Kafka's name if Kafka has
+// prometheusMetricFor returns the Prometheus name and metadata of a metric. It uses Kafka's name if Kafka has
 // an equivalent metric. Otherwise time series and counts get the prefix kafkasim_, and other
 // metrics with one value per run get the prefix kafkasim_result_.
-func exposedAs(base, labels string, isTimeSeries bool) exposedMetric {
+func prometheusMetricFor(base, labels string, isTimeSeries bool) prometheusMetric {
 	entry, found := scenario.MetricByName(base)
 	if isTimeSeries {
 		entry, found = scenario.TimelineMetricByName(base)
 	}
-	x := exposedMetric{family: "kafkasim_" + prometheusName(base), metricType: "gauge", help: "The time line " + base + "."}
+	x := prometheusMetric{familyName: "kafkasim_" + prometheusName(base), metricType: "gauge", help: "The time line " + base + "."}
 	if found {
 		x.metricType, x.unit, x.help = openMetricsType(entry), prometheusUnit(entry.Unit), toSentence(entry.Description)
 	}
-	if isTimeSeries && x.metricType == "summary" { // the time series of a distribution is a gauge
+	if isTimeSeries && x.metricType == "summary" { // a distribution's time series has one value per timestamp, so it is a gauge
 		x.metricType = "gauge"
 	}
 	for _, k := range entry.KafkaNames {
 		if k.IsTimeline == isTimeSeries && (k.RequiredLabel == "*" || k.RequiredLabel == firstLabelName(labels)) {
-			return exposedMetric{family: k.Name, metricType: x.metricType, labelName: k.ExportedLabel, help: cmp.Or(k.Help, x.help)}
+			return prometheusMetric{familyName: k.Name, metricType: x.metricType, firstLabelName: k.ExportedLabel, help: cmp.Or(k.Help, x.help)}
 		}
 	}
 	if !isTimeSeries && x.metricType != "counter" {
-		x.family = "kafkasim_result_" + prometheusName(base)
+		x.familyName = "kafkasim_result_" + prometheusName(base)
 	}
 	if x.metricType == "counter" {
 		x.unit = "" // Prometheus has no unit for record counts
 	}
 	if x.unit != "" {
-		x.family = strings.TrimSuffix(strings.TrimSuffix(x.family, "_time"), "_"+x.unit) + "_" + x.unit
+		x.familyName = strings.TrimSuffix(strings.TrimSuffix(x.familyName, "_time"), "_"+x.unit) + "_" + x.unit
 	}
 	return x
 }

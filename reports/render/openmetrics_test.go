@@ -19,11 +19,11 @@ import (
 // parsedOpenMetrics is the output of parseOpenMetrics: the type of each family, and the samples of
 // each series, keyed as name{label="value"}.
 type parsedOpenMetrics struct {
-	types  map[string]string
-	values map[string][][2]float64 // each sample is {time in seconds, value}
+	typeByFamily    map[string]string
+	samplesBySeries map[string][][2]float64 // each sample is {time in seconds, value}
 }
 
-// parseOpenMetrics is a strict parser of WriteOpenMetrics 1.0.0 text that fails the test on any
+// parseOpenMetrics is a strict parser of OpenMetrics 1.0.0 text that fails the test on any
 // violation. It was written from the specification, independently of the code under test.
 func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 	t.Helper()
@@ -46,14 +46,14 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 			}
 			switch parts[0] {
 			case "TYPE":
-				if r.types[parts[1]] != "" {
+				if r.typeByFamily[parts[1]] != "" {
 					fail("the family was here before")
 				}
 				if !slices.Contains([]string{"gauge", "counter", "summary", "info"}, parts[2]) {
 					fail("no such type")
 				}
 				family, unit, help, last = parts[1], false, false, ""
-				r.types[family] = parts[2]
+				r.typeByFamily[family] = parts[2]
 			case "UNIT":
 				if parts[1] != family || unit || last != "" || !strings.HasSuffix(family, "_"+parts[2]) {
 					fail("a unit of another family, or not its suffix, or too late")
@@ -69,16 +69,16 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 			}
 			continue
 		}
-		series, value, at := parseSample(line, fail)
+		series, value, at := parseSampleLine(line, fail)
 		name, _, _ := strings.Cut(series, "{")
-		suffix := map[string]string{"counter": "_total", "info": "_info"}[r.types[family]]
+		suffix := map[string]string{"counter": "_total", "info": "_info"}[r.typeByFamily[family]]
 		if name != family+suffix {
 			fail("a sample of %s in the family %s", name, family)
 		}
-		if r.types[family] == "summary" != strings.Contains(series, `quantile="`) {
+		if r.typeByFamily[family] == "summary" != strings.Contains(series, `quantile="`) {
 			fail("a quantile outside a summary, or a summary without one")
 		}
-		before := r.values[series]
+		before := r.samplesBySeries[series]
 		switch {
 		case len(before) > 0 && last != series:
 			fail("the series was left and is back")
@@ -89,14 +89,14 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 		case math.IsNaN(value):
 			fail("not a number")
 		}
-		r.values[series], last = append(before, [2]float64{at, value}), series
+		r.samplesBySeries[series], last = append(before, [2]float64{at, value}), series
 	}
-	// The sample name suffixes that WriteOpenMetrics 1.0.0 reserves for each family type. A gauge
-	// has none.
+	// These are the sample name suffixes that OpenMetrics 1.0.0 reserves for each type of metric
+	// family. A gauge has none.
 	suffixes := map[string][]string{"counter": {"_total", "_created"}, "info": {"_info"}, "summary": {"_count", "_sum", "_created"}}
-	for name, kind := range r.types {
+	for name, kind := range r.typeByFamily {
 		for _, suffix := range []string{"_total", "_created", "_info", "_count", "_sum"} {
-			if base, ok := strings.CutSuffix(name, suffix); ok && slices.Contains(suffixes[r.types[base]], suffix) {
+			if base, ok := strings.CutSuffix(name, suffix); ok && slices.Contains(suffixes[r.typeByFamily[base]], suffix) {
 				t.Errorf("the family %s (%s) collides with samples of %s", name, kind, base)
 			}
 		}
@@ -104,8 +104,8 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 	return r
 }
 
-// parseSample parses a line of the form name{label="value",…} value timestamp.
-func parseSample(line string, fail func(string, ...any)) (series string, value, at float64) {
+// parseSampleLine parses a line of the form name{label="value",…} value timestamp.
+func parseSampleLine(line string, fail func(string, ...any)) (series string, value, at float64) {
 	open := strings.IndexByte(line, '{')
 	if open < 0 {
 		fail("no labels")
@@ -146,35 +146,35 @@ func parseSample(line string, fail func(string, ...any)) (series string, value, 
 }
 
 // resultWithTimeSeries returns a result whose time series include rates, gauges and labels that
-// need escaping. One of its two replications ends before the other.
+// need escaping. One of its two runs ends before the other.
 func resultWithTimeSeries(t *testing.T) *result.Set {
 	t.Helper()
 	nan := math.NaN()
 	run := func(factor float64, tail float64) *resulttest.RunBuilder {
-		return resulttest.NewRunBuilder().Count("acked", 10*factor).Count("delivered", 9*factor).Count("lost.acked", factor).
-			Series("records.generated", 0, 4*factor, 6*factor, tail).
-			Series("records.acked", 0, 3*factor, 5*factor, 2*factor+tail).
-			Series("leaderless", 0, factor, 0, nan).
-			Series("under_min_isr", 0, 1, 0, nan).
-			Series(`lag.records{group=a "quoted" \ group}`, 0, 7*factor, nan, 1).
-			Series("lag.time{group=g}", 0, 0.5, 0.25, 0).
-			Series("lag.committed{group=g,topic=t,partition=0}", 0, 2*factor, nan, 1).
-			Series("lag.committed{group=g,topic=t,partition=1}", 0, 10, nan, 2).
-			Series("lag.committed{group=g,topic=t-2,partition=0}", 5, 5, nan, 5).
-			Series("leaders{broker=1}", 4, 3, 4, 4).
-			Series("network.in{broker=1}", nan, 1e6, 2e6, 0).
-			Series("brand.new{topic=t}", 1, 2, 3, 4).
-			Distribution("produce.latency", 1e6, 5e6, 9e6).
-			Distribution("lag.records", 3, 4).
-			Value("isr.shrinks", 3).Value("isr.shrinks{topic=events}", 3).
-			Value("produce.stall", 0.5*factor).
-			Ratio("produce.availability", 9, 10).
-			Value("lag.drain", nan)
+		return resulttest.NewRunBuilder().WithRecordCount("acked", 10*factor).WithRecordCount("delivered", 9*factor).WithRecordCount("lost.acked", factor).
+			WithSeries("records.generated", 0, 4*factor, 6*factor, tail).
+			WithSeries("records.acked", 0, 3*factor, 5*factor, 2*factor+tail).
+			WithSeries("leaderless", 0, factor, 0, nan).
+			WithSeries("under_min_isr", 0, 1, 0, nan).
+			WithSeries(`lag.records{group=a "quoted" \ group}`, 0, 7*factor, nan, 1).
+			WithSeries("lag.time{group=g}", 0, 0.5, 0.25, 0).
+			WithSeries("lag.committed{group=g,topic=t,partition=0}", 0, 2*factor, nan, 1).
+			WithSeries("lag.committed{group=g,topic=t,partition=1}", 0, 10, nan, 2).
+			WithSeries("lag.committed{group=g,topic=t-2,partition=0}", 5, 5, nan, 5).
+			WithSeries("leaders{broker=1}", 4, 3, 4, 4).
+			WithSeries("network.in{broker=1}", nan, 1e6, 2e6, 0).
+			WithSeries("brand.new{topic=t}", 1, 2, 3, 4).
+			WithDistribution("produce.latency", 1e6, 5e6, 9e6).
+			WithDistribution("lag.records", 3, 4).
+			WithValue("isr.shrinks", 3).WithValue("isr.shrinks{topic=events}", 3).
+			WithValue("produce.stall", 0.5*factor).
+			WithRatio("produce.availability", 9, 10).
+			WithValue("lag.drain", nan)
 	}
-	h := resulttest.SampleHeader()
+	h := resulttest.NewExampleHeader()
 	h.Scenario = "lines"
 	h.Grid = result.Grid{Step: time.Second, Count: 4}
-	return resulttest.NewSet(t, h, run(1, 0), run(3, nan))
+	return resulttest.NewResultSet(t, h, run(1, 0), run(3, nan))
 }
 
 func renderOpenMetrics(t *testing.T, set *result.Set, epoch time.Time) string {
@@ -191,14 +191,14 @@ func TestOpenMetricsExportsExpectedSeries(t *testing.T) {
 	epoch := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	epochSeconds := float64(epoch.Unix())
 	text := renderOpenMetrics(t, resultWithTimeSeries(t), epoch)
-	checkGolden(t, "lines.openmetrics", text)
+	checkGoldenFile(t, "lines.openmetrics", text)
 	got := parseOpenMetrics(t, text)
 	for series, want := range map[string][][2]float64{
-		// The two replications have rates of 4 and 12 per second, then 6 and 18. The counter ends
-		// at the mean of their ledger totals, 10 and 30 (generated = delivered + lost).
+		// The two runs generate 4 and 12 records per second, then 6 and 18. The counter ends at 20,
+		// the mean of the runs' totals of 10 and 30 (generated = delivered + lost).
 		`kafkasim_records_generated_total{scenario="lines"}`: {{0, 0}, {1, 8}, {2, 20}, {3, 20}},
-		// Only the first replication has a rate in the last step (2 per second), so the counter
-		// ends at the mean total instead.
+		// Only the first run has a rate in the last interval (2 per second). The counter therefore
+		// ends at the mean total of both runs, 20, and not at the sum of the rates.
 		`kafka_server_brokertopicmetrics_messagesin_total{scenario="lines"}`:                      {{0, 0}, {1, 6}, {2, 16}, {3, 20}},
 		`kafkasim_records_lost_acked_total{scenario="lines"}`:                                     {{0, 0}, {3, 2}},
 		`kafka_controller_kafkacontroller_offlinepartitionscount{scenario="lines"}`:               {{0, 0}, {1, 2}, {2, 0}},
@@ -220,7 +220,7 @@ func TestOpenMetricsExportsExpectedSeries(t *testing.T) {
 		`kafkasim_result_lag_records{scenario="lines",quantile="1"}`:                              {{3, 4}},
 		`kafkasim_result_durability_acked_ratio{scenario="lines"}`:                                {{3, 0.9}},
 	} {
-		values := got.values[series]
+		values := got.samplesBySeries[series]
 		if len(values) != len(want) {
 			t.Errorf("%s: %v, want %v", series, values, want)
 			continue
@@ -231,23 +231,23 @@ func TestOpenMetricsExportsExpectedSeries(t *testing.T) {
 			}
 		}
 	}
-	if len(got.values[`kafkasim_result_lag_drain_seconds{scenario="lines"}`]) > 0 {
+	if len(got.samplesBySeries[`kafkasim_result_lag_drain_seconds{scenario="lines"}`]) > 0 {
 		t.Error("what nobody observed has a value")
 	}
 }
 
-// TestOpenMetricsEdgeCases checks that a single replication has no _min and _max families, that the
-// nines of a loss-free result are marked as a lower bound, and that unusual names and epochs give
-// valid output.
-func TestOpenMetricsEdgeCases(t *testing.T) {
+// TestOpenMetricsHandlesSingleRunNoLossAndUnusualNames checks three edge cases. A single run has no
+// _min and _max families. If no record was lost, the durability in nines is marked as a lower
+// bound. Unusual scenario names and start times give valid output.
+func TestOpenMetricsHandlesSingleRunNoLossAndUnusualNames(t *testing.T) {
 	t.Parallel()
 	got := parseOpenMetrics(t, renderOpenMetrics(t, healthyResult(t), time.Unix(0, 0)))
-	if len(got.values[`kafkasim_result_durability_acked_nines_at_least{scenario="healthy-baseline"}`]) != 1 {
+	if len(got.samplesBySeries[`kafkasim_result_durability_acked_nines_at_least{scenario="healthy-baseline"}`]) != 1 {
 		t.Error("the bound on the nines is missing")
 	}
 	singleRun := resultWithTimeSeries(t)
 	singleRun.Replications = 1
-	for name := range parseOpenMetrics(t, renderOpenMetrics(t, singleRun, time.Unix(0, 0))).types {
+	for name := range parseOpenMetrics(t, renderOpenMetrics(t, singleRun, time.Unix(0, 0))).typeByFamily {
 		if strings.HasSuffix(name, "_max") || strings.HasSuffix(name, "_min") {
 			t.Errorf("one replication has %s", name)
 		}

@@ -7,13 +7,13 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// summarizeOperations returns summary lines on the duration of reassignments and rolling restarts,
-// the operator's actions, and disk usage.
+// summarizeOperations returns summary lines on the duration of partition reassignments and rolling
+// restarts, the actions of the simulated cluster operator, and disk usage.
 func summarizeOperations(set *result.Set) (lines []summaryLine) {
-	if text, ok := describeTaskDuration(set, "reassign.time"); ok {
+	if text, ok := describeOperationDuration(set, "reassign.time"); ok {
 		lines = append(lines, summaryLine{label: "Move", text: text})
 	}
-	if text, ok := describeTaskDuration(set, "restart.time"); ok {
+	if text, ok := describeOperationDuration(set, "restart.time"); ok {
 		lines = append(lines, summaryLine{label: "Restart", text: text})
 	}
 	if text := describeOperatorActions(set); text != "" {
@@ -27,9 +27,9 @@ func summarizeOperations(set *result.Set) (lines []summaryLine) {
 	return lines
 }
 
-// describeTaskDuration describes how long a task such as a reassignment took, or that it did not
-// finish. It returns false if the task never ran.
-func describeTaskDuration(set *result.Set, metric string) (string, bool) {
+// describeOperationDuration describes how long a cluster operation such as a partition reassignment
+// took, or that it did not finish. It returns false if the operation never ran.
+func describeOperationDuration(set *result.Set, metric string) (string, bool) {
 	m, found := set.Metric(metric)
 	if found && m.Mean == m.Mean {
 		return "took " + formatRounded(m.Mean, "s") + observedRunsSuffix(set, m), true
@@ -45,18 +45,18 @@ func describeTaskDuration(set *result.Set, metric string) (string, bool) {
 // observedRunsSuffix returns a phrase such as ", in 3 of 20 runs", or "" if the metric has a value
 // in every run.
 func observedRunsSuffix(set *result.Set, m *result.Metric) string {
-	if n := set.EstimateMax(m).Replications; n < set.Replications {
+	if n := set.EstimateMax(m).RunCount; n < set.Replications {
 		return fmt.Sprintf(", in %d of %d runs", n, set.Replications)
 	}
 	return ""
 }
 
-// describeOperatorActions lists the brokers that the operator replaced, and its last step if it was
-// still working when the first run ended.
+// describeOperatorActions lists the brokers that the simulated cluster operator replaced. If the
+// operator was still working when the first run ended, it adds the operator's last action.
 func describeOperatorActions(set *result.Set) string {
 	var actions []string
 	for _, e := range set.Operator {
-		if broker, ok := strings.CutPrefix(e.Step, "replace "); ok && len(actions) < maxSummaryAutoscalers {
+		if broker, ok := strings.CutPrefix(e.Step, "replace "); ok && len(actions) < maxAutoscalersInSummary {
 			actions = append(actions, "replaced "+broker+" at "+formatRounded(e.At.Seconds(), "s"))
 		}
 	}
@@ -67,7 +67,8 @@ func describeOperatorActions(set *result.Set) string {
 	return strings.Join(actions, "; ")
 }
 
-// operatorTable returns the operator's log as a table, or nil if the log is empty.
+// operatorTable returns the action log of the simulated cluster operator as a table, or nil if the
+// log is empty.
 func operatorTable(set *result.Set) *table {
 	if len(set.Operator) == 0 {
 		return nil
@@ -85,23 +86,23 @@ func operatorSection(set *result.Set) section {
 	switch t := operatorTable(set); {
 	case t == nil:
 	case len(t.rows) > maxExpandedRows:
-		s.blocks = []block{{collapsed: []section{{title: fmt.Sprintf("Its %d steps", len(t.rows)), blocks: []block{{table: t}}}}}}
+		s.blocks = []contentBlock{{collapsedSections: []section{{title: fmt.Sprintf("Its %d steps", len(t.rows)), blocks: []contentBlock{{table: t}}}}}}
 	default:
-		s.blocks = []block{{table: t}}
+		s.blocks = []contentBlock{{table: t}}
 	}
 	return s
 }
 
-// writeOperatorLog writes the operator's log with one paragraph per entry, because three columns of
-// sentences do not fit in a terminal.
+// writeOperatorLog writes the action log of the simulated cluster operator. It uses one paragraph
+// per entry, because a table with three columns of sentences does not fit in a terminal.
 func (p *printer) writeOperatorLog() {
 	goal := ""
-	for _, e := range p.set.Operator {
+	for _, e := range p.results.Operator {
 		if e.Goal != goal {
 			goal = e.Goal
 			p.writeLine("")
 			p.writeParagraph("", styleBold, "The operator's goal in the first run: "+goal)
 		}
-		p.writeParagraph(fmt.Sprintf("%9s  ", formatTimestamp(e.At, p.set.About.Duration)), styleNormal, e.State+" → "+e.Step)
+		p.writeParagraph(fmt.Sprintf("%9s  ", formatTimestamp(e.At, p.results.About.Duration)), styleNormal, e.State+" → "+e.Step)
 	}
 }

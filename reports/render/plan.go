@@ -9,44 +9,44 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// A PlanPage is the content of a capacity plan's HTML report.
-type PlanPage struct {
-	Headline     string   // the recommendation in one sentence
-	Metadata     []string // source of the prices and the kafkasim version
-	Sections     []PlanSection
-	Simulation   *result.Set          // simulated day of the best plan; nil if it was not simulated
-	BrokerLimits []plot.ResourceLimit // resource limits of the best plan's brokers
-	Scenario     string               // the planned cluster as scenario YAML
+// A CapacityPlanPage is the content of a capacity plan's HTML report.
+type CapacityPlanPage struct {
+	Headline          string   // the recommendation in one sentence
+	Metadata          []string // source of the prices and the kafkasim version
+	Sections          []CapacityPlanSection
+	SimulationResults *result.Set          // result of simulating the recommended cluster; nil if it was not simulated
+	BrokerLimits      []plot.ResourceLimit // network, disk and CPU limits of each broker in the recommended cluster
+	ScenarioYAML      string               // the planned cluster as scenario YAML
 }
 
-// A PlanSection is a section of a capacity plan with a table, sentences, or both. Each table row
+// A CapacityPlanSection is a section of a capacity plan with a table, sentences, or both. Each table row
 // holds a name followed by one cell per header.
-type PlanSection struct {
-	Title   string
-	Headers []string
-	Rows    [][]string // a row whose name starts with a space is indented under the row above
-	Lines   []string
+type CapacityPlanSection struct {
+	Title      string
+	Headers    []string
+	Rows       [][]string // a row whose name starts with a space is indented under the row above
+	Paragraphs []string
 }
 
-// maxExpandedPlanRows is the number of rows above which a table in a capacity plan is collapsed.
-const maxExpandedPlanRows = 15
+// maxRowsBeforeCollapsing is the number of rows above which a table in a capacity plan is collapsed.
+const maxRowsBeforeCollapsing = 15
 
-// WritePlanHTML writes a capacity plan as an HTML page.
-func WritePlanHTML(w io.Writer, p *PlanPage) error { return p.document().writeHTML(w) }
+// WriteCapacityPlanHTML writes a capacity plan as an HTML page.
+func WriteCapacityPlanHTML(w io.Writer, p *CapacityPlanPage) error { return p.document().writeHTML(w) }
 
-func (p *PlanPage) document() *document {
+func (p *CapacityPlanPage) document() *document {
 	d := &document{title: "Capacity plan", metadata: p.Metadata, description: p.Headline}
 	for i := range p.Sections {
 		d.addSection(section{"part-" + strconv.Itoa(i+1), p.Sections[i].Title, p.Sections[i].blocks()})
 	}
-	if p.Simulation != nil {
-		d.addSection(section{"time", "The day, and what a broker sustains", []block{{figures: plot.ResourceLimitFigures(p.Simulation, p.BrokerLimits)}}})
+	if p.SimulationResults != nil {
+		d.addSection(section{"time", "The day, and what a broker sustains", []contentBlock{{figures: plot.ResourceLimitFigures(p.SimulationResults, p.BrokerLimits)}}})
 	}
-	d.addSection(section{"scenario", "The planned cluster as a scenario", []block{{sourceText: p.Scenario}}})
+	d.addSection(section{"scenario", "The planned cluster as a scenario", []contentBlock{{preformattedText: p.ScenarioYAML}}})
 	return d
 }
 
-func (s *PlanSection) blocks() []block {
+func (s *CapacityPlanSection) blocks() []contentBlock {
 	t := &table{}
 	for _, text := range s.Headers {
 		t.headers = append(t.headers, columnHeader{text, 0})
@@ -58,11 +58,11 @@ func (s *PlanSection) blocks() []block {
 		}
 		t.rows = append(t.rows, r)
 	}
-	blocks := []block{{table: t}}
-	if len(s.Rows) > maxExpandedPlanRows {
-		blocks = []block{{collapsed: []section{{title: strconv.Itoa(len(s.Rows)) + " rows", blocks: blocks}}}}
+	blocks := []contentBlock{{table: t}}
+	if len(s.Rows) > maxRowsBeforeCollapsing {
+		blocks = []contentBlock{{collapsedSections: []section{{title: strconv.Itoa(len(s.Rows)) + " rows", blocks: blocks}}}}
 	}
-	for _, line := range s.Lines {
+	for _, line := range s.Paragraphs {
 		blocks = append(blocks, paragraphBlock(line))
 	}
 	return blocks

@@ -10,11 +10,11 @@ import (
 // A printer builds terminal output in memory. It also provides the tables and blocks that HTML and
 // Markdown reports use.
 type printer struct {
-	set    *result.Set
-	width  int
-	colour bool
-	full   bool
-	out    strings.Builder
+	results        *result.Set
+	width          int
+	useColour      bool
+	showFullOutput bool
+	out            strings.Builder
 }
 
 func (p *printer) writeLine(text string) {
@@ -37,20 +37,20 @@ func (p *printer) writeParagraph(label string, labelStyle style, text string) {
 
 // writeHeader writes the scenario name and the run's metadata.
 func (p *printer) writeHeader() {
-	for _, line := range wrapText(sanitizeLine(p.set.Scenario), p.width) {
+	for _, line := range wrapText(sanitizeLine(p.results.Scenario), p.width) {
 		p.writeLine(p.colourize(styleBold, line))
 	}
-	for _, line := range joinWrapped(runMetadata(p.set), " · ", p.width) {
+	for _, line := range joinAndWrap(runMetadata(p.results), " · ", p.width) {
 		p.writeLine(line)
 	}
-	if p.set.Partial {
-		p.writeParagraph("partial: ", styleWarning, describePartialResult(p.set))
+	if p.results.Partial {
+		p.writeParagraph("partial: ", styleWarning, describePartialResult(p.results))
 	}
 }
 
 // writeSummary writes the summary lines that open a report, with labels in the left column.
 func (p *printer) writeSummary() {
-	lines := buildSummary(p.set)
+	lines := buildSummary(p.results)
 	if len(lines) == 0 {
 		return
 	}
@@ -62,12 +62,12 @@ func (p *printer) writeSummary() {
 	last := ""
 	for _, s := range lines {
 		label := s.label
-		if label == last && label != warningLabel { // warnings keep their label, because they span several lines and would run together
+		if label == last && label != warningLabel { // repeat the label of warnings, or multi-line warnings would run together
 			label = ""
 		}
 		last = s.label
-		label = "  " + label + spaces(widest-displayWidth(label)+columnGap)
-		if s.label == tryLabel { // a line break would end the command when the flag is pasted
+		label = "  " + label + spaces(widest-displayWidth(label)+spacesBetweenColumns)
+		if s.label == suggestedFlagLabel { // do not wrap a flag: a line break would end the pasted shell command
 			p.writeLine(p.colourize(s.style, label) + sanitizeLine(s.text))
 			continue
 		}
@@ -75,22 +75,24 @@ func (p *printer) writeSummary() {
 	}
 }
 
-// writeIncidents lists the sampled incidents from which the flow model took its fault timings.
-func (p *printer) writeIncidents() {
-	if len(p.set.Incidents) == 0 {
+// writeSampledIncidents lists the incidents that were simulated in detail with the batch model. The
+// flow model uses them to estimate the timing of injected faults.
+func (p *printer) writeSampledIncidents() {
+	if len(p.results.Incidents) == 0 {
 		return
 	}
 	p.writeLine("")
 	p.writeLine(p.colourize(styleBold, "incidents"))
-	for _, text := range p.set.Incidents {
+	for _, text := range p.results.Incidents {
 		p.writeParagraph("  ", styleFaint, sanitizeLine(text))
 	}
 }
 
-// runMetadata returns the origin, model, run count, seed, spec hash and version of a result.
+// runMetadata returns the origin (simulated or measured), model, run count, seed, scenario hash and
+// kafkasim version of a result.
 func runMetadata(s *result.Set) []string {
 	parts := []string{
-		string(s.Origin), s.Plane, result.Plural(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed),
+		string(s.Origin), s.Plane, result.FormatCount(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed),
 	}
 	if hash := s.SpecSHA256; hash != "" {
 		parts = append(parts, "spec "+hash[:min(len(hash), 12)])
@@ -104,12 +106,12 @@ func runMetadata(s *result.Set) []string {
 // describePartialResult returns a note that the simulation was stopped early, with the number of
 // finished runs.
 func describePartialResult(s *result.Set) string {
-	return "the run was cut; this is what " + result.Plural(s.Replications, "run") + " saw"
+	return "the run was cut; this is what " + result.FormatCount(s.Replications, "run") + " saw"
 }
 
-// joinWrapped joins parts with separator into as few lines of the given width as possible. It
-// splits a part only if the part is longer than a line.
-func joinWrapped(parts []string, separator string, width int) []string {
+// joinAndWrap joins the strings in parts with separator, into as few lines of the given width as
+// possible. It splits one of the strings only if that string is longer than a line.
+func joinAndWrap(parts []string, separator string, width int) []string {
 	var lines []string
 	line := ""
 	for _, part := range parts {
@@ -137,31 +139,31 @@ func joinWrapped(parts []string, separator string, width int) []string {
 	return lines
 }
 
-// minTwoColumnWidth is the smallest terminal width at which a verdict and its objective share a
+// minWidthForTwoColumns is the smallest terminal width at which a verdict and its objective share a
 // line.
-const minTwoColumnWidth = 60
+const minWidthForTwoColumns = 60
 
 // writeObjectives writes each objective with its verdict and the evidence for it.
 func (p *printer) writeObjectives() {
-	if len(p.set.Objectives) == 0 {
+	if len(p.results.Objectives) == 0 {
 		return
 	}
 	p.writeLine("")
 	p.writeLine(p.colourize(styleBold, "objectives"))
 	widest := 0
-	for i := range p.set.Objectives {
-		widest = max(widest, displayWidth(p.set.Objectives[i].Verdict.String()))
+	for i := range p.results.Objectives {
+		widest = max(widest, displayWidth(p.results.Objectives[i].Verdict.String()))
 	}
-	for i := range p.set.Objectives {
-		o := &p.set.Objectives[i]
+	for i := range p.results.Objectives {
+		o := &p.results.Objectives[i]
 		verdict := o.Verdict.String()
-		if p.width < minTwoColumnWidth {
+		if p.width < minWidthForTwoColumns {
 			p.writeLine(p.colourize(verdictStyle(o.Verdict), verdict))
 			p.writeParagraph("  ", styleNormal, sanitizeLine(o.Expression))
 			p.writeParagraph("  ", styleNormal, p.objectiveEvidence(o))
 			continue
 		}
-		label := verdict + spaces(widest-displayWidth(verdict)+columnGap)
+		label := verdict + spaces(widest-displayWidth(verdict)+spacesBetweenColumns)
 		p.writeParagraph(label, verdictStyle(o.Verdict), sanitizeLine(o.Expression))
 		p.writeParagraph(spaces(displayWidth(label)), styleNormal, p.objectiveEvidence(o))
 	}
@@ -178,10 +180,10 @@ func verdictStyle(v result.Verdict) style {
 	return styleWarning
 }
 
-// objectiveEvidence returns the evidence for a verdict. Short output omits the confidence interval
-// if the verdict has its own explanation.
+// objectiveEvidence returns the observed value, confidence interval and explanation behind an
+// objective's verdict. Without --full, the interval is omitted if there is an explanation.
 func (p *printer) objectiveEvidence(o *result.ObjectiveResult) string {
-	if p.full || o.Words == "" {
+	if p.showFullOutput || o.Words == "" {
 		return describeEvidence(o)
 	}
 	short := *o
@@ -193,7 +195,7 @@ func (p *printer) objectiveEvidence(o *result.ObjectiveResult) string {
 // objective's verdict.
 func describeEvidence(o *result.ObjectiveResult) string {
 	var parts []string
-	if text := result.FormatQuantity(o.Observed, o.Unit); text != noValue {
+	if text := result.FormatQuantity(o.Observed, o.Unit); text != missingValuePlaceholder {
 		parts = append(parts, "observed "+text)
 	}
 	if text := result.FormatInterval(o.CI95, o.Unit); text != "" {
@@ -217,16 +219,17 @@ func (p *printer) writeWarnings(warnings []string) {
 	}
 }
 
-// noValue is the placeholder that result.FormatQuantity returns for a missing value.
-const noValue = "–"
+// missingValuePlaceholder is the placeholder that result.FormatQuantity returns for a missing value.
+const missingValuePlaceholder = "–"
 
-// metricsToShow returns the unlabelled metric with the given base name, followed by its labelled
-// variants if they add information and are few enough to read.
+// metricsToShow returns the unlabelled metric with the given name, followed by its labelled
+// variants, such as one per topic. Variants are included only if they add information and are few
+// enough to read.
 func (p *printer) metricsToShow(base string) []*result.Metric {
 	const maxLabelValues = 8
 	var shown []*result.Metric
-	labelled := p.set.LabelledMetrics(base)
-	total, found := p.set.Metric(base)
+	labelled := p.results.LabelledMetrics(base)
+	total, found := p.results.Metric(base)
 	if !found {
 		for i := range labelled[:min(len(labelled), maxLabelValues)] {
 			shown = append(shown, &labelled[i])
@@ -235,35 +238,35 @@ func (p *printer) metricsToShow(base string) []*result.Metric {
 	}
 	countByLabel := map[string]int{} // number of metrics for each label name
 	for i := range labelled {
-		countByLabel[metricLabelName(&labelled[i])]++
+		countByLabel[firstLabelNameOfMetric(&labelled[i])]++
 	}
 	shown = append(shown, total)
 	for i := range labelled {
 		m := &labelled[i]
-		// A single label value would repeat the total. Per-broker values and long lists appear only
-		// in the JSON.
-		if key := metricLabelName(m); countByLabel[key] > 1 && countByLabel[key] <= maxLabelValues && key != "broker" {
+		// Skip a label that has only one value, because that metric would repeat the total. Also
+		// skip per-broker metrics and labels with many values; they appear only in the JSON.
+		if key := firstLabelNameOfMetric(m); countByLabel[key] > 1 && countByLabel[key] <= maxLabelValues && key != "broker" {
 			shown = append(shown, m)
 		}
 	}
 	return shown
 }
 
-// metricLabelName returns the name of a metric's first label, such as "topic" for {topic=events}.
-func metricLabelName(m *result.Metric) string {
-	_, labels := result.SplitName(m.Name)
+// firstLabelNameOfMetric returns the name of a metric's first label, such as "topic" for {topic=events}.
+func firstLabelNameOfMetric(m *result.Metric) string {
+	_, labels := result.SplitMetricName(m.Name)
 	key, _, _ := strings.Cut(strings.Trim(labels, "{}"), "=")
 	return key
 }
 
-// displayName returns the row name and indentation for a metric. A labelled metric that follows
+// metricRowLabel returns the row name and indentation for a metric. A labelled metric that follows
 // another with the same base name is indented and shows only its labels.
-func displayName(m *result.Metric, first *result.Metric) (name string, indent int) {
-	base, labels := result.SplitName(m.Name)
+func metricRowLabel(m *result.Metric, first *result.Metric) (name string, indent int) {
+	base, labels := result.SplitMetricName(m.Name)
 	if m == first || labels == "" {
 		return sanitizeLine(m.Name), 0
 	}
-	if firstBase, _ := result.SplitName(first.Name); firstBase != base {
+	if firstBase, _ := result.SplitMetricName(first.Name); firstBase != base {
 		return sanitizeLine(m.Name), 0
 	}
 	return sanitizeLine(strings.Trim(labels, "{}")), 2

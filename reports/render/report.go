@@ -15,35 +15,35 @@ import (
 func sectionBuilders() []func(*printer) section {
 	return []func(*printer) section{
 		func(p *printer) section {
-			return section{"words", "What happened", []block{{summary: buildSummary(p.set)}}}
+			return section{"words", "What happened", []contentBlock{{summaryLines: buildSummary(p.results)}}}
 		},
 		func(p *printer) section {
 			return section{"verdicts", "Verdicts", append(p.verdictBlocks(), p.warningBlocks()...)}
 		},
-		yearSection,
+		yearlyModelSection,
 		alertSection,
-		causeSection,
+		rootCauseSection,
 		func(p *printer) section {
 			losses := p.lossEntries()
-			return section{"losses", "What was lost, and why", append(p.lossSummaryBlocks(losses), block{losses: losses})}
+			return section{"losses", "What was lost, and why", append(p.lossSummaryBlocks(losses), contentBlock{recordLosses: losses})}
 		},
 		func(p *printer) section { return section{"time", "Over time", p.timeSeriesBlocks()} },
-		func(p *printer) section { return autoscalerSection(p.set) },
-		func(p *printer) section { return operatorSection(p.set) },
+		func(p *printer) section { return autoscalerSection(p.results) },
+		func(p *printer) section { return operatorSection(p.results) },
 		func(p *printer) section { return section{"distributions", "Distributions", p.distributionBlocks()} },
 		func(p *printer) section {
 			return section{"guarantees", "What the settings guarantee", p.guaranteeBlocks()}
 		},
 		func(p *printer) section { return section{"numbers", "In numbers", p.metricTableBlocks()} },
 		func(p *printer) section {
-			return section{"scenario", "The scenario", scenarioBlocks(&p.set.About, p.set.SpecSHA256)}
+			return section{"scenario", "The scenario", scenarioBlocks(&p.results.About, p.results.SpecSHA256)}
 		},
 	}
 }
 
 // resultReport builds the report document for a result.
 func resultReport(set *result.Set) *document {
-	p := printer{set: set}
+	p := printer{results: set}
 	d := &document{title: set.Scenario, metadata: runMetadata(set), description: set.About.Description}
 	for _, build := range sectionBuilders() {
 		d.addSection(build(&p))
@@ -52,10 +52,10 @@ func resultReport(set *result.Set) *document {
 }
 
 // verdictBlocks returns a count of the objectives by verdict, followed by each verdict.
-func (p *printer) verdictBlocks() []block {
-	objectives := p.set.Objectives
+func (p *printer) verdictBlocks() []contentBlock {
+	objectives := p.results.Objectives
 	if len(objectives) == 0 {
-		return []block{paragraphBlock("The scenario has no objectives, so there is nothing to judge.")}
+		return []contentBlock{paragraphBlock("The scenario has no objectives, so there is nothing to judge.")}
 	}
 	counts := map[result.Verdict]int{}
 	var all []verdictEntry
@@ -67,7 +67,7 @@ func (p *printer) verdictBlocks() []block {
 				continue
 			}
 			counts[v]++
-			all = append(all, verdictEntry{label: v.String(), style: verdictStyle(v), subject: o.Expression, evidence: describeEvidence(o)})
+			all = append(all, verdictEntry{verdictLabel: v.String(), style: verdictStyle(v), evaluatedItem: o.Expression, evidence: describeEvidence(o)})
 		}
 	}
 	var parts []string
@@ -76,73 +76,73 @@ func (p *printer) verdictBlocks() []block {
 			parts = append(parts, fmt.Sprintf("%d %s", n, v))
 		}
 	}
-	text := fmt.Sprintf("Of %s: %s.", result.Plural(len(objectives), "objective"), strings.Join(parts, ", "))
+	text := fmt.Sprintf("Of %s: %s.", result.FormatCount(len(objectives), "objective"), strings.Join(parts, ", "))
 	switch n := len(p.warningBlocks()); {
 	case n == 1:
 		text += " Read the warning below."
 	case n > 1:
-		text += " Read the " + result.Plural(n, "warning") + " below."
+		text += " Read the " + result.FormatCount(n, "warning") + " below."
 	}
-	return []block{paragraphBlock(text), {verdicts: all}}
+	return []contentBlock{paragraphBlock(text), {verdicts: all}}
 }
 
 // warningBlocks returns the result's warnings as paragraphs, starting with a note if the result is
 // partial.
-func (p *printer) warningBlocks() []block {
-	var out []block
-	if p.set.Partial {
-		out = append(out, labelledBlock("Partial: ", styleWarning, describePartialResult(p.set)))
+func (p *printer) warningBlocks() []contentBlock {
+	var out []contentBlock
+	if p.results.Partial {
+		out = append(out, labelledBlock("Partial: ", styleWarning, describePartialResult(p.results)))
 	}
-	for _, w := range p.set.OtherWarnings() {
+	for _, w := range p.results.WarningsWithoutCaveats() {
 		out = append(out, labelledBlock("Warning: ", styleWarning, w))
 	}
 	return out
 }
 
-func (p *printer) timeSeriesBlocks() []block {
-	figures := plot.ResultTimeCharts(p.set)
+func (p *printer) timeSeriesBlocks() []contentBlock {
+	figures := plot.ResultTimeCharts(p.results)
 	if len(figures) == 0 {
 		return nil
 	}
-	text := "Means over " + result.Plural(p.set.Replications, "run") + "."
-	if p.set.Replications == 1 {
+	text := "Means over " + result.FormatCount(p.results.Replications, "run") + "."
+	if p.results.Replications == 1 {
 		text = "One run."
 	}
-	return []block{paragraphBlock(text + " Point at a figure to read its values; a dashed line is a fault, tinted while it lasts."), {figures: figures}}
+	return []contentBlock{paragraphBlock(text + " Point at a figure to read its values; a dashed line is a fault, tinted while it lasts."), {figures: figures}}
 }
 
-func (p *printer) distributionBlocks() []block {
-	figures := plot.ResultDistributions(p.set)
+func (p *printer) distributionBlocks() []contentBlock {
+	figures := plot.ResultDistributions(p.results)
 	if len(figures) == 0 {
 		return nil
 	}
-	return []block{
+	return []contentBlock{
 		paragraphBlock("Above, the share of what was observed; below, the share that is at most as much. The lines are percentiles, what the objectives allow, and the proven bound."),
 		{figures: figures},
 	}
 }
 
-func (p *printer) metricTableBlocks() []block {
-	ledger, ledgerZeros := p.ledgerTable()
+func (p *printer) metricTableBlocks() []contentBlock {
+	ledger, ledgerZeros := p.recordCountsTable()
 	values, valueZeros := p.otherMetricsTable()
-	blocks := []block{{table: ledger}, zeroMetricsBlock(ledgerZeros)}
+	blocks := []contentBlock{{table: ledger}, zeroMetricsBlock(ledgerZeros)}
 	for _, t := range p.distributionTables() {
-		blocks = append(blocks, block{table: t})
+		blocks = append(blocks, contentBlock{table: t})
 	}
-	blocks = append(blocks, block{table: p.durabilityTable()}, block{table: values}, zeroMetricsBlock(valueZeros))
-	for _, text := range p.set.Incidents {
+	blocks = append(blocks, contentBlock{table: p.durabilityTable()}, contentBlock{table: values}, zeroMetricsBlock(valueZeros))
+	for _, text := range p.results.Incidents {
 		blocks = append(blocks, labelledBlock("Simulated for this day: ", styleFaint, text))
 	}
-	for i := range p.set.Approximations {
-		blocks = append(blocks, labelledBlock("Approximation: ", styleFaint, p.set.Approximations[i].String()))
+	for i := range p.results.Approximations {
+		blocks = append(blocks, labelledBlock("Approximation: ", styleFaint, p.results.Approximations[i].String()))
 	}
 	return blocks
 }
 
 // scenarioBlocks returns the overrides, hash and text of a scenario, so that the run can be
 // reproduced.
-func scenarioBlocks(about *result.About, hash string) []block {
-	var blocks []block
+func scenarioBlocks(about *result.About, hash string) []contentBlock {
+	var blocks []contentBlock
 	if len(about.Overrides) > 0 {
 		list := slices.Clone(about.Overrides)
 		blocks = append(blocks, labelledBlock("With other values: ", styleWarning, strings.Join(list, ", ")))
@@ -153,7 +153,7 @@ func scenarioBlocks(about *result.About, hash string) []block {
 	if hash != "" {
 		blocks = append(blocks, labelledBlock("Spec: ", styleFaint, "SHA-256 "+hash))
 	}
-	return append(blocks, block{sourceText: about.Text})
+	return append(blocks, contentBlock{preformattedText: about.Text})
 }
 
 // ReportFigures returns the charts in a result's report.

@@ -34,7 +34,7 @@ func detailedCrashResult(t *testing.T) *result.Set {
 		Steps:    []result.TimelineEvent{{At: 15 * time.Second, Words: "broker 1 is killed"}, {At: 24 * time.Second, Words: "broker 2 is elected"}},
 		Rules:    []result.KafkaRule{{Description: "With acks=1 the leader answers as soon as the batch is in its own log.", Source: "Partition.scala"}},
 		Cures: []result.Fix{{
-			Setting: "acks=all: then a record is on every replica in sync", Cost: "each acknowledgement waits for the slowest of them",
+			Setting: "acks=all: then a record is on every replica in sync", TradeOff: "each acknowledgement waits for the slowest of them",
 			Overrides: []string{"producers.playback.config.acks=all"},
 		}},
 	}
@@ -62,7 +62,7 @@ func TestMarkdownMatchesGoldenFile(t *testing.T) {
 	if err := render.WriteMarkdown(&b, detailedCrashResult(t)); err != nil {
 		t.Fatal(err)
 	}
-	checkGolden(t, "crash.md", b.String())
+	checkGoldenFile(t, "crash.md", b.String())
 }
 
 // TestHTMLMatchesGoldenFile checks the content and order of the HTML report, ignoring its style
@@ -72,7 +72,7 @@ func TestHTMLMatchesGoldenFile(t *testing.T) {
 	text := renderHTML(t, detailedCrashResult(t))
 	text = regexp.MustCompile(`(?s)<style>.*</style>`).ReplaceAllString(text, "<style/>")
 	text = regexp.MustCompile(`(?s)<svg viewBox="[^"]*"([^>]*)>.*?</svg>`).ReplaceAllString(text, "<svg$1/>")
-	checkGolden(t, "crash.html", text)
+	checkGoldenFile(t, "crash.html", text)
 }
 
 // TestHTMLReportIsSelfContained checks that the page needs no network and no script, and that it
@@ -101,9 +101,9 @@ func TestHTMLReportIsSelfContained(t *testing.T) {
 	}
 }
 
-// TestHTMLReportSurvivesJSONRoundTrip checks that the JSON of a result or a verification contains
+// TestHTMLReportIsIdenticalAfterJSONRoundTrip checks that the JSON of a result or a verification contains
 // everything that its HTML report shows.
-func TestHTMLReportSurvivesJSONRoundTrip(t *testing.T) {
+func TestHTMLReportIsIdenticalAfterJSONRoundTrip(t *testing.T) {
 	t.Parallel()
 	set := detailedCrashResult(t)
 	var file bytes.Buffer
@@ -117,7 +117,7 @@ func TestHTMLReportSurvivesJSONRoundTrip(t *testing.T) {
 	if renderHTML(t, decoded) != renderHTML(t, set) {
 		t.Error("the page of the file is another")
 	}
-	v := sampleVerification(t)
+	v := exampleVerification(t)
 	var verification bytes.Buffer
 	if err := v.WriteJSON(&verification); err != nil {
 		t.Fatal(err)
@@ -139,7 +139,7 @@ func TestHTMLReportSurvivesJSONRoundTrip(t *testing.T) {
 // that overlay predicted and measured values.
 func TestVerificationReportShowsVerdictsAndFigures(t *testing.T) {
 	t.Parallel()
-	v := sampleVerification(t)
+	v := exampleVerification(t)
 	var b, md bytes.Buffer
 	if err := errors.Join(render.WriteVerificationHTML(&b, v), render.WriteVerificationMarkdown(&md, v)); err != nil {
 		t.Fatal(err)
@@ -152,7 +152,7 @@ func TestVerificationReportShowsVerdictsAndFigures(t *testing.T) {
 			t.Errorf("the page has no %q", want)
 		}
 	}
-	checkGolden(t, "verification.md", md.String())
+	checkGoldenFile(t, "verification.md", md.String())
 }
 
 // TestReportEscapesScenarioText checks that text from a scenario file is displayed literally and
@@ -183,7 +183,7 @@ func TestReportEscapesScenarioText(t *testing.T) {
 
 func TestReportsReturnWriteErrors(t *testing.T) {
 	t.Parallel()
-	set, v := healthyResult(t), sampleVerification(t)
+	set, v := healthyResult(t), exampleVerification(t)
 	for name, write := range map[string]func(io.Writer) error{
 		"HTML":                     func(w io.Writer) error { return render.WriteHTML(w, set) },
 		"Markdown":                 func(w io.Writer) error { return render.WriteMarkdown(w, set) },
@@ -196,11 +196,12 @@ func TestReportsReturnWriteErrors(t *testing.T) {
 	}
 }
 
-// TestEmptyAndPartialResultsRenderAsHTML covers a result without metrics, as an interrupted run may
-// produce, and a result that lacks the fields added by later versions.
+// TestEmptyAndPartialResultsRenderAsHTML checks that two incomplete results can be rendered. One
+// has no metrics, as after an interrupted run. The other lacks the fields that later kafkasim
+// versions added.
 func TestEmptyAndPartialResultsRenderAsHTML(t *testing.T) {
 	t.Parallel()
-	for _, set := range []*result.Set{{Header: resulttest.SampleHeader(), Partial: true}, healthyResult(t)} {
+	for _, set := range []*result.Set{{Header: resulttest.NewExampleHeader(), Partial: true}, healthyResult(t)} {
 		if text := renderHTML(t, set); !strings.Contains(text, "Partial:") || !strings.Contains(text, "no objectives") {
 			t.Errorf("the page of %s says:\n%s", set.Scenario, text)
 		}

@@ -18,14 +18,15 @@ type summaryLine struct {
 	style style
 }
 
-// tryLabel is the label of a summary line that shows a flag for applying a fix.
-const tryLabel = "Try"
+// suggestedFlagLabel is the label of a summary line that shows a command-line flag for applying a
+// suggested fix.
+const suggestedFlagLabel = "Try"
 
 // summarizers returns the functions that produce a report's summary lines, in output order. To add
 // a line to the summary, add a function here. A function may return no lines.
 func summarizers() []func(*result.Set) []summaryLine {
 	return []func(*result.Set) []summaryLine{
-		summarizeFaults, summarizeZoneLossAssumption, summarizeAlerts, summarizeOperations, summarizeProduceRate, summarizeRequests, summarizeLosses, summarizeDuplicates, summarizeProcessingFailures, summarizeStalls, summarizeLeaderImbalance, summarizeLag, summarizeThrottling, summarizeAutoscalers, summarizeNodeWaits, summarizeConsumerCost, summarizeCause,
+		summarizeFaults, summarizeZoneLossAssumption, summarizeAlerts, summarizeOperations, summarizeProduceRate, summarizeServiceRequests, summarizeLosses, summarizeDuplicates, summarizeProcessingFailures, summarizeWriteStalls, summarizeLeaderImbalance, summarizeLag, summarizeThrottling, summarizeAutoscalers, summarizeWaitsForNodes, summarizeConsumerCost, summarizeRootCause,
 	}
 }
 
@@ -60,7 +61,7 @@ func metricMax(set *result.Set, name string) float64 {
 	if !found {
 		return 0
 	}
-	if e := set.EstimateMax(m); e.Replications > 0 {
+	if e := set.EstimateMax(m); e.RunCount > 0 {
 		return e.Value
 	}
 	return 0
@@ -91,12 +92,12 @@ func summarizeProduceRate(set *result.Set) []summaryLine {
 	return []summaryLine{{label: "Speed", text: formatRounded(m.Mean, "records") + " records/s, as producers wait for each acknowledgement"}}
 }
 
-// A lossKind is a metric of lost records, with its singular and plural description.
-type lossKind struct{ metric, singular, plural string }
+// A recordLossKind is a metric of lost records, with its singular and plural description.
+type recordLossKind struct{ metricName, singularDescription, pluralDescription string }
 
-// lossKinds returns all kinds of record loss, most severe first.
-func lossKinds() []lossKind {
-	return []lossKind{
+// recordLossKinds returns all kinds of record loss, most severe first.
+func recordLossKinds() []recordLossKind {
+	return []recordLossKind{
 		{"records.lost.acked", "acknowledged record", "acknowledged records"},
 		{"records.lost.buffer", "record that a full producer buffer dropped", "records that a full producer buffer dropped"},
 		{"records.lost.expired", "record that its producer gave up on", "records that producers gave up on"},
@@ -107,46 +108,47 @@ func lossKinds() []lossKind {
 	}
 }
 
-// summarizeLosses returns a summary line with the number of lost records, their share of all
-// records, and the number of runs that lost any.
+// summarizeLosses returns a summary line with the number of lost records, their fraction of all
+// records, and the number of runs in which records were lost.
 func summarizeLosses(set *result.Set) []summaryLine {
 	generated, known := set.Metric("records.generated")
 	if !known || generated.Mean == 0 {
 		return nil
 	}
 	var lost []string
-	for _, l := range lossKinds() {
-		m, found := set.Metric(l.metric)
+	for _, l := range recordLossKinds() {
+		m, found := set.Metric(l.metricName)
 		if !found || !(m.Mean > 0) {
 			continue
 		}
-		phrase := l.plural
+		phrase := l.pluralDescription
 		if m.Mean == 1 {
-			phrase = l.singular
+			phrase = l.singularDescription
 		}
-		text := formatRounded(m.Mean, "records") + " " + insertPerRun(set, phrase) + " (" + formatRounded(m.Mean/generated.Mean, "ratio") + ")" + lossTopicsSuffix(set, l.metric)
+		text := formatRounded(m.Mean, "records") + " " + insertPerRunSuffix(set, phrase) + " (" + formatRounded(m.Mean/generated.Mean, "ratio") + ")" + lossTopicsSuffix(set, l.metricName)
 		if set.Replications > 1 {
-			text += fmt.Sprintf(", in %s of %s", result.FormatNumber(float64(countNonZeroRuns(m))), result.Plural(set.Replications, "run"))
+			text += fmt.Sprintf(", in %s of %s", result.FormatNumber(float64(countNonZeroRuns(m))), result.FormatCount(set.Replications, "run"))
 		}
-		text += startTimeSuffix(set, l.metric)
+		text += rootCauseStartTimeSuffix(set, l.metricName)
 		lost = append(lost, text)
 	}
 	if len(lost) > 0 {
-		return []summaryLine{{"Lost", strings.Join(lost, "; ") + set.TruncationClause(), styleError}}
+		return []summaryLine{{"Lost", strings.Join(lost, "; ") + set.DescribeTruncatedRecords(), styleError}}
 	}
-	if set.Overloaded() {
+	if set.HasOverloadedBrokers() {
 		return []summaryLine{{"Lost", "not known, for the reason above", styleWarning}}
 	}
-	if truncated := set.TruncationClause(); truncated != "" {
+	if truncated := set.DescribeTruncatedRecords(); truncated != "" {
 		return []summaryLine{{"Lost", "no unread records" + runCountSuffix(set) + truncated, styleWarning}}
 	}
 	return []summaryLine{{"Lost", "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set), styleSuccess}}
 }
 
-// startTimeSuffix returns a phrase such as ", from 15 s on" if the root cause is about the given
-// metric, and otherwise "". An incident sampled by the flow model has no time of day, so it also
-// gives "".
-func startTimeSuffix(set *result.Set, metric string) string {
+// rootCauseStartTimeSuffix returns a phrase such as ", from 15 s on" if the result's root cause
+// concerns the given metric, and otherwise "". It also returns "" if the root cause comes from a
+// separately simulated incident, as in the flow model, because such an incident has no time within
+// the run.
+func rootCauseStartTimeSuffix(set *result.Set, metric string) string {
 	if c := set.Cause; c != nil && c.Metric == metric && c.At > 0 && c.Where == "" {
 		return ", from " + formatRounded(c.At.Seconds(), "s") + " on"
 	}
@@ -154,7 +156,7 @@ func startTimeSuffix(set *result.Set, metric string) string {
 }
 
 // formatRounded formats a quantity with three significant digits, for use in a sentence. Record
-// counts of 1,000 or more are not rounded first.
+// counts of 1,000 or more keep all their digits.
 func formatRounded(value float64, unit string) string {
 	if unit == "records" && value >= 1000 {
 		return result.FormatQuantity(value, unit)
@@ -171,9 +173,9 @@ func perRunSuffix(set *result.Set) string {
 	return " a run"
 }
 
-// insertPerRun inserts the per-run suffix into a phrase directly after its noun, before any clause
-// that starts with "that".
-func insertPerRun(set *result.Set, phrase string) string {
+// insertPerRunSuffix inserts " a run" (meaning per run) into a phrase directly after its noun, as
+// in "records a run that were lost". It leaves the phrase unchanged if there is only one run.
+func insertPerRunSuffix(set *result.Set, phrase string) string {
 	noun, rest, hasClause := strings.Cut(phrase, " that ")
 	if !hasClause {
 		return phrase + perRunSuffix(set)
@@ -186,13 +188,13 @@ func runCountSuffix(set *result.Set) string {
 	if set.Replications == 1 {
 		return ""
 	}
-	return " in " + result.Plural(set.Replications, "run")
+	return " in " + result.FormatCount(set.Replications, "run")
 }
 
 // countNonZeroRuns returns the number of runs in which a metric is positive.
 func countNonZeroRuns(m *result.Metric) int {
 	n := 0
-	for _, v := range m.Column("value") {
+	for _, v := range m.PerRunValues("value") {
 		if v > 0 {
 			n++
 		}
@@ -200,9 +202,9 @@ func countNonZeroRuns(m *result.Metric) int {
 	return n
 }
 
-// recordsAtRiskSuffix returns a phrase with the most acknowledged records that the faults could
-// have lost in these runs, or "" if the bound is 0. The faults of other runs may put more records
-// at risk.
+// recordsAtRiskSuffix returns a phrase with the upper bound on the acknowledged records that the
+// injected faults could have lost in the worst run, or "" if that bound is 0. The bound covers only
+// the simulated runs; runs with other seeds may put more records at risk.
 func recordsAtRiskSuffix(set *result.Set) string {
 	m, found := set.Metric("loss.bound.acked")
 	if !found || m.Mean != m.Mean {
@@ -218,12 +220,12 @@ func recordsAtRiskSuffix(set *result.Set) string {
 // processed more than once.
 func summarizeDuplicates(set *result.Set) []summaryLine {
 	var parts []string
-	for _, d := range []struct{ metric, words string }{
+	for _, d := range []struct{ metric, verb string }{
 		{"records.duplicated.produced", "written"},
 		{"records.duplicated.consumed", "processed"},
 	} {
 		if n := metricMean(set, d.metric); n > 0 {
-			parts = append(parts, formatRounded(n, "records")+" records "+d.words+" twice"+perRunSuffix(set))
+			parts = append(parts, formatRounded(n, "records")+" records "+d.verb+" twice"+perRunSuffix(set))
 		}
 	}
 	if len(parts) == 0 {
@@ -236,12 +238,12 @@ func summarizeDuplicates(set *result.Set) []summaryLine {
 // or dead-lettered after processing failed.
 func summarizeProcessingFailures(set *result.Set) []summaryLine {
 	var all []string
-	for _, f := range []struct{ metric, words string }{
+	for _, f := range []struct{ metric, outcomeText string }{
 		{"records.retried", " failed and were tried again"},
 		{"records.dead_lettered", " became dead letters"},
 	} {
 		if n := metricMean(set, f.metric); n > 0 {
-			all = append(all, formatRounded(n, "records")+" records"+perRunSuffix(set)+f.words)
+			all = append(all, formatRounded(n, "records")+" records"+perRunSuffix(set)+f.outcomeText)
 		}
 	}
 	if len(all) == 0 {
@@ -261,10 +263,10 @@ func joinWithAnd(parts []string) string {
 // minNoticeableSeconds is the shortest stall, lag or wait that the summary reports.
 const minNoticeableSeconds = 1
 
-func summarizeStalls(set *result.Set) []summaryLine {
+func summarizeWriteStalls(set *result.Set) []summaryLine {
 	var lines []summaryLine
 	if stall := metricMax(set, "produce.stall"); stall >= minNoticeableSeconds {
-		lines = append(lines, summaryLine{label: "Writes", text: "stalled for up to " + formatRounded(stall, "s") + " on a partition" + startTimeSuffix(set, "produce.stall")})
+		lines = append(lines, summaryLine{label: "Writes", text: "stalled for up to " + formatRounded(stall, "s") + " on a partition" + rootCauseStartTimeSuffix(set, "produce.stall")})
 	}
 	if leaderlessSeconds := metricMean(set, "leaderless.time"); leaderlessSeconds >= minNoticeableSeconds {
 		lines = append(lines, summaryLine{label: "Leaders", text: describeLeaderlessTime(set, leaderlessSeconds)})
@@ -272,14 +274,15 @@ func summarizeStalls(set *result.Set) []summaryLine {
 	return lines
 }
 
-// describeLeaderlessTime describes how many partitions had no leader and for how long. It estimates
-// the partition count by dividing the time summed over partitions by leader.failover, the time per
-// partition. If some partitions instead waited for their brokers to return, the estimate exceeds
-// the number of elections, and only the sum is reported.
+// describeLeaderlessTime describes how many partitions had no leader and for how long. totalSeconds
+// is the leaderless time summed over partitions. Dividing it by the failover time of one partition
+// (leader.failover) gives an estimate of the partition count. That estimate is too high if some
+// partitions stayed leaderless until their brokers returned. If it exceeds the number of elections,
+// only totalSeconds is reported.
 func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 	failoverSeconds, elections := metricMean(set, "leader.failover"), metricMean(set, "elections.clean")+metricMean(set, "elections.unclean")
 	if n := math.Round(totalSeconds / failoverSeconds); failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
-		return result.Plural(int(n), "partition") + " had no leader for " + formatRounded(totalSeconds/n, "s") + perRunSuffix(set)
+		return result.FormatCount(int(n), "partition") + " had no leader for " + formatRounded(totalSeconds/n, "s") + perRunSuffix(set)
 	}
 	return "partitions had no leader, for " + formatRounded(totalSeconds, "s") + " if their times are summed" + perRunSuffix(set)
 }
@@ -289,9 +292,9 @@ func summarizeThrottling(set *result.Set) []summaryLine {
 	return summarizeLongestDelays(set, "throttled.time", "Quotas", "%s was throttled for %s")
 }
 
-// summarizeNodeWaits returns a summary line with the consumer groups whose members waited longest
-// for a node.
-func summarizeNodeWaits(set *result.Set) []summaryLine {
+// summarizeWaitsForNodes returns a summary line with the consumer groups whose pods waited longest
+// for a Kubernetes node to run on.
+func summarizeWaitsForNodes(set *result.Set) []summaryLine {
 	return summarizeLongestDelays(set, "nodes.wait", "Nodes", "members of %s waited for up to %s")
 }
 
@@ -310,7 +313,7 @@ func summarizeLongestDelays(set *result.Set, metric, label, format string) []sum
 		parts = append(parts, fmt.Sprintf(format, client, formatRounded(metricMax(set, m.Name), "s")))
 	}
 	if len(all) > maxClients {
-		parts = append(parts, "and "+result.Plural(len(all)-maxClients, "other"))
+		parts = append(parts, "and "+result.FormatCount(len(all)-maxClients, "other"))
 	}
 	return []summaryLine{{label: label, text: strings.Join(parts, "; ")}}
 }
@@ -331,16 +334,17 @@ func summarizeConsumerCost(set *result.Set) []summaryLine {
 		text += fmt.Sprintf(" on %s hours of nodes", result.FormatNumber(nodes/3600))
 	}
 	if n := metricMean(set, "rebalances"); n > 0 {
-		text += ", with " + result.Plural(int(math.Round(n)), "rebalance")
+		text += ", with " + result.FormatCount(int(math.Round(n)), "rebalance")
 	}
 	return []summaryLine{{label: "Cost", text: text}}
 }
 
-// summarizeCause returns summary lines with the root cause and the tested fixes. A result that was
-// not analyzed, such as a measured one, has neither.
-func summarizeCause(set *result.Set) []summaryLine {
+// summarizeRootCause returns summary lines with the root cause and the tested fixes. A result
+// without root cause analysis, such as one measured on real Kafka, has no cause and no fixes to
+// show.
+func summarizeRootCause(set *result.Set) []summaryLine {
 	if set.Cause == nil {
-		if slices.ContainsFunc(lossKinds(), func(l lossKind) bool { return metricMean(set, l.metric) > 0 }) {
+		if slices.ContainsFunc(recordLossKinds(), func(l recordLossKind) bool { return metricMean(set, l.metricName) > 0 }) {
 			return []summaryLine{{label: "Why", text: "unknown: this result has no analysis of its cause"}}
 		}
 		return nil
@@ -349,9 +353,10 @@ func summarizeCause(set *result.Set) []summaryLine {
 	return append([]summaryLine{{label: "Why", text: why + causeTopicsSuffix(set)}}, summarizeFixes(set)...)
 }
 
-// summarizeRequests returns a summary line with the fraction of service requests that were
-// answered, and the outcome of the rest.
-func summarizeRequests(set *result.Set) []summaryLine {
+// summarizeServiceRequests returns a summary line with the fraction of requests to simulated
+// application services that were answered. It also counts the requests that were dropped, failed or
+// were still open.
+func summarizeServiceRequests(set *result.Set) []summaryLine {
 	total, answered := metricMean(set, "requests.total"), metricMean(set, "requests.answered")
 	if total == 0 {
 		return nil
@@ -368,9 +373,9 @@ func summarizeRequests(set *result.Set) []summaryLine {
 	if open := metricMean(set, "requests.in_flight_at_end"); open > 0 {
 		unanswered = append(unanswered, formatRounded(open, "records")+" were still open at the end")
 	}
-	share := formatRounded(answered/total, "ratio")
+	answeredPercent := formatRounded(answered/total, "ratio")
 	if answered > 0.99*total { // three significant digits would round 99.96 % to 100 %
-		share = result.FormatPercent(answered / total)
+		answeredPercent = result.FormatPercent(answered / total)
 	}
-	return []summaryLine{{"Requests", share + " of " + formatRounded(total, "records") + perRunSuffix(set) + " were answered; " + joinWithAnd(unanswered), styleError}}
+	return []summaryLine{{"Requests", answeredPercent + " of " + formatRounded(total, "records") + perRunSuffix(set) + " were answered; " + joinWithAnd(unanswered), styleError}}
 }

@@ -22,7 +22,7 @@ func TestSummaryReportsLossLagAndCost(t *testing.T) {
 	lag := new(stats.Sketch)
 	lag.Add(int64(4*time.Minute), 1)
 	for _, c := range []struct {
-		plane string
+		model string
 		lost  float64
 		want  string
 	}{
@@ -31,7 +31,7 @@ func TestSummaryReportsLossLagAndCost(t *testing.T) {
 			"Why: unknown: this result has no analysis of its cause"},
 		{"batch", 0, "Lost: nothing. Consumers: lagged by up to 240 s"},
 	} {
-		b := result.NewBuilder(result.Header{Plane: c.plane, Origin: result.Simulated, Guarantees: []result.Guarantee{
+		b := result.NewBuilder(result.Header{Plane: c.model, Origin: result.Simulated, Guarantees: []result.Guarantee{
 			{Kind: "copies", Subjects: []string{"web → clicks", "web → views"}, Level: 1, Settings: []string{"acks=1"}},
 			{Kind: "copies", Subjects: []string{"shop → orders"}, Level: 2, Settings: []string{"acks=all", "min.insync.replicas=2"}},
 		}})
@@ -40,24 +40,24 @@ func TestSummaryReportsLossLagAndCost(t *testing.T) {
 		}
 		observations := []result.Observation{observation("consumers.time", 1200*3600), {Name: "lag.time", Observed: true, Distribution: lag}}
 		outcomes := map[string]float64{"records.generated": 1000, "records.delivered": 1000 - c.lost, "records.lost.acked": c.lost}
-		for _, name := range result.LedgerNames() {
+		for _, name := range result.RecordCountMetricNames() {
 			observations = append(observations, observation(name, outcomes[name]))
 		}
 		if err := b.Add(result.Replication{Observations: observations}); err != nil {
 			t.Fatal(err)
 		}
-		if got := summaryAsOneLine(b.Set()); got != c.want {
-			t.Errorf("%s with %g lost:\ngot  %s\nwant %s", c.plane, c.lost, got, c.want)
+		if got := summaryAsOneLine(b.Build()); got != c.want {
+			t.Errorf("%s with %g lost:\ngot  %s\nwant %s", c.model, c.lost, got, c.want)
 		}
 	}
 }
 
-func TestPerRunSuffixFollowsTheNoun(t *testing.T) {
+func TestPerRunSuffixIsInsertedBeforeRelativeClause(t *testing.T) {
 	for phrase, want := range map[string]string{
 		"acknowledged records":                 "acknowledged records a run",
 		"records that a group never processed": "records a run that a group never processed",
 	} {
-		if got := insertPerRun(&result.Set{Replications: 12}, phrase); got != want {
+		if got := insertPerRunSuffix(&result.Set{Replications: 12}, phrase); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}
@@ -71,13 +71,13 @@ func TestInputWarningIsShownFirstAndOnce(t *testing.T) {
 	b := result.NewBuilder(result.Header{Origin: result.Simulated, About: result.About{Duration: time.Minute, Doubts: []string{inputWarning}}})
 	b.AddWarnings([]string{inputWarning, otherWarning})
 	var observations []result.Observation
-	for _, name := range result.LedgerNames() {
+	for _, name := range result.RecordCountMetricNames() {
 		observations = append(observations, result.Observation{Name: name, Observed: true})
 	}
 	if err := b.Add(result.Replication{Observations: observations}); err != nil {
 		t.Fatal(err)
 	}
-	set := b.Set()
+	set := b.Build()
 	if got := summaryAsOneLine(set); !strings.HasPrefix(got, "Warning: "+inputWarning) {
 		t.Errorf("it begins with %q", got)
 	}
@@ -90,11 +90,11 @@ func TestInputWarningIsShownFirstAndOnce(t *testing.T) {
 	}
 }
 
-func TestSuggestedFlagIsNotWrapped(t *testing.T) {
+func TestSuggestedFlagIsNotSplitAcrossLines(t *testing.T) {
 	t.Parallel()
 	const setting = "consumers.billing.autoscaler.ensure_even_distribution_of_partitions=true"
 	set := &result.Set{Replications: 1, Cause: &result.Cause{Cures: []result.Fix{{Setting: "even distribution", Overrides: []string{setting}}}}}
-	p := printer{set: set, width: 60}
+	p := printer{results: set, width: 60}
 	p.writeSummary()
 	if got := p.out.String(); !strings.Contains(got, " --set "+setting+"\n") {
 		t.Errorf("the flag is split:\n%s", got)

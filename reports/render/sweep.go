@@ -10,20 +10,21 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// WriteSweep writes the result of a parameter sweep as text: which value is sufficient, and a table
-// with one row per value. No line exceeds the width. It fails only if writing to w fails.
-func WriteSweep(w io.Writer, t *vary.Table, options TerminalOptions) error {
+// WriteParameterSweep writes the result of a parameter sweep as text: a summary of which parameter
+// value meets the objectives, and a table with one row per value. No line exceeds options.Width. It
+// fails only if writing to w fails.
+func WriteParameterSweep(w io.Writer, t *vary.Table, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), colour: options.Colour}
+	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
 	p.writeParagraph("", styleFaint, sanitizeLine(t.Scenario+" · "+strings.Join(sweepMetadata(t), " · ")))
 	p.writeInputWarnings(t.ScenarioWarnings)
 	p.writeLine("")
 	p.writeParagraph("", styleBold, sanitizeLine(t.Summary()))
 	p.writeTable(sweepTable(t))
-	if len(t.ConstantFigures()) > 0 {
+	if len(t.DescribeConstantColumns()) > 0 {
 		p.writeParagraph("= ", styleFaint, sanitizeLine(describeConstantColumns(t)))
 	}
 	for i, note := range append(t.Legend(), t.Notes...) {
@@ -47,17 +48,17 @@ func WriteSweepMarkdown(w io.Writer, t *vary.Table) error { return sweepReport(t
 
 // sweepMetadata returns the model, run count, seed and version of a parameter sweep.
 func sweepMetadata(t *vary.Table) []string {
-	return []string{"simulated", t.Model, result.Plural(t.Replications, "run") + " each", fmt.Sprintf("seed %d", t.Seed), "kafkasim " + t.Version}
+	return []string{"simulated", t.Model, result.FormatCount(t.Replications, "run") + " each", fmt.Sprintf("seed %d", t.Seed), "kafkasim " + t.Version}
 }
 
 func describeConstantColumns(t *vary.Table) string {
-	return "the same for all: " + strings.Join(t.ConstantFigures(), ", ")
+	return "the same for all: " + strings.Join(t.DescribeConstantColumns(), ", ")
 }
 
 func sweepTable(t *vary.Table) *table {
-	out := &table{title: t.NameHeading(), twoLineHeaders: true}
+	out := &table{title: t.RowNameHeading(), hasTwoLineHeaders: true}
 	for i := range t.Columns {
-		if t.IsShown(i) {
+		if t.IsColumnShown(i) {
 			out.headers = append(out.headers, columnHeader{t.Columns[i].Title, i})
 		}
 	}
@@ -66,16 +67,16 @@ func sweepTable(t *vary.Table) *table {
 		out.headers = append(out.headers, columnHeader{"objectives", 0})
 	}
 	for i := range t.Rows {
-		r := tableRow{name: t.Name(i)}
+		r := tableRow{name: t.RowName(i)}
 		for k := range t.Columns {
-			if t.IsShown(k) {
+			if t.IsColumnShown(k) {
 				r.cells = append(r.cells, t.FormatCell(i, k))
 			}
 		}
 		if hasVerdicts {
 			verdict := t.Rows[i].Verdict
-			if t.Recommended != nil && i == *t.Recommended {
-				if verdict, r.style = "recommended", styleSuccess; i == *t.FirstPassing {
+			if t.RecommendedRowIndex != nil && i == *t.RecommendedRowIndex {
+				if verdict, r.style = "recommended", styleSuccess; i == *t.FirstPassingRowIndex {
 					verdict = "first pass"
 				}
 			}
@@ -88,8 +89,8 @@ func sweepTable(t *vary.Table) *table {
 
 func sweepReport(t *vary.Table) *document {
 	d := &document{title: t.Scenario + ", varied", metadata: sweepMetadata(t), description: t.Summary()}
-	blocks := append(inputWarningBlocks(t.ScenarioWarnings), block{table: sweepTable(t)})
-	if len(t.ConstantFigures()) > 0 {
+	blocks := append(inputWarningBlocks(t.ScenarioWarnings), contentBlock{table: sweepTable(t)})
+	if len(t.DescribeConstantColumns()) > 0 {
 		blocks = append(blocks, paragraphBlock("Also "+describeConstantColumns(t)+"."))
 	}
 	for _, note := range append(t.Legend(), t.Notes...) {
@@ -99,36 +100,36 @@ func sweepReport(t *vary.Table) *document {
 		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
 	}
 	d.addSection(section{"values", "Value by value", blocks})
-	if f := plot.Durability(t); f != nil {
-		d.addSection(section{"durability", "Durability and cost", []block{
+	if f := plot.DurabilityFigure(t); f != nil {
+		d.addSection(section{"durability", "Durability and cost", []contentBlock{
 			paragraphBlock("Latency is that of writes while nothing is broken. Writes wait where too few copies are there, or no leader: a year of an average partition."),
 			{figures: []*plot.Figure{f}},
 		}})
 	}
 	d.addSection(section{"verdicts", "Objectives", sweepVerdictBlocks(t)})
-	if figures := plot.VariedFigures(t); len(figures) > 0 {
-		d.addSection(section{"time", "Over time", []block{
-			paragraphBlock("A line is the mean over " + result.Plural(t.Replications, "run") + " with one value. Point at a figure to read them; a dashed line is a fault, tinted while it lasts."),
+	if figures := plot.OptionComparisonFigures(t); len(figures) > 0 {
+		d.addSection(section{"time", "Over time", []contentBlock{
+			paragraphBlock("A line is the mean over " + result.FormatCount(t.Replications, "run") + " with one value. Point at a figure to read them; a dashed line is a fault, tinted while it lasts."),
 			{figures: figures},
 		}})
 	}
 	set := t.Runs[0].Set
-	d.addSection(section{"scenario", "The scenario", []block{{sourceText: set.About.Text}}})
+	d.addSection(section{"scenario", "The scenario", []contentBlock{{preformattedText: set.About.Text}}})
 	return d
 }
 
 // sweepVerdictBlocks returns a collapsed list of objective verdicts for each value of a parameter
 // sweep.
-func sweepVerdictBlocks(t *vary.Table) []block {
-	var blocks []block
+func sweepVerdictBlocks(t *vary.Table) []contentBlock {
+	var blocks []contentBlock
 	for i := range t.Runs {
 		var all []verdictEntry
 		for k := range t.Runs[i].Set.Objectives {
 			o := &t.Runs[i].Set.Objectives[k]
-			all = append(all, verdictEntry{label: o.Verdict.String(), style: verdictStyle(o.Verdict), subject: o.Expression, evidence: describeEvidence(o)})
+			all = append(all, verdictEntry{verdictLabel: o.Verdict.String(), style: verdictStyle(o.Verdict), evaluatedItem: o.Expression, evidence: describeEvidence(o)})
 		}
 		if len(all) > 0 {
-			blocks = append(blocks, block{collapsed: []section{{title: t.Name(i) + ": " + t.Rows[i].Verdict, blocks: []block{{verdicts: all}}}}})
+			blocks = append(blocks, contentBlock{collapsedSections: []section{{title: t.RowName(i) + ": " + t.Rows[i].Verdict, blocks: []contentBlock{{verdicts: all}}}}})
 		}
 	}
 	return blocks

@@ -8,10 +8,10 @@ import (
 
 // A table has a column of row names on the left, followed by right-aligned value columns.
 type table struct {
-	title          string
-	headers        []columnHeader
-	rows           []tableRow
-	twoLineHeaders bool // on a terminal, split multi-word headers over two lines
+	title             string
+	headers           []columnHeader
+	rows              []tableRow
+	hasTwoLineHeaders bool // on a terminal, split multi-word headers over two lines
 }
 
 // A columnHeader is the heading of a table column. If the table is too wide, the columns with the
@@ -35,7 +35,7 @@ type tableRow struct {
 	style  style
 }
 
-const columnGap = 2
+const spacesBetweenColumns = 2
 
 // writeTable writes a blank line and the table. It writes nothing if the table has no rows.
 func (p *printer) writeTable(t *table) {
@@ -46,17 +46,17 @@ func (p *printer) writeTable(t *table) {
 	widths := t.columnWidths(shown)
 	cellsWidth := 0
 	for _, w := range widths {
-		cellsWidth += columnGap + w
+		cellsWidth += spacesBetweenColumns + w
 	}
-	nameWidth := min(t.nameWidth(), p.width-cellsWidth)
+	nameWidth := min(t.rowNameColumnWidth(), p.width-cellsWidth)
 	p.writeLine("")
 	var b strings.Builder
 	title := elideMiddle(t.title, nameWidth)
-	if t.twoLineHeaders {
+	if t.hasTwoLineHeaders {
 		b.WriteString(spaces(nameWidth))
 		for i, column := range shown {
 			upper, _ := t.headers[column].splitLastWord()
-			b.WriteString(spaces(columnGap+widths[i]-displayWidth(upper)) + p.colourize(styleFaint, upper))
+			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(upper)) + p.colourize(styleFaint, upper))
 		}
 		p.writeLine(b.String())
 		b.Reset()
@@ -64,10 +64,10 @@ func (p *printer) writeTable(t *table) {
 	b.WriteString(p.colourize(styleBold, title) + spaces(nameWidth-displayWidth(title)))
 	for i, column := range shown {
 		h := t.headers[column].text
-		if t.twoLineHeaders {
+		if t.hasTwoLineHeaders {
 			_, h = t.headers[column].splitLastWord()
 		}
-		b.WriteString(spaces(columnGap+widths[i]-displayWidth(h)) + p.colourize(styleFaint, h))
+		b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(h)) + p.colourize(styleFaint, h))
 	}
 	p.writeLine(b.String())
 	for _, r := range t.rows {
@@ -76,7 +76,7 @@ func (p *printer) writeTable(t *table) {
 		b.WriteString(p.colourize(r.style, name) + spaces(nameWidth-displayWidth(name)))
 		for i, column := range shown {
 			cell := r.cells[column]
-			b.WriteString(spaces(columnGap+widths[i]-displayWidth(cell)) + p.colourize(r.style, cell))
+			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(cell)) + p.colourize(r.style, cell))
 		}
 		p.writeLine(b.String())
 	}
@@ -85,9 +85,10 @@ func (p *printer) writeTable(t *table) {
 	}
 }
 
-// fitColumns returns the indexes of the columns that fit next to the row names, and the headings of
-// the omitted ones. Columns with identical headers are omitted together. Names may take 45 % of the
-// width; longer names are shortened instead of displacing a column.
+// fitColumns returns the indexes of the columns that fit in the terminal next to the row names, and
+// the headings of the omitted columns. Columns with identical headings are omitted together. Row
+// names get up to 45 % of the width; longer row names are shortened so that they do not displace a
+// column.
 func (p *printer) fitColumns(t *table) (shown []int, omitted []string) {
 	for i := range t.headers {
 		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return r.cells[i] != "" }) || t.headers[i].dropPriority == 0 {
@@ -95,9 +96,9 @@ func (p *printer) fitColumns(t *table) (shown []int, omitted []string) {
 		}
 	}
 	for {
-		need := min(t.nameWidth(), p.width*9/20)
+		need := min(t.rowNameColumnWidth(), p.width*9/20)
 		for _, w := range t.columnWidths(shown) {
-			need += columnGap + w
+			need += spacesBetweenColumns + w
 		}
 		if need <= p.width {
 			return shown, omitted
@@ -121,7 +122,7 @@ func (t *table) columnWidths(shown []int) []int {
 	widths := make([]int, len(shown))
 	for i, column := range shown {
 		widths[i] = displayWidth(t.headers[column].text)
-		if t.twoLineHeaders {
+		if t.hasTwoLineHeaders {
 			upper, lower := t.headers[column].splitLastWord()
 			widths[i] = max(displayWidth(upper), displayWidth(lower))
 		}
@@ -132,7 +133,7 @@ func (t *table) columnWidths(shown []int) []int {
 	return widths
 }
 
-func (t *table) nameWidth() int {
+func (t *table) rowNameColumnWidth() int {
 	w := displayWidth(t.title)
 	for _, r := range t.rows {
 		w = max(w, r.indent+displayWidth(r.name))

@@ -12,15 +12,15 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
 )
 
-// WriteTenants writes a text comparison of each tenant's performance on a shared cluster, on a
-// shared cluster with quotas and on a dedicated cluster, with the cost of each layout. No line
-// exceeds the width. It fails only if writing to w fails.
-func WriteTenants(w io.Writer, t *tenants.Table, options TerminalOptions) error {
+// WriteTenantComparison writes a text comparison of each tenant's performance in three layouts: a
+// shared cluster, a shared cluster with quotas, and a dedicated cluster per tenant. It includes the
+// cost of each layout. No line exceeds options.Width. It fails only if writing to w fails.
+func WriteTenantComparison(w io.Writer, t *tenants.Table, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), colour: options.Colour}
+	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
 	p.writeParagraph("", styleFaint, sanitizeLine(t.Scenario+" · "+strings.Join(tenantsMetadata(t), " · ")))
 	p.writeInputWarnings(t.ScenarioWarnings)
 	p.writeLine("")
@@ -46,11 +46,11 @@ func WriteTenantsMarkdown(w io.Writer, t *tenants.Table) error {
 }
 
 func tenantsMetadata(t *tenants.Table) []string {
-	return []string{"simulated", t.Model, result.Plural(t.Replications, "run") + " each", fmt.Sprintf("seed %d", t.Seed), "kafkasim " + t.Version}
+	return []string{"simulated", t.Model, result.FormatCount(t.Replications, "run") + " each", fmt.Sprintf("seed %d", t.Seed), "kafkasim " + t.Version}
 }
 
-// tenantsTable returns a table with one column per cluster layout. It omits rows without a positive
-// value.
+// tenantsTable returns a table of each tenant's metrics, with one column per cluster layout
+// (shared, shared with quotas, or dedicated). It omits rows without a positive value.
 func tenantsTable(t *tenants.Table) *table {
 	out := &table{title: "a run"}
 	for i := range t.Layouts {
@@ -73,25 +73,25 @@ func tenantsTable(t *tenants.Table) *table {
 		heading(t.Layouts[0].Tenants[k].Name)
 		add("writes, median", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP50) })
 		add("writes, 99th percentile", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP99) })
-		add("consumer lag, at most", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].MaxLag) })
-		add("throttled for", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ThrottledTime) })
+		add("consumer lag, at most", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].MaxLagSeconds) })
+		add("throttled for", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ThrottledSeconds) })
 		add("records lost", "records", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].LostRecords) })
 	}
 	heading("cost")
 	brokers := tableRow{name: "brokers", indent: 1}
 	for i := range t.Layouts {
-		brokerCounts := []string{strconv.Itoa(t.Layouts[i].Brokers)}
-		if layout := &t.Layouts[i]; layout.Name == tenants.LayoutIslands && len(layout.Tenants) <= maxListedClusterSizes {
+		brokerCounts := []string{strconv.Itoa(t.Layouts[i].BrokerCount)}
+		if layout := &t.Layouts[i]; layout.Name == tenants.LayoutDedicatedClusters && len(layout.Tenants) <= maxListedClusterSizes {
 			brokerCounts = brokerCounts[:0]
 			for _, x := range layout.Tenants {
-				brokerCounts = append(brokerCounts, strconv.Itoa(x.Brokers))
+				brokerCounts = append(brokerCounts, strconv.Itoa(x.ClusterBrokerCount))
 			}
 		}
 		brokers.cells = append(brokers.cells, strings.Join(brokerCounts, " + "))
 	}
 	out.rows = append(out.rows, brokers)
-	add("USD a month for them", "", func(w *tenants.LayoutResult) float64 { return math.Round(w.MonthlyPrice) })
-	add("controllers beside them", "", func(w *tenants.LayoutResult) float64 { return float64(w.Controllers) })
+	add("USD a month for them", "", func(w *tenants.LayoutResult) float64 { return math.Round(w.MonthlyPriceUSD) })
+	add("controllers beside them", "", func(w *tenants.LayoutResult) float64 { return float64(w.DedicatedControllerCount) })
 	return out
 }
 
@@ -101,7 +101,7 @@ const maxListedClusterSizes = 4
 
 func tenantsReport(t *tenants.Table) *document {
 	d := &document{title: t.Scenario + ", by tenant", metadata: tenantsMetadata(t), description: t.Summary()}
-	blocks := append(inputWarningBlocks(t.ScenarioWarnings), block{table: tenantsTable(t)})
+	blocks := append(inputWarningBlocks(t.ScenarioWarnings), contentBlock{table: tenantsTable(t)})
 	for _, note := range t.Notes {
 		blocks = append(blocks, paragraphBlock(note))
 	}
@@ -109,6 +109,6 @@ func tenantsReport(t *tenants.Table) *document {
 		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
 	}
 	d.addSection(section{"tenants", "Tenant by tenant", blocks})
-	d.addSection(section{"scenario", "The scenario", []block{{sourceText: t.ScenarioText}}})
+	d.addSection(section{"scenario", "The scenario", []contentBlock{{preformattedText: t.ScenarioText}}})
 	return d
 }

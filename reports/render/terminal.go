@@ -9,10 +9,10 @@ import (
 
 // TerminalOptions configure the width, colours and level of detail of terminal output.
 type TerminalOptions struct {
-	Width  int    // in columns; clamped to 40..200, and 0 means 80
-	Colour bool   // use ANSI colours
-	Full   bool   // show all tables, not only the summary and the verdicts
-	Footer string // last line, a hint on how to get more detail
+	Width         int    // terminal width in columns; clamped to 40..200, and 0 means 80
+	Colour        bool   // use ANSI colours
+	ShowAllTables bool   // show all tables, not only the summary and the verdicts
+	Footer        string // last line, a hint on how to get more detail
 }
 
 // The default terminal width and the range of supported widths, in columns.
@@ -22,32 +22,33 @@ const (
 	maxWidth     = 200
 )
 
-// WriteTerminal writes a result as text: the run's metadata, a short summary, the verdicts and the
-// warnings. With Full it also writes the record ledger, latency and lag, durability, counts and
-// guarantees. No line exceeds the width: columns that do not fit are omitted, least important
-// first, and names are shortened only as a last resort. It fails only if writing to w fails.
+// WriteTerminal writes a result as text: the run's metadata, a short summary, the objective
+// verdicts and the warnings. With options.ShowAllTables it also writes record counts, latency and
+// lag, durability, other metrics and guarantees. No line exceeds options.Width. Table columns that
+// do not fit are omitted, least important first, and row names are shortened only as a last resort.
+// It fails only if writing to w fails.
 func WriteTerminal(w io.Writer, set *result.Set, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{set: set, width: min(max(width, minWidth), maxWidth), colour: options.Colour, full: options.Full}
+	p := printer{results: set, width: min(max(width, minWidth), maxWidth), useColour: options.Colour, showFullOutput: options.ShowAllTables}
 	p.writeHeader()
 	p.writeSummary()
-	p.writeYearTables()
+	p.writeYearlyModelTables()
 	p.writeObjectives()
-	if !options.Full {
+	if !options.ShowAllTables {
 		p.writeApproximationFootnote()
 	}
-	p.writeWarnings(set.OtherWarnings())
-	if options.Full {
+	p.writeWarnings(set.WarningsWithoutCaveats())
+	if options.ShowAllTables {
 		p.writeAlerts()
-		p.writeLedger()
+		p.writeRecordCounts()
 		p.writeDistributions()
 		p.writeDurability()
 		p.writeOtherMetrics()
 		p.writeGuarantees()
-		p.writeIncidents()
+		p.writeSampledIncidents()
 		p.writeApproximations()
 		p.writeOperatorLog()
 		options.Footer = ""

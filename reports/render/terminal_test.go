@@ -19,8 +19,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// leaderCrashResult returns a synthetic result of a leader crash with acks=1 and twenty
-// replications.
+// leaderCrashResult returns a synthetic result of twenty runs in which a partition leader crashes
+// and producers use acks=1.
 func leaderCrashResult(t *testing.T) *result.Set {
 	t.Helper()
 	stream := rng.New(1, "render", "figures")
@@ -40,34 +40,34 @@ func leaderCrashResult(t *testing.T) *result.Set {
 		generated := float64(40000 + stream.IntN(400) - 200)
 		failover := 8.6 + 0.6*stream.Norm()
 		r := resulttest.NewRunBuilder().
-			Count("acked", generated-25).Count("delivered", generated-25-lost).Count("lost.acked", lost).
-			Count("lost.expired", 25).Count("duplicated.consumed", float64(stream.IntN(300))).
-			Value("loss.bound.acked", 5000).
-			Value("produce.stall", failover+0.4).
-			Value("leaderless.time", 2*failover).
-			Value("under_replicated.time", 6*failover+120).
-			Value("under_min_isr.time", 0).
-			Ratio("produce.availability", 360-2*failover, 360).
-			Value("elections.clean", 4).Value("elections.unclean", 0).
-			Value("isr.shrinks", 8).Value("isr.expands", 8).Value("fencings", 1).Value("rebalances", 0).
-			Value("consumers.time", 210).
-			Distribution("produce.latency", latencies(400, 0.006, 0.6)...).
-			Distribution("delivery.latency", latencies(400, 0.011, 0.9)...).
-			Distribution("leader.failover", int64(1e9*failover), int64(1e9*failover)+4e6).
-			Distribution("lag.time", latencies(50, 0.02, 2)...).
-			Distribution("lag.time{group=viewing-history}", latencies(50, 0.02, 2)...).
-			Distribution("lag.time{group=search-index-updates-eu-west-1}", latencies(50, 0.01, 1)...)
+			WithRecordCount("acked", generated-25).WithRecordCount("delivered", generated-25-lost).WithRecordCount("lost.acked", lost).
+			WithRecordCount("lost.expired", 25).WithRecordCount("duplicated.consumed", float64(stream.IntN(300))).
+			WithValue("loss.bound.acked", 5000).
+			WithValue("produce.stall", failover+0.4).
+			WithValue("leaderless.time", 2*failover).
+			WithValue("under_replicated.time", 6*failover+120).
+			WithValue("under_min_isr.time", 0).
+			WithRatio("produce.availability", 360-2*failover, 360).
+			WithValue("elections.clean", 4).WithValue("elections.unclean", 0).
+			WithValue("isr.shrinks", 8).WithValue("isr.expands", 8).WithValue("fencings", 1).WithValue("rebalances", 0).
+			WithValue("consumers.time", 210).
+			WithDistribution("produce.latency", latencies(400, 0.006, 0.6)...).
+			WithDistribution("delivery.latency", latencies(400, 0.011, 0.9)...).
+			WithDistribution("leader.failover", int64(1e9*failover), int64(1e9*failover)+4e6).
+			WithDistribution("lag.time", latencies(50, 0.02, 2)...).
+			WithDistribution("lag.time{group=viewing-history}", latencies(50, 0.02, 2)...).
+			WithDistribution("lag.time{group=search-index-updates-eu-west-1}", latencies(50, 0.01, 1)...)
 		for _, name := range []string{"lag.records", "lag.records{group=viewing-history}", "lag.records{group=search-index-updates-eu-west-1}"} {
-			r.Distribution(name, int64(stream.IntN(20)), int64(stream.IntN(200)), int64(stream.IntN(9000)))
+			r.WithDistribution(name, int64(stream.IntN(20)), int64(stream.IntN(200)), int64(stream.IntN(9000)))
 		}
 		if i == 7 {
-			r.Value("lag.drain", math.NaN()).Warn("fault at 30 s: leader of events-0 names nothing; skipped")
+			r.WithValue("lag.drain", math.NaN()).WithWarning("fault at 30 s: leader of events-0 names nothing; skipped")
 		} else {
-			r.Value("lag.drain", 2+stream.Float64())
+			r.WithValue("lag.drain", 2+stream.Float64())
 		}
 		runs = append(runs, r)
 	}
-	set := resulttest.NewSet(t, resulttest.SampleHeader(), runs...)
+	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 	objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{
 		{Expression: "durability.acked.nines >= 5", Metric: "durability.acked.nines", Op: scenario.OpGreaterEqual, Value: 5},
 		{Expression: "p99(produce.latency) < 50 ms", Aggregate: scenario.AggregateQuantile, Quantile: 0.99, Metric: "produce.latency", Op: scenario.OpLess, Value: 0.05},
@@ -80,22 +80,22 @@ func leaderCrashResult(t *testing.T) *result.Set {
 	return set
 }
 
-// healthyResult returns a synthetic partial result with acks=all. No record is lost, so its
-// durability is a lower bound.
+// healthyResult returns a synthetic result with acks=all that is marked as partial (stopped early).
+// No record is lost, so only a lower bound on its durability is known.
 func healthyResult(t *testing.T) *result.Set {
 	t.Helper()
 	var runs []*resulttest.RunBuilder
 	for range 3 {
 		runs = append(runs, resulttest.NewRunBuilder().
-			Count("acked", 40000).Count("delivered", 40000).Value("loss.bound.acked", 12).
-			Value("lag.drain", math.NaN()).Value("rebalances", 0).Value("produce.stall", 0).
-			Distribution("leader.failover").
-			Distribution("produce.latency", 1e6, 2e6, 3e6))
+			WithRecordCount("acked", 40000).WithRecordCount("delivered", 40000).WithValue("loss.bound.acked", 12).
+			WithValue("lag.drain", math.NaN()).WithValue("rebalances", 0).WithValue("produce.stall", 0).
+			WithDistribution("leader.failover").
+			WithDistribution("produce.latency", 1e6, 2e6, 3e6))
 	}
-	h := resulttest.SampleHeader()
+	h := resulttest.NewExampleHeader()
 	h.Scenario = "healthy-baseline"
 	h.Seed = math.MaxUint64
-	set := resulttest.NewSet(t, h, runs...)
+	set := resulttest.NewResultSet(t, h, runs...)
 	set.Partial = true
 	return set
 }
@@ -109,7 +109,7 @@ func renderTerminal(t *testing.T, set *result.Set, options render.TerminalOption
 	return b.String()
 }
 
-func checkGolden(t *testing.T, name, got string) {
+func checkGoldenFile(t *testing.T, name, got string) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
 	if os.Getenv("GOLDEN") == "update" {
@@ -129,16 +129,16 @@ func checkGolden(t *testing.T, name, got string) {
 func TestTerminalMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
 	for _, width := range []int{40, 60, 80, 120} {
-		checkGolden(t, fmt.Sprintf("crash-%d.txt", width), renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: width, Full: true}))
+		checkGoldenFile(t, fmt.Sprintf("crash-%d.txt", width), renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: width, ShowAllTables: true}))
 	}
-	checkGolden(t, "calm-80.txt", renderTerminal(t, healthyResult(t), render.TerminalOptions{Full: true}))
-	checkGolden(t, "colour-80.txt", renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: 80, Colour: true, Full: true}))
+	checkGoldenFile(t, "calm-80.txt", renderTerminal(t, healthyResult(t), render.TerminalOptions{ShowAllTables: true}))
+	checkGoldenFile(t, "colour-80.txt", renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: 80, Colour: true, ShowAllTables: true}))
 	for _, width := range []int{40, 80} {
-		checkGolden(t, fmt.Sprintf("told-%d.txt", width), renderTerminal(t, detailedCrashResult(t), render.TerminalOptions{Width: width, Footer: "--full shows all numbers"}))
+		checkGoldenFile(t, fmt.Sprintf("told-%d.txt", width), renderTerminal(t, detailedCrashResult(t), render.TerminalOptions{Width: width, Footer: "--full shows all numbers"}))
 	}
 }
 
-func TestTerminalLinesFitWidth(t *testing.T) {
+func TestOutputLinesFitTerminalWidth(t *testing.T) {
 	t.Parallel()
 	long := leaderCrashResult(t)
 	long.Scenario = strings.Repeat("a-very-long-name", 20)
@@ -147,11 +147,11 @@ func TestTerminalLinesFitWidth(t *testing.T) {
 	name := "lag.drain{group=" + strings.Repeat("g", 249) + "}"
 	long.Metrics = append(long.Metrics, result.Metric{
 		Name: name, Unit: "s", Kind: result.Gauge, Mean: 1, CI95: result.UnknownInterval(),
-		Samples: []result.SampleColumn{{Name: "value", Values: make([]float64, 20)}},
+		Samples: []result.PerRunValues{{Name: "value", Values: make([]float64, 20)}},
 	})
 	for _, set := range []*result.Set{long, healthyResult(t), {}} {
 		for width := 40; width <= 200; width++ {
-			for i, line := range strings.Split(renderTerminal(t, set, render.TerminalOptions{Width: width, Full: true}), "\n") {
+			for i, line := range strings.Split(renderTerminal(t, set, render.TerminalOptions{Width: width, ShowAllTables: true}), "\n") {
 				if n := utf8.RuneCountInString(line); n > width {
 					t.Fatalf("width %d, line %d has %d columns: %s", width, i+1, n, line)
 				}
@@ -177,14 +177,14 @@ func TestTerminalWidthIsClamped(t *testing.T) {
 func TestColourOptionOnlyAddsANSICodes(t *testing.T) {
 	t.Parallel()
 	set := leaderCrashResult(t)
-	coloured := renderTerminal(t, set, render.TerminalOptions{Width: 80, Colour: true, Full: true})
+	coloured := renderTerminal(t, set, render.TerminalOptions{Width: 80, Colour: true, ShowAllTables: true})
 	for _, code := range []string{"\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[31m", "\x1b[32m", "\x1b[33m"} {
 		if !strings.Contains(coloured, code) {
 			t.Errorf("no %q anywhere", code)
 		}
 		coloured = strings.ReplaceAll(coloured, code, "")
 	}
-	if coloured != renderTerminal(t, set, render.TerminalOptions{Width: 80, Full: true}) {
+	if coloured != renderTerminal(t, set, render.TerminalOptions{Width: 80, ShowAllTables: true}) {
 		t.Error("without its colours the table is another")
 	}
 }
@@ -212,7 +212,7 @@ func TestTerminalOutputSurvivesJSONRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	options := render.TerminalOptions{Width: 100, Full: true}
+	options := render.TerminalOptions{Width: 100, ShowAllTables: true}
 	if renderTerminal(t, decoded, options) != renderTerminal(t, set, options) {
 		t.Error("the table of the file is another")
 	}

@@ -37,9 +37,9 @@ func (s style) ansiCode() string {
 }
 
 // colourize wraps text in the ANSI codes of a style if colours are enabled. Measure the width of
-// text before calling it.
+// text before calling colourize, because displayWidth would count the codes.
 func (p *printer) colourize(s style, text string) string {
-	if !p.colour || s == styleNormal || text == "" {
+	if !p.useColour || s == styleNormal || text == "" {
 		return text
 	}
 	return s.ansiCode() + text + "\x1b[0m"

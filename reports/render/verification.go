@@ -10,16 +10,17 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// WriteVerification writes a text comparison of predictions with measurements: for each scenario a
-// table of the scored rows and the mispredictions, a table by metric if there are several
-// scenarios, and the overall verdict. Other details appear only in the JSON. No line exceeds the
-// width. It fails only if writing to w fails.
+// WriteVerification writes a text comparison of simulated predictions with measurements of real
+// Kafka. Each scenario gets a table of the metrics that count towards its verdict, and a list of
+// mispredictions. If there are several scenarios, a table of accuracy by metric follows. The
+// overall verdict comes last, and other details appear only in the JSON. No line exceeds
+// options.Width. It fails only if writing to w fails.
 func WriteVerification(w io.Writer, v *verify.Verification, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), colour: options.Colour}
+	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
 	for i := range v.Scenarios {
 		if i > 0 {
 			p.writeLine("")
@@ -36,45 +37,46 @@ func WriteVerification(w io.Writer, v *verify.Verification, options TerminalOpti
 	return nil
 }
 
-// writeVerifiedScenario writes the verdict, scored rows and findings of one scenario in a
-// verification.
-func (p *printer) writeVerifiedScenario(s *verify.Scenario) {
-	p.writeParagraph(string(s.Verdict)+spaces(columnGap), verificationStyle(s.Verdict), sanitizeLine(s.Name))
-	for _, line := range joinWrapped(verifiedScenarioMetadata(s), " · ", p.width) {
+// writeVerifiedScenario writes how well one scenario's prediction matches its measurement on real
+// Kafka: the verdict, the metrics that count towards the verdict, and any mispredictions.
+func (p *printer) writeVerifiedScenario(s *verify.ScenarioResult) {
+	p.writeParagraph(string(s.Verdict)+spaces(spacesBetweenColumns), verificationVerdictStyle(s.Verdict), sanitizeLine(s.Name))
+	for _, line := range joinAndWrap(verifiedScenarioMetadata(s), " · ", p.width) {
 		p.writeLine(line)
 	}
-	for _, warning := range s.Ambiguities {
+	for _, warning := range s.InputAmbiguities {
 		p.writeParagraph("warning: ", styleWarning, sanitizeLine(warning))
 	}
 	if s.Partial {
 		p.writeParagraph("partial: ", styleWarning, "it was cut; this is what was done")
 	}
-	if t := scoredRowsTable(s); len(t.rows) > 0 {
+	if t := scoredMetricsTable(s); len(t.rows) > 0 {
 		p.writeTable(t)
 		p.writeParagraph("together: ", styleBold, describeAccuracy(&s.Summary))
 	}
 	for _, line := range describeUnscoredMetrics(s) {
 		p.writeParagraph("= ", styleFaint, line)
 	}
-	p.writeFindings(s)
+	p.writeVerificationFindings(s)
 }
 
 // verifiedScenarioMetadata returns the model, the numbers of predicted and measured runs, and the
 // spec hash of a verified scenario.
-func verifiedScenarioMetadata(s *verify.Scenario) []string {
-	replications := result.Plural(s.Replications, "run")
-	if s.ProfileDraws > 1 {
-		replications += fmt.Sprintf(" on %d draws of the profile", s.ProfileDraws)
+func verifiedScenarioMetadata(s *verify.ScenarioResult) []string {
+	replications := result.FormatCount(s.SimulatedRuns, "run")
+	if s.HardwareProfileCount > 1 {
+		replications += fmt.Sprintf(" on %d draws of the profile", s.HardwareProfileCount)
 	}
-	parts := []string{"predicted: " + s.Plane + ", " + replications, "measured: " + result.Plural(s.Repetitions, "repetition")}
+	parts := []string{"predicted: " + s.ModelName + ", " + replications, "measured: " + result.FormatCount(s.MeasuredRuns, "repetition")}
 	if s.SpecSHA256 != "" {
 		parts = append(parts, "spec "+s.SpecSHA256[:min(len(s.SpecSHA256), 12)])
 	}
 	return parts
 }
 
-// scoredRowsTable returns a table of the rows that count towards a scenario's verification verdict.
-func scoredRowsTable(s *verify.Scenario) *table {
+// scoredMetricsTable returns a table of predicted and measured values for the metrics that count
+// towards a scenario's verification verdict.
+func scoredMetricsTable(s *verify.ScenarioResult) *table {
 	t := &table{
 		title: "what counts",
 		headers: []columnHeader{
@@ -88,19 +90,19 @@ func scoredRowsTable(s *verify.Scenario) *table {
 	}
 	for i := range s.Rows {
 		r := &s.Rows[i]
-		if !r.Counted {
+		if !r.CountsInVerdict {
 			continue
 		}
 		t.rows = append(t.rows, tableRow{name: sanitizeLine(r.Title()), cells: []string{
-			r.FormatInterval(), formatMeasuredRange(r), fmt.Sprintf("%d of %d", r.Covered, r.Values),
-			formatPercent(float64(r.RelativeError)), formatRatio(float64(r.WidthRatio)), formatRatio(float64(r.Score / r.ReferenceScore)),
-		}, style: scoredRowStyle(r.Verdict)})
+			r.FormatInterval(), formatMeasuredRange(r), fmt.Sprintf("%d of %d", r.ValuesInsideInterval, r.MeasuredValueCount),
+			formatPercent(float64(r.RelativeError)), formatRatio(float64(r.IntervalWidthToSpreadRatio)), formatRatio(float64(r.IntervalScore / r.ReferenceIntervalScore)),
+		}, style: scoredMetricStyle(r.Verdict)})
 	}
 	return t
 }
 
 // formatMeasuredRange formats the range from the lowest to the highest measured value of a row.
-func formatMeasuredRange(r *verify.Row) string {
+func formatMeasuredRange(r *verify.MetricRow) string {
 	low, high := math.Inf(1), math.Inf(-1)
 	for _, v := range r.Measured {
 		if v := float64(v); !math.IsNaN(v) {
@@ -108,31 +110,31 @@ func formatMeasuredRange(r *verify.Row) string {
 		}
 	}
 	if low > high {
-		return noValue
+		return missingValuePlaceholder
 	}
 	return result.FormatRange(low, high, r.Unit)
 }
 
 // formatPercent formats a fraction, such as a relative error, as a percentage with about two
 // significant digits.
-func formatPercent(share float64) string {
-	if math.IsNaN(share) {
-		return noValue
+func formatPercent(fraction float64) string {
+	if math.IsNaN(fraction) {
+		return missingValuePlaceholder
 	}
-	return formatTwoDigits(100*share) + " %"
+	return formatTwoSignificantDigits(100*fraction) + " %"
 }
 
 // formatRatio formats a ratio with about two significant digits.
 func formatRatio(v float64) string {
 	if math.IsNaN(v) || math.IsInf(v, 0) {
-		return noValue
+		return missingValuePlaceholder
 	}
-	return formatTwoDigits(v)
+	return formatTwoSignificantDigits(v)
 }
 
-// formatTwoDigits formats v with at most 2 significant digits if it is below 100, and otherwise as
+// formatTwoSignificantDigits formats v with at most 2 significant digits if it is below 100, and otherwise as
 // an integer.
-func formatTwoDigits(v float64) string {
+func formatTwoSignificantDigits(v float64) string {
 	switch {
 	case v >= 99.5:
 		return result.FormatNumber(math.Round(v))
@@ -148,67 +150,69 @@ func formatTwoDigits(v float64) string {
 	return "0"
 }
 
-// describeAccuracy returns one line with a verification's interval coverage and its median error,
-// interval width and score.
+// describeAccuracy returns one line on prediction accuracy: how many measured values lie inside
+// their predicted intervals, and the medians of the relative error, the relative interval width and
+// the interval score.
 func describeAccuracy(s *verify.Summary) string {
-	parts := []string{fmt.Sprintf("%s of %s inside", result.FormatNumber(float64(s.Covered)), result.FormatNumber(float64(s.Values)))}
-	if !math.IsNaN(float64(s.Coverage)) {
-		parts[0] += " (" + result.FormatPercent(float64(s.Coverage)) + ")"
+	parts := []string{fmt.Sprintf("%s of %s inside", result.FormatNumber(float64(s.ValuesInsideInterval)), result.FormatNumber(float64(s.MeasuredValueCount)))}
+	if !math.IsNaN(float64(s.IntervalCoverage)) {
+		parts[0] += " (" + result.FormatPercent(float64(s.IntervalCoverage)) + ")"
 	}
-	for _, figure := range []struct{ text, words string }{
+	for _, figure := range []struct{ text, label string }{
 		{formatPercent(float64(s.RelativeError)), "median error "},
-		{formatRatio(float64(s.WidthRatio)), "median width "},
-		{formatRatio(float64(s.ScoreMedian)), "median score "},
+		{formatRatio(float64(s.IntervalWidthToSpreadRatio)), "median width "},
+		{formatRatio(float64(s.MedianIntervalScoreRatio)), "median score "},
 	} {
-		if figure.text != noValue {
-			parts = append(parts, figure.words+figure.text)
+		if figure.text != missingValuePlaceholder {
+			parts = append(parts, figure.label+figure.text)
 		}
 	}
 	return strings.Join(parts, ", ")
 }
 
-// describeUnscoredMetrics lists the metrics that had the same constant value in prediction and
-// measurement, and those that one side did not observe.
-func describeUnscoredMetrics(s *verify.Scenario) (lines []string) {
+// describeUnscoredMetrics lists two kinds of metrics that do not count towards the verification
+// verdict: metrics with the same constant value in the prediction and the measurement, and metrics
+// that are missing from one of the two.
+func describeUnscoredMetrics(s *verify.ScenarioResult) (lines []string) {
 	var same []string
 	for i := range s.Rows {
 		r := &s.Rows[i]
-		if _, labels := result.SplitName(r.Metric); r.Reason == "certain" && labels == "" {
-			same = append(same, sanitizeLine(r.Title())+" "+result.FormatQuantity(float64(r.Median), r.Unit))
+		if _, labels := result.SplitMetricName(r.Metric); r.NotCountedReason == "certain" && labels == "" {
+			same = append(same, sanitizeLine(r.Title())+" "+result.FormatQuantity(float64(r.PredictedMedian), r.Unit))
 		}
 	}
 	if len(same) > 0 {
 		lines = append(lines, "always, on both sides: "+strings.Join(same, ", "))
 	}
-	for _, side := range []struct{ name, words string }{
+	for _, side := range []struct{ name, label string }{
 		{"measured", "not observed when measured: "},
 		{"predicted", "not observed when predicted: "},
 	} {
 		var names []string
-		for _, a := range s.NotObserved {
-			if _, labels := result.SplitName(a.Metric); a.Side == side.name && labels == "" {
+		for _, a := range s.UnobservedMetrics {
+			if _, labels := result.SplitMetricName(a.Metric); a.MissingFrom == side.name && labels == "" {
 				names = append(names, sanitizeLine(a.Metric))
 			}
 		}
 		if len(names) > 0 {
-			lines = append(lines, side.words+strings.Join(names, ", "))
+			lines = append(lines, side.label+strings.Join(names, ", "))
 		}
 	}
 	return lines
 }
 
-// maxFindings is the number of mispredictions that terminal output lists for each verified
+// maxListedMispredictions is the number of mispredictions that terminal output lists for each verified
 // scenario.
-const maxFindings = 12
+const maxListedMispredictions = 12
 
-// writeFindings writes a verified scenario's mispredictions, notes, disturbed repetitions and
-// warnings.
-func (p *printer) writeFindings(s *verify.Scenario) {
-	if len(s.Explanation)+len(s.Notes)+len(s.Disturbed)+len(s.Warnings) > 0 {
+// writeVerificationFindings writes a verified scenario's mispredictions, notes and warnings. It
+// also lists the measured runs that were disturbed, for example by a late load generator.
+func (p *printer) writeVerificationFindings(s *verify.ScenarioResult) {
+	if len(s.Explanation)+len(s.Notes)+len(s.DisturbedRepetitions)+len(s.Warnings) > 0 {
 		p.writeLine("")
 	}
 	for i, finding := range s.Explanation {
-		if i == maxFindings {
+		if i == maxListedMispredictions {
 			p.writeParagraph("- ", styleNormal, fmt.Sprintf("and %d more, in the JSON.", len(s.Explanation)-i))
 			break
 		}
@@ -217,8 +221,8 @@ func (p *printer) writeFindings(s *verify.Scenario) {
 	for _, finding := range s.Notes {
 		p.writeParagraph("- ", styleWarning, sanitizeLine(finding))
 	}
-	for _, d := range s.Disturbed {
-		p.writeParagraph("! ", styleWarning, sanitizeLine(describeDisturbance(d)))
+	for _, d := range s.DisturbedRepetitions {
+		p.writeParagraph("! ", styleWarning, sanitizeLine(describeDisturbedMeasurement(d)))
 	}
 	for _, w := range s.Warnings {
 		if !strings.Contains(w, " was disturbed: ") {
@@ -227,16 +231,16 @@ func (p *printer) writeFindings(s *verify.Scenario) {
 	}
 }
 
-// findingStyle returns the error style for a finding about a grossly mispredicted row, and
-// otherwise the normal style.
+// findingStyle returns the error style if a verification finding reports a metric that was
+// predicted far from its measured value, and otherwise the normal style.
 func findingStyle(finding string) style {
-	if strings.HasPrefix(finding, verify.GrossMissPrefix) {
+	if strings.HasPrefix(finding, verify.FailedPredictionPrefix) {
 		return styleError
 	}
 	return styleNormal
 }
 
-func describeDisturbance(d verify.Disturbance) string {
+func describeDisturbedMeasurement(d verify.Disturbance) string {
 	return fmt.Sprintf("repetition %d was disturbed, and counts all the same: %s", d.Repetition, d.Reason)
 }
 
@@ -247,7 +251,7 @@ func (p *printer) writeAccuracyByMetric(v *verify.Verification) {
 		return
 	}
 	p.writeTable(accuracyByMetricTable(v))
-	p.writeParagraph("together: ", styleBold, describeAccuracy(&v.Pooled))
+	p.writeParagraph("together: ", styleBold, describeAccuracy(&v.OverallSummary))
 }
 
 func accuracyByMetricTable(v *verify.Verification) *table {
@@ -258,8 +262,8 @@ func accuracyByMetricTable(v *verify.Verification) *table {
 	for i := range v.Metrics {
 		m := &v.Metrics[i]
 		t.rows = append(t.rows, tableRow{name: sanitizeLine(m.Name), cells: []string{
-			fmt.Sprintf("%d of %d", m.Covered, m.Values), result.FormatPercent(float64(m.Coverage)),
-			formatPercent(float64(m.RelativeError)), formatRatio(float64(m.WidthRatio)), formatRatio(float64(m.ScoreMedian)),
+			fmt.Sprintf("%d of %d", m.ValuesInsideInterval, m.MeasuredValueCount), result.FormatPercent(float64(m.IntervalCoverage)),
+			formatPercent(float64(m.RelativeError)), formatRatio(float64(m.IntervalWidthToSpreadRatio)), formatRatio(float64(m.MedianIntervalScoreRatio)),
 		}})
 	}
 	return t
@@ -267,42 +271,44 @@ func accuracyByMetricTable(v *verify.Verification) *table {
 
 // writeAccuracyGoals writes each accuracy goal and whether it was met.
 func (p *printer) writeAccuracyGoals(v *verify.Verification) {
-	if v.Pooled.Values == 0 {
+	if v.OverallSummary.MeasuredValueCount == 0 {
 		return
 	}
 	p.writeLine("")
 	p.writeLine(p.colourize(styleBold, "accuracy goals"))
-	for _, g := range v.Goals {
+	for _, g := range v.AccuracyGoals {
 		status, style := "met     ", styleSuccess
 		if !g.Met {
 			status, style = "missed  ", styleWarning
 		}
-		p.writeParagraph(status, style, sanitizeLine(describeGoal(&g)))
+		p.writeParagraph(status, style, sanitizeLine(describeAccuracyGoal(&g)))
 	}
 }
 
-func describeGoal(g *verify.Goal) string { return formatGoalLimit(g) + ": " + formatGoalObserved(g) }
+func describeAccuracyGoal(g *verify.AccuracyGoal) string {
+	return formatAccuracyGoalLimit(g) + ": " + formatAccuracyGoalObservedValue(g)
+}
 
-func formatGoalLimit(g *verify.Goal) string {
+func formatAccuracyGoalLimit(g *verify.AccuracyGoal) string {
 	return g.Name + " " + result.FormatNumber(float64(g.Limit))
 }
 
-func formatGoalObserved(g *verify.Goal) string {
+func formatAccuracyGoalObservedValue(g *verify.AccuracyGoal) string {
 	if math.IsNaN(float64(g.Observed)) {
 		return "no value"
 	}
 	return result.FormatNumber(float64(g.Observed))
 }
 
-// writeVerificationMetadata writes the source of the calibration profile, and the Kafka version and
-// image that were measured.
+// writeVerificationMetadata writes the source of the calibration profile (the machine timings used
+// for the prediction), and the Kafka version and container image that were measured.
 func (p *printer) writeVerificationMetadata(v *verify.Verification) {
 	parts := verificationMetadata(v)
 	if len(parts) == 0 {
 		return
 	}
 	p.writeLine("")
-	for _, line := range joinWrapped(parts, " · ", p.width) {
+	for _, line := range joinAndWrap(parts, " · ", p.width) {
 		p.writeLine(line)
 	}
 }
@@ -312,8 +318,8 @@ func verificationMetadata(v *verify.Verification) (parts []string) {
 		parts = append(parts, strings.TrimSuffix("profile "+c.Profile+", "+c.Source, ", "))
 	}
 	if e := v.Environment; e != nil {
-		if len(e.Kafka) > 0 {
-			parts = append(parts, "Kafka "+strings.Join(e.Kafka, ", "))
+		if len(e.KafkaVersions) > 0 {
+			parts = append(parts, "Kafka "+strings.Join(e.KafkaVersions, ", "))
 		}
 		if e.Image != "" {
 			parts = append(parts, "image "+e.Image)
@@ -331,13 +337,13 @@ func (p *printer) writeOverallVerdict(v *verify.Verification) {
 	if v.Partial {
 		p.writeParagraph("partial: ", styleWarning, "it was cut; the verdict is of what was done")
 	}
-	p.writeParagraph(string(v.Verdict)+spaces(columnGap), verificationStyle(v.Verdict), sanitizeLine(strings.Join(v.Explanation, " ")))
+	p.writeParagraph(string(v.Verdict)+spaces(spacesBetweenColumns), verificationVerdictStyle(v.Verdict), sanitizeLine(strings.Join(v.Explanation, " ")))
 	for _, w := range v.Warnings {
 		p.writeParagraph("! ", styleWarning, sanitizeLine(w))
 	}
 }
 
-func verificationStyle(v verify.Verdict) style {
+func verificationVerdictStyle(v verify.Verdict) style {
 	switch v {
 	case verify.Pass:
 		return styleSuccess
@@ -348,10 +354,10 @@ func verificationStyle(v verify.Verdict) style {
 	return styleWarning
 }
 
-// scoredRowStyle returns a style that highlights a verification row unless it passed.
-func scoredRowStyle(v verify.Verdict) style {
+// scoredMetricStyle returns a style that highlights a verification row unless it passed.
+func scoredMetricStyle(v verify.Verdict) style {
 	if v == verify.Pass {
 		return styleNormal
 	}
-	return verificationStyle(v)
+	return verificationVerdictStyle(v)
 }

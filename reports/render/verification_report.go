@@ -18,59 +18,59 @@ func verificationReport(v *verify.Verification) *document {
 	d := &document{title: title, metadata: verificationMetadata(v), description: "What was predicted, and what real Kafka did."}
 	d.addSection(section{"verdicts", "Verdicts", verificationVerdictBlocks(v)})
 	if len(v.Scenarios) > 1 {
-		d.addSection(section{"metrics", "By metric, over all scenarios", []block{
-			{table: accuracyByMetricTable(v)}, labelledBlock("Together: ", styleBold, describeAccuracy(&v.Pooled)),
+		d.addSection(section{"metrics", "By metric, over all scenarios", []contentBlock{
+			{table: accuracyByMetricTable(v)}, labelledBlock("Together: ", styleBold, describeAccuracy(&v.OverallSummary)),
 		}})
 	}
 	for i := range v.Scenarios {
 		s := &v.Scenarios[i]
-		d.addSection(section{scenarioID(i), s.Name, verifiedScenarioBlocks(s)})
+		d.addSection(section{scenarioSectionID(i), s.Name, verifiedScenarioBlocks(s)})
 	}
 	if c := v.Calibration; c != nil && len(c.Provenance) > 0 {
-		d.addSection(section{"calibration", "The calibration", []block{
+		d.addSection(section{"calibration", "The calibration", []contentBlock{
 			paragraphBlock("Where the profile of the machine comes from, that the prediction was made with:"),
-			{sourceText: strings.Join(c.Provenance, "\n")},
+			{preformattedText: strings.Join(c.Provenance, "\n")},
 		}})
 	}
 	return d
 }
 
-func scenarioID(i int) string { return fmt.Sprintf("scenario-%d", i+1) }
+func scenarioSectionID(i int) string { return fmt.Sprintf("scenario-%d", i+1) }
 
-func verificationVerdictBlocks(v *verify.Verification) []block {
-	all := []verdictEntry{{label: string(v.Verdict), style: verificationStyle(v.Verdict), subject: "all scenarios together", evidence: strings.Join(v.Explanation, " ")}}
+func verificationVerdictBlocks(v *verify.Verification) []contentBlock {
+	all := []verdictEntry{{verdictLabel: string(v.Verdict), style: verificationVerdictStyle(v.Verdict), evaluatedItem: "all scenarios together", evidence: strings.Join(v.Explanation, " ")}}
 	for i := range v.Scenarios {
 		s := &v.Scenarios[i]
 		all = append(all, verdictEntry{
-			label: string(s.Verdict), style: verificationStyle(s.Verdict), subject: s.Name, evidence: describeAccuracy(&s.Summary), sectionID: scenarioID(i),
+			verdictLabel: string(s.Verdict), style: verificationVerdictStyle(s.Verdict), evaluatedItem: s.Name, evidence: describeAccuracy(&s.Summary), detailsSectionID: scenarioSectionID(i),
 		})
 	}
-	blocks := []block{{verdicts: all}}
+	blocks := []contentBlock{{verdicts: all}}
 	if v.Partial {
 		blocks = append(blocks, labelledBlock("Partial: ", styleWarning, "it was cut; the verdict is of what was done"))
 	}
 	for _, w := range v.Warnings {
 		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
 	}
-	if v.Pooled.Values > 0 {
+	if v.OverallSummary.MeasuredValueCount > 0 {
 		var goals []verdictEntry
-		for i := range v.Goals {
-			g := &v.Goals[i]
-			out := verdictEntry{label: "missed", style: styleWarning, subject: formatGoalLimit(g), evidence: "here " + formatGoalObserved(g)}
+		for i := range v.AccuracyGoals {
+			g := &v.AccuracyGoals[i]
+			out := verdictEntry{verdictLabel: "missed", style: styleWarning, evaluatedItem: formatAccuracyGoalLimit(g), evidence: "here " + formatAccuracyGoalObservedValue(g)}
 			if g.Met {
-				out.label, out.style = "met", styleSuccess
+				out.verdictLabel, out.style = "met", styleSuccess
 			}
 			goals = append(goals, out)
 		}
-		blocks = append(blocks, paragraphBlock("Accuracy goals:"), block{verdicts: goals})
+		blocks = append(blocks, paragraphBlock("Accuracy goals:"), contentBlock{verdicts: goals})
 	}
 	return blocks
 }
 
 // verifiedScenarioBlocks returns the content of one scenario's section in a verification report.
-func verifiedScenarioBlocks(s *verify.Scenario) []block {
-	blocks := []block{labelledBlock(string(s.Verdict)+": ", verificationStyle(s.Verdict), strings.Join(verifiedScenarioMetadata(s), " · "))}
-	for _, warning := range s.Ambiguities {
+func verifiedScenarioBlocks(s *verify.ScenarioResult) []contentBlock {
+	blocks := []contentBlock{labelledBlock(string(s.Verdict)+": ", verificationVerdictStyle(s.Verdict), strings.Join(verifiedScenarioMetadata(s), " · "))}
+	for _, warning := range s.InputAmbiguities {
 		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, warning))
 	}
 	if s.Partial {
@@ -82,8 +82,8 @@ func verifiedScenarioBlocks(s *verify.Scenario) []block {
 	for _, text := range s.Notes {
 		blocks = append(blocks, labelledBlock("", styleWarning, text))
 	}
-	for _, d := range s.Disturbed {
-		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, describeDisturbance(d)))
+	for _, d := range s.DisturbedRepetitions {
+		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, describeDisturbedMeasurement(d)))
 	}
 	for _, w := range s.Warnings {
 		if !strings.Contains(w, " was disturbed: ") {
@@ -92,22 +92,22 @@ func verifiedScenarioBlocks(s *verify.Scenario) []block {
 	}
 	figures := plot.VerificationFigures(s)
 	primary, secondary := splitPrimaryFigures(figures)
-	blocks = append(blocks, block{figures: primary, unevenHeights: true})
-	if t := scoredRowsTable(s); len(t.rows) > 0 {
-		blocks = append(blocks, block{table: t}, labelledBlock("Together: ", styleBold, describeAccuracy(&s.Summary)))
+	blocks = append(blocks, contentBlock{figures: primary, hasUnevenFigureHeights: true})
+	if t := scoredMetricsTable(s); len(t.rows) > 0 {
+		blocks = append(blocks, contentBlock{table: t}, labelledBlock("Together: ", styleBold, describeAccuracy(&s.Summary)))
 	}
 	for _, line := range describeUnscoredMetrics(s) {
 		blocks = append(blocks, labelledBlock("", styleFaint, line))
 	}
 	var collapsed []section
 	if len(secondary) > 0 {
-		collapsed = append(collapsed, section{title: fmt.Sprintf("%d more figures", len(secondary)), blocks: []block{{figures: secondary, unevenHeights: true}}})
+		collapsed = append(collapsed, section{title: fmt.Sprintf("%d more figures", len(secondary)), blocks: []contentBlock{{figures: secondary, hasUnevenFigureHeights: true}}})
 	}
-	if s.PlotData != nil && s.PlotData.Text != "" {
+	if s.PlotData != nil && s.PlotData.ScenarioText != "" {
 		about := s.PlotData.About()
 		collapsed = append(collapsed, section{title: "The scenario", blocks: scenarioBlocks(&about, s.SpecSHA256)})
 	}
-	return append(blocks, block{collapsed: collapsed})
+	return append(blocks, contentBlock{collapsedSections: collapsed})
 }
 
 // splitPrimaryFigures separates the figures that are visible by default from those in a collapsed

@@ -31,35 +31,36 @@ func leaderCrashRuns(seed uint64, n int, sessionTimeout float64) []*resulttest.R
 		latencies = append(latencies, int64(1e9*(failover+0.2*s.Exp())))
 		generated := float64(40000 + s.IntN(800) - 400)
 		all = append(all, resulttest.NewRunBuilder().
-			Count("acked", generated).Count("delivered", generated).
-			Value("elections.clean", 4).
-			Value("produce.stall", failover+0.3*s.Exp()).
-			Value("leaderless.time", 4*failover).
-			Value("lag.drain", 2+s.Float64()).
-			Value("rebalance.pause", math.NaN()).
-			Distribution("produce.latency", latencies...).
-			Distribution("leader.failover", int64(1e9*failover), int64(1e9*failover)+4e6).
-			Distribution("network.in", int64(1e6+1000*s.Norm())))
+			WithRecordCount("acked", generated).WithRecordCount("delivered", generated).
+			WithValue("elections.clean", 4).
+			WithValue("produce.stall", failover+0.3*s.Exp()).
+			WithValue("leaderless.time", 4*failover).
+			WithValue("lag.drain", 2+s.Float64()).
+			WithValue("rebalance.pause", math.NaN()).
+			WithDistribution("produce.latency", latencies...).
+			WithDistribution("leader.failover", int64(1e9*failover), int64(1e9*failover)+4e6).
+			WithDistribution("network.in", int64(1e6+1000*s.Norm())))
 	}
 	return all
 }
 
-// sampleVerification returns a verification of two scenarios. The first is predicted well. The
-// second is not: its brokers are fenced after 9 s instead of the predicted 6 s.
-func sampleVerification(t *testing.T) *verify.Verification {
+// exampleVerification returns a comparison of predictions with measurements for two scenarios. The
+// first prediction matches its measurement. The second does not: its brokers are fenced after 9 s
+// instead of the predicted 6 s.
+func exampleVerification(t *testing.T) *verify.Verification {
 	t.Helper()
 	var inputs []verify.Input
 	for i, name := range []string{"leader-kill-acks-all", "leader-kill-acks-1"} {
-		predicted, measured := resulttest.SampleHeader(), resulttest.SampleHeader()
+		predicted, measured := resulttest.NewExampleHeader(), resulttest.NewExampleHeader()
 		predicted.Scenario, measured.Scenario = name, name
 		measured.Origin, measured.Plane = result.Measured, "kafka"
 		seed, sessionTimeout := uint64(10*i), 9-3*float64(i)
-		in := verify.Input{Measured: resulttest.NewSet(t, measured, leaderCrashRuns(seed+9, 3, 9)...)}
+		in := verify.Input{Measured: resulttest.NewResultSet(t, measured, leaderCrashRuns(seed+9, 3, 9)...)}
 		for d := range uint64(4) {
-			in.Predicted = append(in.Predicted, resulttest.NewSet(t, predicted, leaderCrashRuns(seed+d, 50, sessionTimeout)...))
+			in.Predicted = append(in.Predicted, resulttest.NewResultSet(t, predicted, leaderCrashRuns(seed+d, 50, sessionTimeout)...))
 		}
 		if i == 0 {
-			in.Disturbed = []verify.Disturbance{{Repetition: 2, Reason: "the load generator was 412 ms late"}}
+			in.DisturbedRepetitions = []verify.Disturbance{{Repetition: 2, Reason: "the load generator was 412 ms late"}}
 			in.Measured.Warnings = []string{"latencies had not settled after a warm-up of 30 s (in 1 of 3 replications)"}
 		}
 		inputs = append(inputs, in)
@@ -69,8 +70,8 @@ func sampleVerification(t *testing.T) *verify.Verification {
 		t.Fatal(err)
 	}
 	v.Version = "0.1.0"
-	v.Calibration = &verify.Calibration{Profile: "container", Source: "measured here", Draws: 4}
-	v.Environment = &verify.Environment{Kafka: []string{"4.3.1"}, Image: "kafkasim/kafka:4.3.1"}
+	v.Calibration = &verify.Calibration{Profile: "container", Source: "measured here", HardwareProfileCount: 4}
+	v.Environment = &verify.Environment{KafkaVersions: []string{"4.3.1"}, Image: "kafkasim/kafka:4.3.1"}
 	return v
 }
 
@@ -85,19 +86,19 @@ func renderVerification(t *testing.T, v *verify.Verification, options render.Ter
 
 func TestVerificationMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
-	v := sampleVerification(t)
+	v := exampleVerification(t)
 	for _, width := range []int{40, 80, 120} {
-		checkGolden(t, fmt.Sprintf("verification-%d.txt", width), renderVerification(t, v, render.TerminalOptions{Width: width}))
+		checkGoldenFile(t, fmt.Sprintf("verification-%d.txt", width), renderVerification(t, v, render.TerminalOptions{Width: width}))
 	}
-	checkGolden(t, "verification-colour-100.txt", renderVerification(t, v, render.TerminalOptions{Width: 100, Colour: true}))
+	checkGoldenFile(t, "verification-colour-100.txt", renderVerification(t, v, render.TerminalOptions{Width: 100, Colour: true}))
 }
 
-func TestVerificationLinesFitWidth(t *testing.T) {
+func TestVerificationLinesFitTerminalWidth(t *testing.T) {
 	t.Parallel()
-	long := sampleVerification(t)
+	long := exampleVerification(t)
 	long.Scenarios[0].Name = strings.Repeat("a-very-long-name", 20)
 	long.Scenarios[0].Rows[0].Metric = "records.generated{topic=" + strings.Repeat("g", 249) + "}"
-	long.Scenarios[0].Disturbed[0].Reason = strings.Repeat("x", 500)
+	long.Scenarios[0].DisturbedRepetitions[0].Reason = strings.Repeat("x", 500)
 	long.Calibration.Source = strings.Repeat("/a/long/path", 30)
 	long.Partial = true
 	for _, v := range []*verify.Verification{long, {Verdict: verify.NoData, Explanation: []string{"Nothing."}}} {
@@ -113,7 +114,7 @@ func TestVerificationLinesFitWidth(t *testing.T) {
 
 func TestVerificationOutputSurvivesJSONRoundTrip(t *testing.T) {
 	t.Parallel()
-	v := sampleVerification(t)
+	v := exampleVerification(t)
 	var file bytes.Buffer
 	if err := v.WriteJSON(&file); err != nil {
 		t.Fatal(err)
@@ -130,8 +131,8 @@ func TestVerificationOutputSurvivesJSONRoundTrip(t *testing.T) {
 
 func TestInputWarningPrecedesVerificationTable(t *testing.T) {
 	t.Parallel()
-	v := sampleVerification(t)
-	v.Scenarios[0].Ambiguities = []string{"measured.csv: its column may be no traffic"}
+	v := exampleVerification(t)
+	v.Scenarios[0].InputAmbiguities = []string{"measured.csv: its column may be no traffic"}
 	lines := strings.Split(renderVerification(t, v, render.TerminalOptions{Width: 200}), "\n")
 	if len(lines) < 3 || lines[2] != "warning: measured.csv: its column may be no traffic" {
 		t.Errorf("it begins with\n%s", strings.Join(lines[:5], "\n"))
@@ -140,10 +141,10 @@ func TestInputWarningPrecedesVerificationTable(t *testing.T) {
 
 func TestVerificationReplacesControlCharacters(t *testing.T) {
 	t.Parallel()
-	v := sampleVerification(t)
+	v := exampleVerification(t)
 	s := &v.Scenarios[0]
 	s.Name, s.Explanation, s.Notes = "a\x1b[2Jb", []string{"bell\a"}, []string{"and\r return"}
-	s.Disturbed[0].Reason, s.Warnings[0] = "\x1b[1A", "\x1b]0;x\a"
+	s.DisturbedRepetitions[0].Reason, s.Warnings[0] = "\x1b[1A", "\x1b]0;x\a"
 	v.Explanation = []string{"\x1b[0m"}
 	if got := renderVerification(t, v, render.TerminalOptions{}); strings.ContainsAny(got, "\x1b\a\r") {
 		t.Errorf("control characters came through: %q", got)

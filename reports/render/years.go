@@ -9,21 +9,22 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// summarizeYears returns the summary lines for a result of the yearly model: durability in nines
-// with its confidence interval, and the loss in a typical and in a bad period.
+// summarizeYears returns the summary lines for a result of the yearly model. They give the
+// durability in nines with its confidence interval, the expected record loss, and the time for
+// which writes are unavailable.
 func summarizeYears(set *result.Set) []summaryLine {
-	span := "a year"
+	period := "a year"
 	if s := set.Years.Span; math.Abs(s-1) > 0.01 {
-		if whole := math.Round(s); math.Abs(s-whole) < 0.01*whole { // a year may be given as 8,760 or 8,766 hours
+		if whole := math.Round(s); math.Abs(s-whole) < 0.01*whole { // round, because a year may be given as 8,760 or 8,766 hours
 			s = whole
 		}
-		span = result.FormatQuantity(s, "") + " years"
+		period = result.FormatQuantity(s, "") + " years"
 	}
-	hasAckedProducers, hasAcksZeroProducers := set.AckModes()
+	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
 	lines := []summaryLine{
-		{label: "Durable", text: describeNines(set, "durability.acked.nines", "acknowledged records") + "; " + describeNines(set, "durability.end_to_end.nines", "all that is offered")},
-		{label: "In " + span, text: describeTypicalYear(set)},
-		{label: "Monitored", text: describeMonitoredDurability(set)},
+		{label: "Durable", text: describeNinesMetric(set, "durability.acked.nines", "acknowledged records") + "; " + describeNinesMetric(set, "durability.end_to_end.nines", "all that is offered")},
+		{label: "In " + period, text: describeTypicalYearlyLoss(set)},
+		{label: "Monitored", text: describeDurabilitySeenByProducers(set)},
 	}
 	const acksZeroNote = "nobody is told what is lost with acks=0, and years do not count it"
 	switch {
@@ -38,32 +39,33 @@ func summarizeYears(set *result.Set) []summaryLine {
 			result.FormatQuantity(unavailableSeconds(m.Mean), "s"), result.FormatInterval(result.Interval{Low: unavailableSeconds(m.CI95.High), High: unavailableSeconds(m.CI95.Low)}, "s"))})
 	}
 	if set.Cause != nil {
-		lines = append(lines, summarizeCause(set)...)
+		lines = append(lines, summarizeRootCause(set)...)
 	}
 	return lines
 }
 
-func describeNines(set *result.Set, name, subject string) string {
+func describeNinesMetric(set *result.Set, name, recordsDescription string) string {
 	m, found := set.Metric(name)
 	switch {
 	case !found || math.IsNaN(m.Mean):
-		return "nothing of " + subject + " is lost"
+		return "nothing of " + recordsDescription + " is lost"
 	case m.Bound:
-		return fmt.Sprintf("at least %s nines of %s", result.FormatQuantity(m.Mean, ""), subject)
+		return fmt.Sprintf("at least %s nines of %s", result.FormatQuantity(m.Mean, ""), recordsDescription)
 	}
-	return fmt.Sprintf("%s nines of %s (%s)", result.FormatQuantity(m.Mean, ""), subject, result.FormatInterval(m.CI95, ""))
+	return fmt.Sprintf("%s nines of %s (%s)", result.FormatQuantity(m.Mean, ""), recordsDescription, result.FormatInterval(m.CI95, ""))
 }
 
-// describeTypicalYear gives the probability of losing an acknowledged record or, if loss is likely,
-// the median and 95th percentile of the number lost.
-func describeTypicalYear(set *result.Set) string {
+// describeTypicalYearlyLoss describes the probability of losing an acknowledged record in the
+// simulated period. If that probability is 50 % or more, it gives the median and 95th percentile of
+// the number of lost records instead.
+func describeTypicalYearlyLoss(set *result.Set) string {
 	m, found := set.Metric("records.lost.acked")
 	p, known := set.Metric("loss.probability")
 	if !found || !known {
 		return ""
 	}
 	if p.Mean == 0 {
-		text := "no acknowledged record is lost in any incident that was simulated" + set.TruncationClause()
+		text := "no acknowledged record is lost in any incident that was simulated" + set.DescribeTruncatedRecords()
 		if p.CI95.High > 0 {
 			text += "; the probability of any loss is below " + formatProbability(p.CI95.High)
 		}
@@ -72,7 +74,7 @@ func describeTypicalYear(set *result.Set) string {
 	if p.Mean < 0.5 {
 		return fmt.Sprintf("an acknowledged record is lost with a probability of %s; on average %s are", formatProbability(p.Mean), formatAckedRecords(m.Mean))
 	}
-	values := result.DropNaN(m.Column("value"))
+	values := result.DropNaN(m.PerRunValues("value"))
 	return fmt.Sprintf("usually %s are lost, and in one of 20 more than %s", formatAckedRecords(stats.Median(values)), formatAckedRecords(stats.Quantile(values, 0.95)))
 }
 
@@ -90,9 +92,9 @@ func formatAckedRecords(n float64) string {
 	return result.FormatNumber(math.Round(n)) + " acknowledged records"
 }
 
-// describeMonitoredDurability describes the durability that producer-side monitoring would report,
+// describeDurabilitySeenByProducers describes the durability that producer-side monitoring would report,
 // which counts only the records that producers failed to send.
-func describeMonitoredDurability(set *result.Set) string {
+func describeDurabilitySeenByProducers(set *result.Set) string {
 	generated := metricMean(set, "records.generated")
 	failed := metricMean(set, "records.lost.buffer") + metricMean(set, "records.lost.expired")
 	missed := metricMean(set, "records.lost.acked")
@@ -109,11 +111,11 @@ func describeMonitoredDurability(set *result.Set) string {
 	return text
 }
 
-// yearTables returns two tables for a result of the yearly model: loss by cause, and sensitivity to
+// yearlyModelTables returns two tables for a result of the yearly model: loss by cause, and sensitivity to
 // the assumptions.
-func yearTables(set *result.Set) []*table {
+func yearlyModelTables(set *result.Set) []*table {
 	y := set.Years
-	if hasAckedProducers, hasAcksZeroProducers := set.AckModes(); y == nil || hasAcksZeroProducers && !hasAckedProducers {
+	if hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes(); y == nil || hasAcksZeroProducers && !hasAckedProducers {
 		return nil
 	}
 	byCause := &table{title: "loss by cause", headers: []columnHeader{{"a run has", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}}}
@@ -127,36 +129,36 @@ func yearTables(set *result.Set) []*table {
 		if p.Records == 0 {
 			lost = "< " + result.FormatNumber(p.CI95.High)
 		}
-		byCause.rows = append(byCause.rows, tableRow{name: p.Cause + " · " + p.Lost, cells: []string{result.FormatNumber(p.Often), lost, result.FormatInterval(p.CI95, "records"), formatShare(p.Records, total)}})
+		byCause.rows = append(byCause.rows, tableRow{name: p.Cause + " · " + p.Lost, cells: []string{result.FormatNumber(p.Often), lost, result.FormatInterval(p.CI95, "records"), formatPercentOfTotal(p.Records, total)}})
 	}
 	sensitivity := &table{title: "sensitivity", headers: []columnHeader{{"acknowledged", 0}, {"95 % interval", 1}, {"end to end", 0}, {"any loss", 2}}}
 	for i := range y.Cases {
 		c := &y.Cases[i]
 		sensitivity.rows = append(sensitivity.rows, tableRow{name: c.Name, cells: []string{
-			formatYearNines(&c.Acked), result.FormatInterval(c.Acked.CI95, ""), formatYearNines(&c.EndToEnd), formatProbability(c.AnyLoss),
+			formatNinesEstimate(&c.Acked), result.FormatInterval(c.Acked.CI95, ""), formatNinesEstimate(&c.EndToEnd), formatProbability(c.AnyLoss),
 		}})
 	}
 	return []*table{byCause, sensitivity}
 }
 
-func formatYearNines(n *result.NinesEstimate) string {
+func formatNinesEstimate(n *result.NinesEstimate) string {
 	if math.IsNaN(n.Mean) {
 		return "≥ " + result.FormatQuantity(n.CI95.Low, "")
 	}
 	return result.FormatQuantity(n.Mean, "")
 }
 
-// writeYearTables writes the loss-by-cause and sensitivity tables of the yearly model.
-func (p *printer) writeYearTables() {
-	for _, t := range yearTables(p.set) {
+// writeYearlyModelTables writes the loss-by-cause and sensitivity tables of the yearly model.
+func (p *printer) writeYearlyModelTables() {
+	for _, t := range yearlyModelTables(p.results) {
 		p.writeTable(t)
 	}
 }
 
-func yearSection(p *printer) section {
-	var blocks []block
-	for _, t := range yearTables(p.set) {
-		blocks = append(blocks, block{table: t})
+func yearlyModelSection(p *printer) section {
+	var blocks []contentBlock
+	for _, t := range yearlyModelTables(p.results) {
+		blocks = append(blocks, contentBlock{table: t})
 	}
 	return section{"years", "What years are made of", blocks}
 }

@@ -9,7 +9,8 @@ import (
 )
 
 // TestYearlySummaryReportsPartitionDowntime checks that downtime is attributed to partitions and
-// not to producers, because a producer with a standby does not wait for the whole outage.
+// not to producers. A producer that can fail over to a standby cluster does not wait for the whole
+// outage.
 func TestYearlySummaryReportsPartitionDowntime(t *testing.T) {
 	t.Parallel()
 	available := result.Metric{Name: "produce.availability", Mean: 0.5, CI95: result.Interval{Low: 0.5, High: 0.5}}
@@ -25,9 +26,9 @@ func TestYearlySummaryReportsPartitionDowntime(t *testing.T) {
 func TestYearlySummaryOmitsUntestedFixes(t *testing.T) {
 	t.Parallel()
 	for model, want := range map[string]bool{"years": false, "batch": true} {
-		set := &result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{{Setting: "another one", Cost: "more"}}}}
+		set := &result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{{Setting: "another one", TradeOff: "more"}}}}
 		set.Plane = model
-		if got := slices.ContainsFunc(summarizeCause(set), func(s summaryLine) bool { return s.label == "Fix" }); got != want {
+		if got := slices.ContainsFunc(summarizeRootCause(set), func(s summaryLine) bool { return s.label == "Fix" }); got != want {
 			t.Errorf("%s shows advice: %v", model, got)
 		}
 	}
@@ -59,9 +60,9 @@ func TestYearlyDurabilityIsUnknownWithAcksZero(t *testing.T) {
 	}
 }
 
-// If all replicas of twelve partitions are down for 5 min, the summed leaderless time is one hour.
-// Dividing it by the 8 s failover of a few other partitions must not report 450 leaderless
-// partitions.
+// If all replicas of twelve partitions are down for 5 min, the leaderless time summed over
+// partitions is one hour. A few other partitions fail over in 8 s. The summary must not divide the
+// hour by 8 s and report 450 leaderless partitions.
 func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
 	t.Parallel()
 	set := &result.Set{Replications: 1, Metrics: []result.Metric{

@@ -13,14 +13,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// FindCause stores the root cause of the worst outcome, and its fixes, in Set.Cause. It does nothing
-// for a measured or partial result.
-func (r *Replayer) FindCause(ctx context.Context) error {
-	switch set := r.Set; {
+// FindRootCause finds the root cause of the worst outcome and the changes that fix it, and stores
+// them in r.Results.Cause. It does nothing if the result was measured on real Kafka or is partial.
+func (r *Replayer) FindRootCause(ctx context.Context) error {
+	switch set := r.Results; {
 	case set.Origin != result.Simulated || set.Partial:
 		return nil
 	case set.Plane == "years":
-		return r.findYearlyCause(ctx, [][]string{explain.LossMetrics(), {explain.MetricStall}, explain.DuplicateMetrics()})
+		return r.findYearlyRootCause(ctx, [][]string{explain.LossMetrics(), {explain.MetricStall}, explain.DuplicateMetrics()})
 	default:
 		return r.newRerunner().Explain(ctx, r.Spec, set)
 	}
@@ -28,7 +28,7 @@ func (r *Replayer) FindCause(ctx context.Context) error {
 
 // newRerunner returns the callbacks with which package advice reruns replications of the scenario.
 func (r *Replayer) newRerunner() *advice.Rerunner {
-	options := models.Options{Plane: r.Model, Workers: 1, Cache: r.Cache}
+	options := models.Options{Plane: r.ModelName, Workers: 1, Cache: r.IncidentCache}
 	return &advice.Rerunner{
 		Replay: func(ctx context.Context, n int) (*eventlog.Log, error) {
 			log, err := r.replayRun(ctx, n)
@@ -37,43 +37,43 @@ func (r *Replayer) newRerunner() *advice.Rerunner {
 			}
 			return log, err
 		},
-		ReplayChanged: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Log, error) {
-			log, _, err := models.RecordEvents(ctx, changed, options, n)
+		ReplayChangedScenario: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Log, error) {
+			log, _, err := models.RecordEventLog(ctx, changed, options, n)
 			return log, err
 		},
 		Rerun: func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
 			if full {
 				return models.Rerun(ctx, changed, options, n)
 			}
-			return models.RerunCounts(ctx, changed, options, n)
+			return models.RerunCountsOnly(ctx, changed, options, n)
 		},
 		ParallelFor: models.ParallelFor,
 	}
 }
 
-// findYearlyCause derives the root cause from one incident of the class that contributes most to
-// the loss. It suggests no fixes, because a change that prevents one incident may make others
-// worse, and that has not been tested.
-func (r *Replayer) findYearlyCause(ctx context.Context, groups [][]string) error {
-	if r.study == nil {
+// findYearlyRootCause derives the root cause for the yearly model. It replays one incident of the
+// incident type that contributes most to the loss. It suggests no fixes, because a change that
+// prevents this incident may make other incidents worse, and that effect has not been tested.
+func (r *Replayer) findYearlyRootCause(ctx context.Context, metricGroups [][]string) error {
+	if r.yearlyIncidents == nil {
 		return nil
 	}
-	for _, group := range groups {
-		metric := explain.LargestMetric(r.Set, group)
+	for _, group := range metricGroups {
+		metric := explain.MetricWithLargestMean(r.Results, group)
 		if metric == "" {
 			continue
 		}
-		log, kind, err := r.study.RecordIncident(ctx, metric)
+		log, kind, err := r.yearlyIncidents.RecordTypicalIncident(ctx, metric)
 		if err != nil {
 			return err
 		}
 		if log == nil {
 			continue
 		}
-		if r.Set.Cause = explain.Cause(log, metric); r.Set.Cause != nil {
-			r.Set.Cause.Cures = nil
-			r.Set.Cause.Run = 1 // any run number will do, because all runs sample the same incidents
-			r.Set.Cause.Where = fmt.Sprintf("The worst for %s is “%s”, %s a run. One such incident, simulated by itself", metric, kind.Description, result.FormatNumber(kind.Frequency))
+		if r.Results.Cause = explain.Cause(log, metric); r.Results.Cause != nil {
+			r.Results.Cause.Cures = nil
+			r.Results.Cause.Run = 1 // the run number is arbitrary: all yearly runs draw from the same incidents
+			r.Results.Cause.Where = fmt.Sprintf("The worst for %s is “%s”, %s a run. One such incident, simulated by itself", metric, kind.Description, result.FormatNumber(kind.ExpectedCountPerRun))
 			return nil
 		}
 	}

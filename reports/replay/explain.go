@@ -14,12 +14,13 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// Explain describes step by step how the requested metrics came about, in lines of at most width columns.
-func (r *Replayer) Explain(ctx context.Context, q Request, width int) ([]byte, error) {
-	if r.Set.Plane == "years" {
-		return r.explainYears(ctx, q, width)
+// Explain describes, step by step, the events that caused the requested outcomes, such as lost
+// records or stalled writes. Lines are at most width columns wide.
+func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]byte, error) {
+	if r.Results.Plane == "years" {
+		return r.explainYearlyResult(ctx, q, width)
 	}
-	occurrences, missing := q.findOccurrences(r.Set)
+	occurrences, missing := q.findMetricOccurrences(r.Results)
 	var text bytes.Buffer
 	for _, x := range occurrences {
 		if err := r.writeExplanation(ctx, &text, x, width); err != nil {
@@ -29,29 +30,30 @@ func (r *Replayer) Explain(ctx context.Context, q Request, width int) ([]byte, e
 	if err := r.writeScalingExplanation(ctx, &text, q, width); err != nil {
 		return nil, err
 	}
-	q.writeOtherMetricHints(&text, occurrences, r.Set)
-	writeMissingMetrics(&text, missing, q.Run, r.Set)
+	q.writeUnexplainedMetricHints(&text, occurrences, r.Results)
+	writeMetricsThatDidNotOccur(&text, missing, q.RunNumber, r.Results)
 	return text.Bytes(), nil
 }
 
-// diagnose finds the cause of a metric in one run, exactly as the summary does.
-func (r *Replayer) diagnose(ctx context.Context, x occurrence) (*explain.Explanation, error) {
-	return explain.Diagnose(r.Set, r.Spec, x.metric, x.replication, func() (*eventlog.Log, error) { return r.newRerunner().Replay(ctx, x.replication) })
+// diagnose finds the root cause of one outcome, such as lost records, in one run. It uses the same
+// analysis as the report's summary.
+func (r *Replayer) diagnose(ctx context.Context, x metricOccurrence) (*explain.Explanation, error) {
+	return explain.Diagnose(r.Results, r.Spec, x.metric, x.runIndex, func() (*eventlog.Log, error) { return r.newRerunner().Replay(ctx, x.runIndex) })
 }
 
 // writeExplanation writes the step-by-step explanation of one metric in one run.
-func (r *Replayer) writeExplanation(ctx context.Context, text *bytes.Buffer, x occurrence, width int) error {
+func (r *Replayer) writeExplanation(ctx context.Context, text *bytes.Buffer, x metricOccurrence, width int) error {
 	explanation, err := r.diagnose(ctx, x)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(text, "\n%s, run %d of %d", x.metric, x.replication+1, r.Set.Replications)
+	fmt.Fprintf(text, "\n%s, run %d of %d", x.metric, x.runIndex+1, r.Results.Replications)
 	switch {
 	case explanation == nil && x.metric == explain.MetricLag:
 		_, err := fmt.Fprintln(text, "\nNo record waited a full second for its consumer.")
 		return err
 	case explanation == nil:
-		return bug.Errorf("run %d counts %s, but its trace has no explanation for it", x.replication+1, x.metric)
+		return bug.Errorf("run %d counts %s, but its trace has no explanation for it", x.runIndex+1, x.metric)
 	case explanation.IsSampledIncident:
 		text.WriteString(": the incident that it took its times from, on a few brokers")
 	}
@@ -59,14 +61,15 @@ func (r *Replayer) writeExplanation(ctx context.Context, text *bytes.Buffer, x o
 	return explain.Write(text, explanation, width)
 }
 
-// writeScalingExplanation explains an autoscaler's decisions around the peak lag of one run. That
-// is the requested run, or else the first run, whose decisions the result contains.
-func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buffer, q Request, width int) error {
-	spec, set := r.Spec, r.Set
-	names := strings.Split(q.Metrics, ",")
-	requested := slices.Contains(names, explain.AutoscalerSubject)
+// writeScalingExplanation explains an autoscaler's decisions around the time of peak consumer lag.
+// It uses the requested run. The default is the first run, because the result stores the decisions
+// of that run.
+func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buffer, q ExplainRequest, width int) error {
+	spec, set := r.Spec, r.Results
+	names := strings.Split(q.MetricNames, ",")
+	requested := slices.Contains(names, explain.AutoscalerPseudoMetric)
 	switch {
-	case !requested && q.Metrics != WorstMetrics && !slices.Contains(names, allMetrics):
+	case !requested && q.MetricNames != SelectWorstMetrics && !slices.Contains(names, selectAllMetrics):
 		return nil
 	case len(set.Decisions) == 0:
 		if requested {
@@ -74,14 +77,14 @@ func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buff
 		}
 		return nil
 	}
-	n := max(1, q.Run)
-	singleRun, err := models.Rerun(ctx, spec, models.Options{Plane: set.Plane, Cache: r.Cache}, n-1) // rerun, because the time series in Set are means over all runs
+	n := max(1, q.RunNumber)
+	singleRun, err := models.Rerun(ctx, spec, models.Options{Plane: set.Plane, Cache: r.IncidentCache}, n-1) // rerun to get this run's time series: the result has only means over all runs
 	if err != nil {
 		return err
 	}
 	var lag *explain.Explanation
-	if run := explain.SelectRun(set, explain.MetricLag, q.Run); run >= 0 {
-		if lag, err = r.diagnose(ctx, occurrence{explain.MetricLag, run}); err != nil {
+	if run := explain.SelectRun(set, explain.MetricLag, q.RunNumber); run >= 0 {
+		if lag, err = r.diagnose(ctx, metricOccurrence{explain.MetricLag, run}); err != nil {
 			return err
 		}
 	}
@@ -89,21 +92,22 @@ func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buff
 	if !found {
 		return nil
 	}
-	fmt.Fprintf(text, "\n%s, run %d of %d\n", explain.AutoscalerSubject, n, set.Replications)
+	fmt.Fprintf(text, "\n%s, run %d of %d\n", explain.AutoscalerPseudoMetric, n, set.Replications)
 	return explain.Write(text, &explanation, width)
 }
 
-// writeOtherMetricHints mentions the metrics that occurred but were not explained, because only the
-// worst metric of each group is.
-func (q Request) writeOtherMetricHints(text *bytes.Buffer, explained []occurrence, set *result.Set) {
-	if q.Metrics != WorstMetrics {
+// writeUnexplainedMetricHints lists the metrics that were also non-zero but were not explained,
+// with the flag that explains each. By default, only the most severe loss metric and the most
+// severe duplicate metric are explained.
+func (q ExplainRequest) writeUnexplainedMetricHints(text *bytes.Buffer, explained []metricOccurrence, set *result.Set) {
+	if q.MetricNames != SelectWorstMetrics {
 		return
 	}
 	groups, _ := q.metricGroups()
 	for _, x := range explained {
 		for _, group := range groups {
 			for k := slices.Index(group, x.metric) + 1; k > 0 && k < len(group); k++ {
-				if n := explain.SelectRun(set, group[k], q.Run); n >= 0 && !slices.Contains(explained, occurrence{group[k], n}) {
+				if n := explain.SelectRun(set, group[k], q.RunNumber); n >= 0 && !slices.Contains(explained, metricOccurrence{group[k], n}) {
 					fmt.Fprintf(text, "\n%s happened too, first in run %d: --explain=%s tells of it.\n", group[k], n+1, strings.TrimPrefix(group[k], "records."))
 				}
 			}
@@ -111,8 +115,9 @@ func (q Request) writeOtherMetricHints(text *bytes.Buffer, explained []occurrenc
 	}
 }
 
-// writeMissingMetrics writes a line for each requested group of metrics that did not occur.
-func writeMissingMetrics(text *bytes.Buffer, missing [][]string, replication int, set *result.Set) {
+// writeMetricsThatDidNotOccur writes a line such as "No record was lost" for each requested
+// category of metrics that stayed at zero.
+func writeMetricsThatDidNotOccur(text *bytes.Buffer, missing [][]string, replication int, set *result.Set) {
 	where := fmt.Sprintf("any of the %d runs", set.Replications)
 	if set.Replications == 1 {
 		where = "the one run"
@@ -127,7 +132,7 @@ func writeMissingMetrics(text *bytes.Buffer, missing [][]string, replication int
 	for _, group := range missing {
 		switch {
 		case slices.Equal(group, explain.LossMetrics()):
-			fmt.Fprintf(text, "No record was lost in %s%s.\n", where, set.TruncationClause())
+			fmt.Fprintf(text, "No record was lost in %s%s.\n", where, set.DescribeTruncatedRecords())
 		case slices.Equal(group, explain.DuplicateMetrics()):
 			fmt.Fprintf(text, "No record was written or processed twice in %s.\n", where)
 		case slices.Contains(group, explain.MetricStall):

@@ -16,51 +16,51 @@ import (
 // A Replayer replays the runs of one result. It keeps only the latest event log, because logs are
 // large. It is not safe for concurrent use.
 type Replayer struct {
-	Spec  *scenario.Spec
-	Set   *result.Set   // the result of simulating Spec
-	Model string        // the model selection that produced Set, as in models.Options
-	Cache *models.Cache // the incidents that were sampled for Set
+	Spec          *scenario.Spec
+	Results       *result.Set   // the result of simulating Spec
+	ModelName     string        // model that produced Results: "auto", "batch", "flow" or "years"
+	IncidentCache *models.Cache // incident simulations that were cached while producing Results
 
-	lastLog *eventlog.Log
-	study   *models.YearStudy // nil unless Set is from the yearly model
+	lastEventLog    *eventlog.Log
+	yearlyIncidents *models.YearlyStudy // nil unless Results is from the yearly model
 }
 
 // SetYearStudy stores the incidents of the yearly model so that they can be replayed. Pass it as
-// models.Options.OnYearStudy.
-func (r *Replayer) SetYearStudy(study *models.YearStudy) { r.study = study }
+// models.Options.OnYearlyStudy.
+func (r *Replayer) SetYearStudy(study *models.YearlyStudy) { r.yearlyIncidents = study }
 
-// ErrFingerprintMismatch reports that the fingerprint of a replayed run differs from the one in the
-// result.
+// ErrFingerprintMismatch reports that a replay did not reproduce the original run: its fingerprint
+// (a hash of the run) differs from the fingerprint stored in the result.
 var ErrFingerprintMismatch = errors.New("gave a different result when it was replayed")
 
-// replayRun replays replication n, counted from 0, and returns its event log. It reuses the cached
-// log if that is from the same replication.
+// replayRun simulates run n, counted from 0, again and returns its event log. If the most recent
+// event log is from the same run, it returns that log instead.
 func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) {
-	if r.lastLog != nil && r.lastLog.Replication == n {
-		return r.lastLog, nil
+	if r.lastEventLog != nil && r.lastEventLog.RunIndex == n {
+		return r.lastEventLog, nil
 	}
-	r.lastLog = nil
-	log, replication, err := models.RecordEvents(ctx, r.Spec, models.Options{Plane: r.Model, Cache: r.Cache}, n)
+	r.lastEventLog = nil
+	log, replication, err := models.RecordEventLog(ctx, r.Spec, models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
 	if err != nil {
 		return nil, err
 	}
-	if n < len(r.Set.Fingerprints) && replication.Fingerprint != r.Set.Fingerprints[n] {
+	if n < len(r.Results.Fingerprints) && replication.Fingerprint != r.Results.Fingerprints[n] {
 		return nil, errors.Join(ErrFingerprintMismatch, bug.Errorf("run %d of %s %v", n+1, r.Spec.Name, ErrFingerprintMismatch))
 	}
-	r.lastLog = log
+	r.lastEventLog = log
 	return log, nil
 }
 
-// EventLog returns the log of the run that a trace shows: the run that q selects, or else the first
-// one that Explain describes. For the yearly model it is the log of one incident, or nil if no
-// incident affects the requested metrics.
-func (r *Replayer) EventLog(ctx context.Context, q Request) (*eventlog.Log, error) {
-	if r.Set.Plane == "years" {
+// EventLog returns the event log from which a trace is written. It is the log of the run that q
+// selects, or else of the first run that Explain describes. For the yearly model it is the log of
+// one incident, or nil if no incident affects the requested metrics.
+func (r *Replayer) EventLog(ctx context.Context, q ExplainRequest) (*eventlog.Log, error) {
+	if r.Results.Plane == "years" {
 		return r.firstIncidentLog(ctx, q)
 	}
-	n := max(0, q.Run-1)
-	if subjects, _ := q.findOccurrences(r.Set); len(subjects) > 0 {
-		n = subjects[0].replication
+	n := max(0, q.RunNumber-1)
+	if occurrences, _ := q.findMetricOccurrences(r.Results); len(occurrences) > 0 {
+		n = occurrences[0].runIndex
 	}
 	return r.replayRun(ctx, n)
 }

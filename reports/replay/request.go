@@ -9,39 +9,39 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// A Request selects what to explain or trace.
-type Request struct {
-	Metrics string // comma-separated value of --explain; empty if only a trace is requested
-	Run     int    // counted from 1; 0 selects the first run in which a metric occurred
+// An ExplainRequest selects the metrics to explain, and the run to explain or trace.
+type ExplainRequest struct {
+	MetricNames string // comma-separated value of --explain; empty if only a trace is requested
+	RunNumber   int    // counted from 1; 0 selects the first run in which the metric is non-zero
 }
 
-// Values of Request.Metrics that select several metrics.
+// These special values of ExplainRequest.MetricNames select several metrics at once.
 const (
-	// WorstMetrics selects the worst kind of loss, the worst kind of duplicate and the longest
-	// stall.
-	WorstMetrics = "first"
-	allMetrics   = "all"
+	// SelectWorstMetrics selects the most severe kind of record loss, the most severe kind of
+	// duplicate, and the longest write stall.
+	SelectWorstMetrics = "first"
+	selectAllMetrics   = "all"
 )
 
 // Validate returns an error if q names a metric that cannot be explained.
-func (q Request) Validate() error {
+func (q ExplainRequest) Validate() error {
 	_, err := q.metricGroups()
 	return err
 }
 
-// metricGroups parses q.Metrics into groups of metrics. In each group, only the first metric that
-// occurred is explained.
-func (q Request) metricGroups() ([][]string, error) {
-	switch q.Metrics {
+// metricGroups parses q.MetricNames into groups of related metrics, such as all kinds of record
+// loss. Only the first non-zero metric of each group is explained.
+func (q ExplainRequest) metricGroups() ([][]string, error) {
+	switch q.MetricNames {
 	case "":
 		return nil, nil
-	case WorstMetrics:
+	case SelectWorstMetrics:
 		return [][]string{explain.LossMetrics(), explain.DuplicateMetrics(), {explain.MetricStall}}, nil
 	}
 	var groups [][]string
-	for name := range strings.SplitSeq(q.Metrics, ",") {
+	for name := range strings.SplitSeq(q.MetricNames, ",") {
 		switch name {
-		case allMetrics:
+		case selectAllMetrics:
 			for _, metric := range explain.ExplainableMetrics() {
 				groups = append(groups, []string{metric})
 			}
@@ -53,14 +53,14 @@ func (q Request) metricGroups() ([][]string, error) {
 			groups = append(groups, explain.DuplicateMetrics())
 			continue
 		case "requests":
-			groups = append(groups, explain.UnansweredMetrics())
+			groups = append(groups, explain.UnansweredRequestMetrics())
 			continue
 		case "stall":
 			name = explain.MetricStall
 		case "lag":
 			name = explain.MetricLag
-		case explain.AutoscalerSubject:
-			continue // autoscaler decisions are explained separately, from the result
+		case explain.AutoscalerPseudoMetric:
+			continue // not a metric; writeScalingExplanation explains autoscaler decisions
 		}
 		metric := name
 		if !slices.Contains(explain.ExplainableMetrics(), metric) {
@@ -74,25 +74,26 @@ func (q Request) metricGroups() ([][]string, error) {
 	return groups, nil
 }
 
-// An occurrence is a metric to explain and the replication in which it occurred.
-type occurrence struct {
-	metric      string
-	replication int // counted from 0
+// A metricOccurrence is a metric to explain, such as lost records, and a run in which that metric
+// is non-zero.
+type metricOccurrence struct {
+	metric   string
+	runIndex int // index of the run, counted from 0
 }
 
-// findOccurrences returns the first metric of each group that occurred in the requested
-// replication, or in any replication if none was requested. It also returns the groups in which no
-// metric occurred.
-func (q Request) findOccurrences(set *result.Set) (found []occurrence, missing [][]string) {
+// findMetricOccurrences returns, for each group of related metrics, the first metric that is
+// non-zero in the requested run. If no run was requested, it searches all runs. It also returns the
+// groups in which all metrics are zero.
+func (q ExplainRequest) findMetricOccurrences(set *result.Set) (found []metricOccurrence, missing [][]string) {
 	groups, _ := q.metricGroups()
-	if q.Metrics == "" { // a trace without --explain uses the default metrics of --explain
-		groups, _ = Request{Metrics: WorstMetrics}.metricGroups()
+	if q.MetricNames == "" { // without --explain, choose the run to trace by --explain's default metrics
+		groups, _ = ExplainRequest{MetricNames: SelectWorstMetrics}.metricGroups()
 	}
 	for _, group := range groups {
 		occurred := false
 		for _, metric := range group {
-			if n := explain.SelectRun(set, metric, q.Run); n >= 0 {
-				found, occurred = append(found, occurrence{metric, n}), true
+			if n := explain.SelectRun(set, metric, q.RunNumber); n >= 0 {
+				found, occurred = append(found, metricOccurrence{metric, n}), true
 				break
 			}
 		}
@@ -100,9 +101,9 @@ func (q Request) findOccurrences(set *result.Set) (found []occurrence, missing [
 			missing = append(missing, group)
 		}
 	}
-	if c := set.Cause; c != nil && q.Metrics == WorstMetrics { // explain the summary's root cause first
-		if n := explain.SelectRun(set, c.Metric, q.Run); n >= 0 {
-			found = slices.Insert(slices.DeleteFunc(found, func(x occurrence) bool { return x.metric == c.Metric }), 0, occurrence{c.Metric, n})
+	if c := set.Cause; c != nil && q.MetricNames == SelectWorstMetrics { // the root cause that the report's summary names is explained first
+		if n := explain.SelectRun(set, c.Metric, q.RunNumber); n >= 0 {
+			found = slices.Insert(slices.DeleteFunc(found, func(x metricOccurrence) bool { return x.metric == c.Metric }), 0, metricOccurrence{c.Metric, n})
 		}
 	}
 	return found, missing

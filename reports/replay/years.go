@@ -11,8 +11,10 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// explainYears explains, for each group of metrics, one incident of the kind that contributes most.
-func (r *Replayer) explainYears(ctx context.Context, q Request, width int) ([]byte, error) {
+// explainYearlyResult explains a result of the yearly model. For each requested group of related
+// metrics, it replays one incident of the incident type that contributes most to the group's
+// largest metric.
+func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest, width int) ([]byte, error) {
 	groups, err := q.yearlyMetricGroups()
 	if err != nil {
 		return nil, err
@@ -20,12 +22,12 @@ func (r *Replayer) explainYears(ctx context.Context, q Request, width int) ([]by
 	var text bytes.Buffer
 	var missing [][]string
 	for _, group := range groups {
-		metric := explain.LargestMetric(r.Set, group)
+		metric := explain.MetricWithLargestMean(r.Results, group)
 		if metric == "" {
 			missing = append(missing, group)
 			continue
 		}
-		log, cause, err := r.study.RecordIncident(ctx, metric)
+		log, cause, err := r.yearlyIncidents.RecordTypicalIncident(ctx, metric)
 		switch {
 		case err != nil:
 			return nil, err
@@ -37,16 +39,16 @@ func (r *Replayer) explainYears(ctx context.Context, q Request, width int) ([]by
 			return nil, err
 		}
 	}
-	writeMissingMetrics(&text, missing, 0, r.Set)
+	writeMetricsThatDidNotOccur(&text, missing, 0, r.Results)
 	return text.Bytes(), nil
 }
 
-// firstIncidentLog returns the event log of the first incident that explainYears describes, or nil.
-func (r *Replayer) firstIncidentLog(ctx context.Context, q Request) (first *eventlog.Log, err error) {
+// firstIncidentLog returns the event log of the first incident that explainYearlyResult describes, or nil.
+func (r *Replayer) firstIncidentLog(ctx context.Context, q ExplainRequest) (first *eventlog.Log, err error) {
 	groups, err := q.yearlyMetricGroups()
 	for _, group := range groups {
-		if metric := explain.LargestMetric(r.Set, group); metric != "" {
-			if first, _, err = r.study.RecordIncident(ctx, metric); first != nil || err != nil {
+		if metric := explain.MetricWithLargestMean(r.Results, group); metric != "" {
+			if first, _, err = r.yearlyIncidents.RecordTypicalIncident(ctx, metric); first != nil || err != nil {
 				break
 			}
 		}
@@ -55,7 +57,7 @@ func (r *Replayer) firstIncidentLog(ctx context.Context, q Request) (first *even
 }
 
 // yearlyMetricGroups returns the requested groups of metrics, or the loss metrics if q names none.
-func (q Request) yearlyMetricGroups() ([][]string, error) {
+func (q ExplainRequest) yearlyMetricGroups() ([][]string, error) {
 	groups, err := q.metricGroups()
 	if err == nil && len(groups) == 0 {
 		groups = [][]string{explain.LossMetrics()}
@@ -63,8 +65,8 @@ func (q Request) yearlyMetricGroups() ([][]string, error) {
 	return groups, err
 }
 
-func writeIncidentExplanation(text *bytes.Buffer, log *eventlog.Log, cause models.Cause, metric string, width int) error {
-	fmt.Fprintf(text, "\n%s, most of it where %s:\none of %s such incidents a run\n", metric, cause.Description, result.FormatNumber(cause.Frequency))
+func writeIncidentExplanation(text *bytes.Buffer, log *eventlog.Log, cause models.IncidentCause, metric string, width int) error {
+	fmt.Fprintf(text, "\n%s, most of it where %s:\none of %s such incidents a run\n", metric, cause.Description, result.FormatNumber(cause.ExpectedCountPerRun))
 	explanation, found := explain.Explain(log, metric)
 	if !found {
 		_, err := fmt.Fprintln(text, "Nothing of the kind happened in it: that takes more hours, or more luck.")

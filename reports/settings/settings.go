@@ -17,43 +17,44 @@ import (
 
 // A Row is one setting in the output of `kafkasim settings --json`.
 type Row struct {
-	Paths          []string `json:"of"`
-	Name           string   `json:"name"`
-	Value          string   `json:"value"`
-	Source         string   `json:"from"`
-	DefaultOf      string   `json:"default_of"`
-	AffectsResults bool     `json:"matters"`
-	Status         string   `json:"status"`
-	Reason         string   `json:"reason,omitempty"`
+	ScenarioPaths     []string `json:"of"`
+	Name              string   `json:"name"`
+	Value             string   `json:"value"`
+	ValueSource       string   `json:"from"`
+	DefaultProvidedBy string   `json:"default_of"`
+	AffectsResults    bool     `json:"matters"`
+	ModellingStatus   string   `json:"status"`
+	StatusReason      string   `json:"reason,omitempty"`
 }
 
-// Rows returns the settings as one flat list.
-func Rows(all []scenario.SettingsGroup) []Row {
+// Rows flattens the groups of Kafka settings into one list, with one row per setting.
+func Rows(all []scenario.ComponentSettings) []Row {
 	rows := []Row{}
 	for _, owner := range all {
 		for _, e := range owner.Settings {
-			rows = append(rows, Row{owner.Paths, e.Name, e.Value, e.Source, e.DefaultOf, e.Status != kafkaconfig.Harmless, e.Status.String(), e.Reason})
+			rows = append(rows, Row{owner.ComponentPaths, e.Name, e.Value, e.Source, e.DefaultSource, e.Status != kafkaconfig.NoEffectOnResults, e.Status.String(), e.Reason})
 		}
 	}
 	return rows
 }
 
-// Select returns the settings for which wanted contains either the name or a prefix of the path.
-func Select(all []scenario.SettingsGroup, wanted []string) []scenario.SettingsGroup {
-	var found []scenario.SettingsGroup
+// Filter returns the settings that match an entry of wanted. An entry matches a setting if it is
+// the setting's name, or a prefix of its dotted path in the scenario, such as "producers.checkout".
+func Filter(all []scenario.ComponentSettings, wanted []string) []scenario.ComponentSettings {
+	var found []scenario.ComponentSettings
 	for _, owner := range all {
-		selected := scenario.SettingsGroup{DefaultsOf: owner.DefaultsOf}
-		for _, path := range owner.Paths {
+		selected := scenario.ComponentSettings{DefaultsSource: owner.DefaultsSource}
+		for _, path := range owner.ComponentPaths {
 			settings := slices.DeleteFunc(slices.Clone(owner.Settings), func(e scenario.EffectiveSetting) bool {
 				return !slices.ContainsFunc(wanted, func(w string) bool {
 					return w == e.Name || strings.HasPrefix(path+".config."+e.Name+".", w+".")
 				})
 			})
 			if len(settings) > 0 {
-				selected.Paths, selected.Settings = append(selected.Paths, path), settings
+				selected.ComponentPaths, selected.Settings = append(selected.ComponentPaths, path), settings
 			}
 		}
-		if len(selected.Paths) > 0 {
+		if len(selected.ComponentPaths) > 0 {
 			found = append(found, selected)
 		}
 	}
@@ -62,7 +63,7 @@ func Select(all []scenario.SettingsGroup, wanted []string) []scenario.SettingsGr
 
 // Text formats the settings, one per line. If groupDefaults is set, default values are listed once
 // at the end.
-func Text(heading string, all []scenario.SettingsGroup, groupDefaults bool, width int) []byte {
+func Text(heading string, all []scenario.ComponentSettings, groupDefaults bool, width int) []byte {
 	var out bytes.Buffer
 	render.WriteHangingIndent(&out, "", heading, width)
 	var kinds []string
@@ -70,12 +71,12 @@ func Text(heading string, all []scenario.SettingsGroup, groupDefaults bool, widt
 	for _, owner := range all {
 		var rows []scenario.EffectiveSetting
 		for _, e := range owner.Settings {
-			if !groupDefaults || e.DefaultOf != owner.DefaultsOf {
+			if !groupDefaults || e.DefaultSource != owner.DefaultsSource {
 				rows = append(rows, e)
 				continue
 			}
-			kind, _, _ := strings.Cut(owner.Paths[0], ".")
-			kind = owner.DefaultsOf + "'s defaults: " + strings.TrimSuffix(kind, "s") + "s"
+			kind, _, _ := strings.Cut(owner.ComponentPaths[0], ".")
+			kind = owner.DefaultsSource + "'s defaults: " + strings.TrimSuffix(kind, "s") + "s"
 			if defaults[kind] == nil {
 				kinds = append(kinds, kind)
 			}
@@ -84,10 +85,10 @@ func Text(heading string, all []scenario.SettingsGroup, groupDefaults bool, widt
 			}
 		}
 		out.WriteByte('\n')
-		render.WriteHangingIndent(&out, "", formatPaths(owner.Paths), width)
+		render.WriteHangingIndent(&out, "", formatPaths(owner.ComponentPaths), width)
 		writeSettingRows(&out, rows, width)
 		if len(rows) == 0 {
-			out.WriteString("  " + owner.DefaultsOf + "'s defaults\n")
+			out.WriteString("  " + owner.DefaultsSource + "'s defaults\n")
 		}
 	}
 	for _, kind := range kinds {
@@ -112,7 +113,7 @@ func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width
 	}
 	for i, e := range rows {
 		render.WriteHangingIndent(out, fmt.Sprintf("  %-*s  %-*s  ", nameWidth, e.Name, valueWidth, formatValue(e.Value)), describeOrigin(e), width)
-		if e.Reason != "" && (i+1 == len(rows) || rows[i+1].Reason != e.Reason) { // rows with the same reason are adjacent
+		if e.Reason != "" && (i+1 == len(rows) || rows[i+1].Reason != e.Reason) { // print a reason once, after the last of the adjacent rows that share it
 			render.WriteHangingIndent(out, "      ", e.Reason+".", width)
 		}
 	}
@@ -121,8 +122,8 @@ func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width
 // describeOrigin describes where a setting's value comes from and whether it is modelled.
 func describeOrigin(e scenario.EffectiveSetting) string {
 	text := cmp.Or(e.Source, "follows from other settings")
-	if e.DefaultOf != "" {
-		text = "default of " + e.DefaultOf
+	if e.DefaultSource != "" {
+		text = "default of " + e.DefaultSource
 	}
 	switch e.Status {
 	case kafkaconfig.Modelled:
@@ -130,9 +131,9 @@ func describeOrigin(e scenario.EffectiveSetting) string {
 		text += ", invalid"
 	case kafkaconfig.NotModelled:
 		text += ", not modelled"
-	case kafkaconfig.AssumedValue:
+	case kafkaconfig.ValueAssumedByModels:
 		text += ", as assumed"
-	case kafkaconfig.Harmless:
+	case kafkaconfig.NoEffectOnResults:
 		text += ", no effect"
 	}
 	return text

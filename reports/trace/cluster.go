@@ -7,15 +7,15 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// drawCluster draws the lifecycle of each broker and controller, along with fencing, registration
+// drawServerEvents draws the lifecycle of each broker and controller, along with fencing, registration
 // changes, log truncation, retention and role changes.
-func (t *tracer) drawCluster() {
+func (t *tracer) drawServerEvents() {
 	for node := range t.ProducerNode(0) {
 		t.drawLifecycle(node)
 	}
 	for i := range t.Fencings {
 		f := &t.Fencings[i]
-		t.addInstant(t.serverPID(f.Broker), lifecycleThread, f.At, "found silent", "fencing", arg{name: "last heartbeat", text: fmt.Sprintf("%.6f s", f.LastHeartbeat.Seconds())})
+		t.addInstantEvent(t.serverPID(f.Broker), lifecycleThreadID, f.At, "found silent", "fencing", eventArg{name: "last heartbeat", text: fmt.Sprintf("%.6f s", f.LastHeartbeat.Seconds())})
 	}
 	for i := range t.BrokerChanges {
 		b := &t.BrokerChanges[i]
@@ -30,16 +30,16 @@ func (t *tracer) drawCluster() {
 		case eventlog.InControlledShutdown:
 			name = "controlled shutdown"
 		}
-		t.addInstant(t.serverPID(b.Broker), lifecycleThread, b.At, name, "fencing")
+		t.addInstantEvent(t.serverPID(b.Broker), lifecycleThreadID, b.At, name, "fencing")
 	}
 	for i := range t.Truncations {
 		c := &t.Truncations[i]
 		name := map[eventlog.TruncationReason]string{eventlog.DivergedFromLeader: "truncated", eventlog.UnsyncedDataLost: "unsynced bytes lost", eventlog.DisksLost: "disks lost"}[c.Reason]
-		t.addInstant(t.serverPID(c.Broker), partitionThread(c.Partition), c.At, name, "log", arg{name: "from offset", value: c.From}, arg{name: "records", value: c.To - c.From})
+		t.addInstantEvent(t.serverPID(c.Broker), partitionThreadID(c.Partition), c.At, name, "log", eventArg{name: "from offset", value: c.FromOffset}, eventArg{name: "records", value: c.ToOffset - c.FromOffset})
 	}
 	for i := range t.RetentionDeletions {
 		r := &t.RetentionDeletions[i]
-		t.addInstant(t.serverPID(r.Broker), partitionThread(r.Partition), r.At, "deleted by retention", "log", arg{name: "from offset", value: r.From}, arg{name: "records", value: r.To - r.From})
+		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, "deleted by retention", "log", eventArg{name: "from offset", value: r.FromOffset}, eventArg{name: "records", value: r.ToOffset - r.FromOffset})
 	}
 	for i := range t.RoleChanges {
 		r := &t.RoleChanges[i]
@@ -47,7 +47,7 @@ func (t *tracer) drawCluster() {
 		if r.IsLeader {
 			name = "leads"
 		}
-		t.addInstant(t.serverPID(r.Broker), partitionThread(r.Partition), r.At, name, "log", arg{name: "leader epoch", value: int64(r.Epoch)}, arg{name: "log end", value: r.LogEndOffset})
+		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, name, "log", eventArg{name: "leader epoch", value: int64(r.Epoch)}, eventArg{name: "log end", value: r.LogEndOffset})
 	}
 }
 
@@ -78,7 +78,7 @@ func (t *tracer) drawLifecycle(node int32) {
 	pid, since, state := t.serverPID(node), time.Duration(0), ""
 	endState := func(at time.Duration) {
 		if state != "" {
-			t.addSlice(pid, lifecycleThread, since, at, state, "life")
+			t.addDurationEvent(pid, lifecycleThreadID, since, at, state, "life")
 		}
 	}
 	for i := range t.ProcessEvents {
@@ -92,13 +92,13 @@ func (t *tracer) drawLifecycle(node int32) {
 			state = "" // a controller has no startup phase
 		}
 	}
-	endState(t.End)
+	endState(t.EndTime)
 }
 
-// drawMetadata draws each partition's leader and ISR on a separate thread, and the active
-// controller on another.
-func (t *tracer) drawMetadata() {
-	pid := t.pids.metadata
+// drawClusterMetadata draws each partition's leader and ISR on its own trace thread. One more
+// thread shows the active controller.
+func (t *tracer) drawClusterMetadata() {
+	pid := t.processIDs.metadata
 	changes := make([][]*eventlog.PartitionChange, len(t.Partitions))
 	for i := range t.PartitionChanges {
 		e := &t.PartitionChanges[i]
@@ -107,34 +107,34 @@ func (t *tracer) drawMetadata() {
 	for p := range t.Partitions {
 		state, since := t.Partitions[p].InitialState, time.Duration(0)
 		for _, e := range changes[p] {
-			t.addSlice(pid, partitionThread(int32(p)), since, e.At, t.describePartitionState(int32(p), &state), "metadata")
+			t.addDurationEvent(pid, partitionThreadID(int32(p)), since, e.At, t.describePartitionState(int32(p), &state), "metadata")
 			t.drawPartitionChange(int32(p), e)
 			state, since = e.After, e.At
 		}
-		t.addSlice(pid, partitionThread(int32(p)), since, t.End, t.describePartitionState(int32(p), &state), "metadata")
+		t.addDurationEvent(pid, partitionThreadID(int32(p)), since, t.EndTime, t.describePartitionState(int32(p), &state), "metadata")
 	}
 	for i := range t.ControllerChanges {
 		c := &t.ControllerChanges[i]
-		to, name := t.End, "no active controller"
+		to, name := t.EndTime, "no active controller"
 		if i+1 < len(t.ControllerChanges) {
 			to = t.ControllerChanges[i+1].At
 		}
-		if c.Node != eventlog.None {
+		if c.Node != eventlog.NoIndex {
 			name = t.NodeName(c.Node) + " is active"
 		}
-		t.addSlice(pid, lifecycleThread, c.At, to, name, "metadata")
+		t.addDurationEvent(pid, lifecycleThreadID, c.At, to, name, "metadata")
 	}
 }
 
 // describePartitionState formats a partition's leader, ISR and ELR.
 func (t *tracer) describePartitionState(p int32, s *eventlog.PartitionState) string {
 	leader := "no leader"
-	if s.Leader != eventlog.None {
+	if s.Leader != eventlog.NoIndex {
 		leader = fmt.Sprintf("leader %d", s.Leader+1)
 	}
-	name := leader + ", ISR " + t.Partitions[p].FormatBrokers(s.ISR)
+	name := leader + ", ISR " + t.Partitions[p].FormatReplicaSet(s.ISR)
 	if s.ELR != 0 {
-		name += ", ELR " + t.Partitions[p].FormatBrokers(s.ELR)
+		name += ", ELR " + t.Partitions[p].FormatReplicaSet(s.ELR)
 	}
 	return name
 }
@@ -142,7 +142,7 @@ func (t *tracer) describePartitionState(p int32, s *eventlog.PartitionState) str
 // drawPartitionChange adds instant events for a leader election and for ISR changes.
 func (t *tracer) drawPartitionChange(p int32, e *eventlog.PartitionChange) {
 	mark := func(name, category string) {
-		t.addInstant(t.pids.metadata, partitionThread(p), e.At, name, category, arg{name: "leader epoch", value: int64(e.After.Epoch)}, arg{name: "ISR", text: t.Partitions[p].FormatBrokers(e.After.ISR)})
+		t.addInstantEvent(t.processIDs.metadata, partitionThreadID(p), e.At, name, category, eventArg{name: "leader epoch", value: int64(e.After.Epoch)}, eventArg{name: "ISR", text: t.Partitions[p].FormatReplicaSet(e.After.ISR)})
 	}
 	switch e.Kind {
 	case eventlog.CleanElection:
@@ -156,47 +156,47 @@ func (t *tracer) drawPartitionChange(p int32, e *eventlog.PartitionChange) {
 	case eventlog.NoElection:
 	}
 	if out := e.Before.ISR &^ e.After.ISR; out != 0 {
-		mark("ISR loses "+t.Partitions[p].FormatBrokers(out), "isr")
+		mark("ISR loses "+t.Partitions[p].FormatReplicaSet(out), "isr")
 	}
 	if in := e.After.ISR &^ e.Before.ISR; in != 0 {
-		mark("ISR gets "+t.Partitions[p].FormatBrokers(in), "isr")
+		mark("ISR gets "+t.Partitions[p].FormatReplicaSet(in), "isr")
 	}
 }
 
-// drawFaults draws each of the scenario's faults on a separate thread.
+// drawFaults draws each injected fault on its own trace thread.
 func (t *tracer) drawFaults() {
 	for index := range t.Spec.Faults {
 		t.drawFault(int32(index))
 	}
 }
 
-// drawFault draws an instant event for each node that a fault hits, and a slice for each period in
-// which the fault is active on any node.
+// drawFault draws an instant event for each node that an injected fault hits, and a duration event
+// for each period in which the fault is active on any node.
 func (t *tracer) drawFault(index int32) {
 	since, open := time.Duration(0), 0
-	name, pid, tid := t.Spec.Faults[index].Kind.String(), t.pids.faults, index+1
+	name, pid, tid := t.Spec.Faults[index].Kind.String(), t.processIDs.faults, index+1
 	for i := range t.Faults {
 		f := &t.Faults[i]
 		switch {
-		case f.Index != index:
+		case f.SpecIndex != index:
 		case f.IsStart:
 			if open == 0 {
 				since = f.At
 			}
 			open++
 			where := "links"
-			if f.Node != eventlog.None {
+			if f.Node != eventlog.NoIndex {
 				where = t.NodeName(f.Node)
 			}
-			t.addInstant(pid, tid, f.At, name, "fault", arg{name: "at", text: where})
+			t.addInstantEvent(pid, tid, f.At, name, "fault", eventArg{name: "at", text: where})
 		default:
 			open--
 			if open == 0 {
-				t.addSlice(pid, tid, since, f.At, name, "fault")
+				t.addDurationEvent(pid, tid, since, f.At, name, "fault")
 			}
 		}
 	}
 	if open > 0 {
-		t.addSlice(pid, tid, since, t.End, name, "fault")
+		t.addDurationEvent(pid, tid, since, t.EndTime, name, "fault")
 	}
 }

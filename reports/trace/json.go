@@ -16,8 +16,8 @@ func (t *tracer) writeJSON(out io.Writer) error {
 	// Write errors can be ignored here because bufio.Writer returns the first one from Flush.
 	_, _ = w.WriteString(`{"displayTimeUnit":"ms","otherData":{"scenario":` + quoteJSON(t.Spec.Name) +
 		`,"spec_sha256":` + quoteJSON(t.Spec.SHA256) + `,"seed":"` + strconv.FormatUint(t.Spec.Seed, 10) +
-		`","replication":"` + strconv.Itoa(t.Replication+1) + `"},"traceEvents":[`)
-	line := t.appendNameEvents(nil)
+		`","replication":"` + strconv.Itoa(t.RunIndex+1) + `"},"traceEvents":[`)
+	line := t.appendProcessAndThreadNames(nil)
 	for i := range t.events {
 		if len(line) > 0 || i > 0 {
 			line = append(line, ',', '\n')
@@ -80,7 +80,7 @@ func (e *event) appendJSON(line []byte) []byte {
 	return append(line, '}')
 }
 
-func (a *arg) appendJSON(line []byte) []byte {
+func (a *eventArg) appendJSON(line []byte) []byte {
 	line = append(line, quoteJSON(a.name)...)
 	line = append(line, ':')
 	if a.text != "" {
@@ -98,8 +98,9 @@ func appendMicros(line []byte, d time.Duration) []byte {
 	return line
 }
 
-// appendNameEvents appends the metadata events that name each process and thread that has events.
-func (t *tracer) appendNameEvents(line []byte) []byte {
+// appendProcessAndThreadNames appends the metadata events that give a display name to every process
+// and thread used in the trace.
+func (t *tracer) appendProcessAndThreadNames(line []byte) []byte {
 	type thread struct{ pid, tid int32 }
 	var used []thread
 	seen := map[thread]bool{}
@@ -138,39 +139,39 @@ func (t *tracer) appendNameEvents(line []byte) []byte {
 // processName returns the display name of a trace process.
 func (t *tracer) processName(pid int32) string {
 	switch {
-	case pid < t.pids.metadata:
-		return t.NodeName(pid - t.pids.broker)
-	case pid == t.pids.metadata:
+	case pid < t.processIDs.metadata:
+		return t.NodeName(pid - t.processIDs.broker)
+	case pid == t.processIDs.metadata:
 		return "metadata"
-	case pid == t.pids.faults:
+	case pid == t.processIDs.faults:
 		return "faults"
-	case pid < t.pids.group:
-		return t.ProducerName(pid - t.pids.producer)
+	case pid < t.processIDs.group:
+		return t.ProducerName(pid - t.processIDs.producer)
 	default:
-		return "group " + t.Spec.Groups[pid-t.pids.group].Name
+		return "group " + t.Spec.Groups[pid-t.processIDs.group].Name
 	}
 }
 
 // threadName returns the display name of a thread in a trace process.
 func (t *tracer) threadName(pid, tid int32) string {
 	switch {
-	case pid == t.pids.faults:
+	case pid == t.processIDs.faults:
 		f := &t.Spec.Faults[tid-1]
 		return fmt.Sprintf("fault %d: %s", tid, f.Kind)
-	case pid >= t.pids.group:
-		if tid == lifecycleThread {
+	case pid >= t.processIDs.group:
+		if tid == lifecycleThreadID {
 			return "coordinator"
 		}
-		member := fmt.Sprintf("member %d", (tid-firstPartitionThread)/threadsPerMember+1)
-		if (tid-firstPartitionThread)%threadsPerMember == fetchThread {
+		member := fmt.Sprintf("member %d", (tid-firstPartitionThreadID)/threadsPerMember+1)
+		if (tid-firstPartitionThreadID)%threadsPerMember == fetchThreadOffset {
 			return member + ": client"
 		}
 		return member + ": application"
-	case tid == lifecycleThread && pid == t.pids.metadata:
+	case tid == lifecycleThreadID && pid == t.processIDs.metadata:
 		return "controllers"
-	case tid == lifecycleThread:
+	case tid == lifecycleThreadID:
 		return "process"
 	default:
-		return t.Partitions[tid-firstPartitionThread].Name
+		return t.Partitions[tid-firstPartitionThreadID].Name
 	}
 }

@@ -24,68 +24,68 @@ import (
 const MaxEvents = 2_000_000
 
 // A TooLargeError reports that a trace would exceed the limit on the number of events.
-type TooLargeError struct{ Events, Limit int }
+type TooLargeError struct{ EventCount, Limit int }
 
 // Error describes the problem and suggests how to get a smaller trace.
 func (e *TooLargeError) Error() string {
 	return fmt.Sprintf("the trace would have %s events, and more than %s no browser loads; make the run smaller, as in --set duration=20s, or lower its rates",
-		result.FormatNumber(float64(e.Events)), result.FormatNumber(float64(e.Limit)))
+		result.FormatNumber(float64(e.EventCount)), result.FormatNumber(float64(e.Limit)))
 }
 
 // An event is one event in the Trace Event Format.
 type event struct {
 	at       time.Duration
-	duration time.Duration // used by slices only
-	phase    byte          // 'X' slice, 'i' instant, 's' and 'f' ends of a flow, 'b' and 'e' ends of an asynchronous span
+	duration time.Duration // set only for duration events (phase 'X')
+	phase    byte          // event type: 'X' duration, 'i' instant, 's' and 'f' ends of a flow arrow, 'b' and 'e' ends of an async span
 	pid, tid int32
-	id       int64 // identifies a flow or an asynchronous span
+	id       int64 // pairs the two ends of a flow arrow or of an asynchronous span
 	name     string
 	category string
-	args     []arg
+	args     []eventArg
 }
 
-// An arg is a named value that the viewer shows with an event.
-type arg struct {
+// An eventArg is a named value that the viewer shows with an event.
+type eventArg struct {
 	name  string
 	text  string // shown instead of value if not empty
 	value int64
 }
 
-// minSliceDuration is the duration with which an instantaneous event is drawn, because a flow must
-// start and end in a slice.
-const minSliceDuration = time.Microsecond
+// minDrawnDuration is the duration given to an instantaneous action such as a send, because trace
+// viewers attach flow arrows only to events that have a duration.
+const minDrawnDuration = time.Microsecond
 
 // A tracer converts an event log to trace events.
 type tracer struct {
 	*eventlog.Log
 	events     []event
-	pids       pidLayout
+	processIDs firstProcessIDs
 	lastFlowID int64
 }
 
-// pidLayout holds the first trace process ID for each kind of process.
-type pidLayout struct{ broker, controller, metadata, faults, producer, group int32 }
+// firstProcessIDs holds the first trace process ID for each kind of process.
+type firstProcessIDs struct{ broker, controller, metadata, faults, producer, group int32 }
 
 // Write writes the trace of an event log and returns the number of trace events. If there are more
 // than MaxEvents, it writes nothing and returns a *TooLargeError.
-func Write(w io.Writer, s *eventlog.Log) (events int, err error) {
-	return writeWithLimit(w, s, MaxEvents)
+func Write(w io.Writer, log *eventlog.Log) (events int, err error) {
+	return writeWithLimit(w, log, MaxEvents)
 }
 
 // writeWithLimit is like Write but takes the maximum number of events as a parameter.
-func writeWithLimit(w io.Writer, s *eventlog.Log, limit int) (events int, err error) {
-	t := &tracer{Log: s}
+func writeWithLimit(w io.Writer, log *eventlog.Log, limit int) (events int, err error) {
+	t := &tracer{Log: log}
 	t.assignPIDs()
-	t.drawCluster()
-	t.drawMetadata()
+	t.drawServerEvents()
+	t.drawClusterMetadata()
 	t.drawFaults()
 	t.drawProducers()
 	t.drawReplication()
-	t.drawGroups()
+	t.drawConsumerGroups()
 	if n := len(t.events); n > limit {
 		return n, &TooLargeError{n, limit}
 	}
-	t.sortAndTrim()
+	t.sortEventsAndTrimOverlaps()
 	return len(t.events), t.writeJSON(w)
 }
 
@@ -97,26 +97,26 @@ func (t *tracer) assignPIDs() {
 		next += int32(n)
 		return first
 	}
-	t.pids.broker = allocate(int(t.BrokerCount))
-	t.pids.controller = allocate(int(t.ControllerCount))
-	t.pids.metadata = allocate(1)
-	t.pids.faults = allocate(1)
-	t.pids.producer = allocate(len(t.Producers))
-	t.pids.group = allocate(len(t.Spec.Groups))
+	t.processIDs.broker = allocate(int(t.BrokerCount))
+	t.processIDs.controller = allocate(int(t.ControllerCount))
+	t.processIDs.metadata = allocate(1)
+	t.processIDs.faults = allocate(1)
+	t.processIDs.producer = allocate(len(t.Producers))
+	t.processIDs.group = allocate(len(t.Spec.Groups))
 }
 
 // Thread IDs within a trace process. The threads of partitions are numbered from
-// firstPartitionThread.
+// firstPartitionThreadID.
 const (
-	lifecycleThread      = 1
-	firstPartitionThread = 2
+	lifecycleThreadID      = 1
+	firstPartitionThreadID = 2
 )
 
-// partitionThread returns the trace thread ID of partition p.
-func partitionThread(p int32) int32 { return firstPartitionThread + p }
+// partitionThreadID returns the trace thread ID of partition p.
+func partitionThreadID(p int32) int32 { return firstPartitionThreadID + p }
 
 // serverPID returns the trace process ID of a broker or controller.
-func (t *tracer) serverPID(node int32) int32 { return t.pids.broker + node }
+func (t *tracer) serverPID(node int32) int32 { return t.processIDs.broker + node }
 
 func (t *tracer) add(e event) {
 	if e.at < 0 {
@@ -129,24 +129,24 @@ func (t *tracer) add(e event) {
 	t.events = append(t.events, e)
 }
 
-// addSlice adds an event that lasts from one time to another.
-func (t *tracer) addSlice(pid, tid int32, from, to time.Duration, name, category string, args ...arg) {
+// addDurationEvent adds an event that lasts from one time to another.
+func (t *tracer) addDurationEvent(pid, tid int32, from, to time.Duration, name, category string, args ...eventArg) {
 	t.add(event{at: from, duration: to - from, phase: 'X', pid: pid, tid: tid, name: name, category: category, args: args})
 }
 
-// addInstant adds an event without a duration.
-func (t *tracer) addInstant(pid, tid int32, at time.Duration, name, category string, args ...arg) {
+// addInstantEvent adds an event without a duration.
+func (t *tracer) addInstantEvent(pid, tid int32, at time.Duration, name, category string, args ...eventArg) {
 	t.add(event{at: at, phase: 'i', pid: pid, tid: tid, name: name, category: category, args: args})
 }
 
-// A flowEndpoint identifies the slice in which a flow starts or ends.
+// A flowEndpoint identifies the trace event at which a flow arrow starts or ends.
 type flowEndpoint struct {
 	at       time.Duration
 	pid, tid int32
 }
 
-// addFlow adds an arrow between two slices.
-func (t *tracer) addFlow(from, to flowEndpoint, name string) {
+// addFlowArrow adds an arrow between two trace events.
+func (t *tracer) addFlowArrow(from, to flowEndpoint, name string) {
 	if from.at < 0 {
 		return
 	}
@@ -155,9 +155,10 @@ func (t *tracer) addFlow(from, to flowEndpoint, name string) {
 	t.add(event{at: to.at, phase: 'f', pid: to.pid, tid: to.tid, id: t.lastFlowID, name: name, category: name})
 }
 
-// sortAndTrim sorts the events by time and shortens any slice that overlaps the next slice on the
-// same thread. Overlaps arise when a slice is drawn longer than it really lasted.
-func (t *tracer) sortAndTrim() {
+// sortEventsAndTrimOverlaps sorts the events by time and shortens any duration event that overlaps
+// the next one on the same thread. Overlaps arise when an event is drawn longer than it really
+// lasted.
+func (t *tracer) sortEventsAndTrimOverlaps() {
 	slices.SortStableFunc(t.events, func(a, b event) int {
 		return cmp.Compare(a.at, b.at)
 	})

@@ -17,20 +17,20 @@ import (
 
 // A decodedEvent is a trace event as a viewer parses it.
 type decodedEvent struct {
-	Phase    string         `json:"ph"`
-	At       *float64       `json:"ts"`
-	Length   float64        `json:"dur"`
-	PID      int            `json:"pid"`
-	TID      int            `json:"tid"`
-	ID       int64          `json:"id"`
-	Name     string         `json:"name"`
-	Category string         `json:"cat"`
-	Binding  string         `json:"bp"`
-	Args     map[string]any `json:"args"`
+	Phase            string         `json:"ph"`
+	TimestampMicros  *float64       `json:"ts"`
+	DurationMicros   float64        `json:"dur"`
+	PID              int            `json:"pid"`
+	TID              int            `json:"tid"`
+	ID               int64          `json:"id"`
+	Name             string         `json:"name"`
+	Category         string         `json:"cat"`
+	FlowBindingPoint string         `json:"bp"`
+	Args             map[string]any `json:"args"`
 }
 
-// recordScenario runs the first replication of a built-in scenario and returns its event log.
-func recordScenario(t *testing.T, name string, sets ...string) *eventlog.Log {
+// recordScenarioEvents runs the first replication of a built-in scenario and returns its event log.
+func recordScenarioEvents(t *testing.T, name string, sets ...string) *eventlog.Log {
 	t.Helper()
 	e, found := scenarios.ByName(name)
 	if !found {
@@ -48,15 +48,15 @@ func recordScenario(t *testing.T, name string, sets ...string) *eventlog.Log {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	log, _, err := models.RecordEvents(t.Context(), spec, models.Options{}, 0)
+	log, _, err := models.RecordEventLog(t.Context(), spec, models.Options{}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return log
 }
 
-// writeAndDecode writes the trace of an event log and parses it as a viewer would.
-func writeAndDecode(t *testing.T, s *eventlog.Log) []decodedEvent {
+// writeAndDecodeTrace writes the trace of an event log and parses it as a viewer would.
+func writeAndDecodeTrace(t *testing.T, s *eventlog.Log) []decodedEvent {
 	t.Helper()
 	var text bytes.Buffer
 	n, err := Write(&text, s)
@@ -82,29 +82,29 @@ func writeAndDecode(t *testing.T, s *eventlog.Log) []decodedEvent {
 	return file.TraceEvents
 }
 
-// TestTraceIsWellFormed checks what a viewer requires, using scenarios with many kinds of faults
-// and clients. Processes and threads have names, timestamps never decrease, and slices on a thread
-// do not overlap. Each flow has one start and one later end, both within slices, and every
-// asynchronous span ends.
+// TestTraceIsWellFormed checks the requirements of trace viewers, using scenarios with many kinds
+// of faults and clients. Processes and threads have names, timestamps never decrease, and duration
+// events on a thread do not overlap. Each flow arrow has one start and one later end, both within
+// duration events, and every asynchronous span ends.
 func TestTraceIsWellFormed(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, name := range []string{"unclean-election-elr-on", "publish-buffer-full", "member-leaves-cooperative", "combined-leader-kill", "leader-pause-15s"}[:effort.ByTestMode(0, 3, 5)] {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			events := writeAndDecode(t, recordScenario(t, name))
-			checkNames(t, events)
-			checkSlices(t, events)
-			checkPairs(t, events, "s", "f")
-			checkPairs(t, events, "b", "e")
+			events := writeAndDecodeTrace(t, recordScenarioEvents(t, name))
+			checkNamesAndTimeOrder(t, events)
+			checkDurationEvents(t, events)
+			checkBeginEndPairs(t, events, "s", "f")
+			checkBeginEndPairs(t, events, "b", "e")
 		})
 	}
 }
 
 type thread struct{ pid, tid int }
 
-// checkNames checks that every process and thread is named before its first event, and that
+// checkNamesAndTimeOrder checks that every process and thread is named before its first event, and that
 // timestamps never decrease.
-func checkNames(t *testing.T, events []decodedEvent) {
+func checkNamesAndTimeOrder(t *testing.T, events []decodedEvent) {
 	t.Helper()
 	processes, threads := map[int]string{}, map[thread]string{}
 	last := 0.0
@@ -123,10 +123,10 @@ func checkNames(t *testing.T, events []decodedEvent) {
 		if processes[e.PID] == "" || threads[thread{e.PID, e.TID}] == "" {
 			t.Fatalf("event %d (%s) is of process %d and thread %d, which have no name", i, e.Name, e.PID, e.TID)
 		}
-		if e.At == nil || *e.At < last || e.Name == "" || e.Category == "" {
+		if e.TimestampMicros == nil || *e.TimestampMicros < last || e.Name == "" || e.Category == "" {
 			t.Fatalf("event %d is %+v, after one at %f", i, e, last)
 		}
-		last = *e.At
+		last = *e.TimestampMicros
 	}
 	all := make([]string, 0, len(processes))
 	for _, name := range processes {
@@ -139,9 +139,9 @@ func checkNames(t *testing.T, events []decodedEvent) {
 	}
 }
 
-// checkSlices checks that slices on a thread do not overlap and that each end of a flow lies within
-// a slice. It allows one nanosecond for floating-point rounding.
-func checkSlices(t *testing.T, events []decodedEvent) {
+// checkDurationEvents checks that duration events on a thread do not overlap, and that each end of
+// a flow arrow lies within such an event. It allows one nanosecond for floating-point rounding.
+func checkDurationEvents(t *testing.T, events []decodedEvent) {
 	t.Helper()
 	const ns = 0.0011
 	end := map[thread]float64{}
@@ -149,10 +149,10 @@ func checkSlices(t *testing.T, events []decodedEvent) {
 		e := &events[i]
 		key := thread{e.PID, e.TID}
 		if e.Phase == "X" {
-			if *e.At < end[key]-ns || e.Length < 0 {
-				t.Fatalf("slice %s at %f begins before the last one of its thread ends, at %f", e.Name, *e.At, end[key])
+			if *e.TimestampMicros < end[key]-ns || e.DurationMicros < 0 {
+				t.Fatalf("slice %s at %f begins before the last one of its thread ends, at %f", e.Name, *e.TimestampMicros, end[key])
 			}
-			end[key] = *e.At + e.Length
+			end[key] = *e.TimestampMicros + e.DurationMicros
 		}
 	}
 	begins := map[thread][]*decodedEvent{}
@@ -169,19 +169,19 @@ func checkSlices(t *testing.T, events []decodedEvent) {
 		}
 		key := thread{e.PID, e.TID}
 		list, n := begins[key], next[key]
-		for n+1 < len(list) && *list[n+1].At <= *e.At {
+		for n+1 < len(list) && *list[n+1].TimestampMicros <= *e.TimestampMicros {
 			n++
 		}
 		next[key] = n
-		if len(list) == 0 || *list[n].At > *e.At || *list[n].At+list[n].Length < *e.At-ns {
-			t.Fatalf("the end of flow %d at %f is in no slice", e.ID, *e.At)
+		if len(list) == 0 || *list[n].TimestampMicros > *e.TimestampMicros || *list[n].TimestampMicros+list[n].DurationMicros < *e.TimestampMicros-ns {
+			t.Fatalf("the end of flow %d at %f is in no slice", e.ID, *e.TimestampMicros)
 		}
 	}
 }
 
-// checkPairs checks that each ID has exactly one event of the first phase, followed by exactly one
-// of the second.
-func checkPairs(t *testing.T, events []decodedEvent, first, second string) {
+// checkBeginEndPairs checks that each event ID has exactly one begin event, followed by exactly one
+// end event. first and second are the trace phases of the begin and end events.
+func checkBeginEndPairs(t *testing.T, events []decodedEvent, first, second string) {
 	t.Helper()
 	type pair struct{ begins, ends int }
 	type key struct {
@@ -198,7 +198,7 @@ func checkPairs(t *testing.T, events []decodedEvent, first, second string) {
 			p.begins++
 		case second:
 			if p.begins == 0 {
-				t.Fatalf("%s %d ends at %f and has not begun", e.Category, e.ID, *e.At)
+				t.Fatalf("%s %d ends at %f and has not begun", e.Category, e.ID, *e.TimestampMicros)
 			}
 			p.ends++
 		default:
@@ -217,13 +217,13 @@ func checkPairs(t *testing.T, events []decodedEvent, first, second string) {
 }
 
 // TestTraceShowsLeaderCrashAndRecovery checks that a leader crash and each of its consequences
-// appear exactly once, and that there is one produce flow for each append of records in the event
-// log.
+// appear exactly once in the trace. It also checks that each append of produced records has one
+// flow arrow from its producer.
 func TestTraceShowsLeaderCrashAndRecovery(t *testing.T) {
 	effort.SkipIfShort(t)
-	s := recordScenario(t, "leader-crash-acks-1")
+	s := recordScenarioEvents(t, "leader-crash-acks-1")
 	seen := map[string]int{}
-	for _, e := range writeAndDecode(t, s) {
+	for _, e := range writeAndDecodeTrace(t, s) {
 		seen[e.Phase+" "+e.Name]++
 	}
 	for _, c := range []struct {
@@ -266,7 +266,7 @@ func TestTraceShowsLeaderCrashAndRecovery(t *testing.T) {
 func countProduceAppends(s *eventlog.Log) int {
 	n := 0
 	for i := range s.Appends {
-		if s.Batches[s.Appends[i].Batch].FirstRecord >= 0 {
+		if s.Batches[s.Appends[i].Batch].FirstRecordID >= 0 {
 			n++
 		}
 	}
@@ -278,7 +278,7 @@ func countProduceAppends(s *eventlog.Log) int {
 func countAppendsAfterStart(s *eventlog.Log) int {
 	n := 0
 	for i := range s.Appends {
-		if s.Appends[i].At+minSliceDuration > 0 {
+		if s.Appends[i].At+minDrawnDuration > 0 {
 			n++
 		}
 	}
@@ -286,11 +286,11 @@ func countAppendsAfterStart(s *eventlog.Log) int {
 }
 
 func TestOversizedTraceIsRejectedWithAdvice(t *testing.T) {
-	s := recordScenario(t, "leader-crash-acks-1", "duration=16 s", "warmup=1 s", "drain=5 s")
+	s := recordScenarioEvents(t, "leader-crash-acks-1", "duration=16 s", "warmup=1 s", "drain=5 s")
 	var text bytes.Buffer
 	n, err := writeWithLimit(&text, s, 1000)
 	var tooLarge *TooLargeError
-	if !errors.As(err, &tooLarge) || tooLarge.Events != n || n <= 1000 || text.Len() > 0 {
+	if !errors.As(err, &tooLarge) || tooLarge.EventCount != n || n <= 1000 || text.Len() > 0 {
 		t.Fatalf("%d events, %d bytes, %v", n, text.Len(), err)
 	}
 	if message := err.Error(); !strings.Contains(message, "1,000") || !strings.Contains(message, "--set duration") {

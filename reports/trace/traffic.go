@@ -6,23 +6,23 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// drawProducers draws, for each producer instance, its sends and responses by partition, each batch
-// from its first send to its completion, and its dropped records.
+// drawProducers draws the activity of each producer instance: sends and responses by partition, the
+// lifetime of each batch from its first send to its completion, and dropped records.
 func (t *tracer) drawProducers() {
 	begun := make([]bool, len(t.Batches))
 	for i := range t.Sends {
 		s := &t.Sends[i]
 		b := &t.Batches[s.Batch]
-		pid := t.pids.producer + s.Producer
+		pid := t.processIDs.producer + s.Producer
 		if !begun[s.Batch] {
 			begun[s.Batch] = true
 			t.add(event{
-				at: s.At, phase: 'b', pid: pid, tid: partitionThread(b.Partition), id: int64(s.Batch), name: "batch", category: "batch",
-				args: []arg{{name: "partition", text: t.Partitions[b.Partition].Name}, {name: "records", value: int64(b.Count)}, {name: "bytes", value: int64(b.Bytes)}},
+				at: s.At, phase: 'b', pid: pid, tid: partitionThreadID(b.Partition), id: int64(s.Batch), name: "batch", category: "batch",
+				args: []eventArg{{name: "partition", text: t.Partitions[b.Partition].Name}, {name: "records", value: int64(b.RecordCount)}, {name: "bytes", value: int64(b.Bytes)}},
 			})
 		}
-		t.addSlice(pid, partitionThread(b.Partition), s.At, s.At+minSliceDuration, fmt.Sprintf("send to broker %d", s.Broker+1), "produce",
-			arg{name: "batch", value: int64(s.Batch)}, arg{name: "records", value: int64(b.Count)})
+		t.addDurationEvent(pid, partitionThreadID(b.Partition), s.At, s.At+minDrawnDuration, fmt.Sprintf("send to broker %d", s.Broker+1), "produce",
+			eventArg{name: "batch", value: int64(s.Batch)}, eventArg{name: "records", value: int64(b.RecordCount)})
 	}
 	for i := range t.ProduceResponses {
 		a := &t.ProduceResponses[i]
@@ -30,34 +30,34 @@ func (t *tracer) drawProducers() {
 		if name == "" {
 			name = "acknowledged"
 		}
-		t.addSlice(t.pids.producer+a.Producer, partitionThread(t.Batches[a.Batch].Partition), a.At, a.At+minSliceDuration, name, "produce", arg{name: "batch", value: int64(a.Batch)})
+		t.addDurationEvent(t.processIDs.producer+a.Producer, partitionThreadID(t.Batches[a.Batch].Partition), a.At, a.At+minDrawnDuration, name, "produce", eventArg{name: "batch", value: int64(a.Batch)})
 	}
 	for i := range t.BatchCompletions {
 		e := &t.BatchCompletions[i]
 		b := &t.Batches[e.Batch]
 		if begun[e.Batch] {
 			begun[e.Batch] = false
-			t.add(event{at: e.At, phase: 'e', pid: t.pids.producer + b.Producer, tid: partitionThread(b.Partition), id: int64(e.Batch), name: "batch", category: "batch"})
+			t.add(event{at: e.At, phase: 'e', pid: t.processIDs.producer + b.Producer, tid: partitionThreadID(b.Partition), id: int64(e.Batch), name: "batch", category: "batch"})
 		}
 		if e.Outcome != eventlog.Acked {
-			t.addInstant(t.pids.producer+b.Producer, partitionThread(b.Partition), e.At, "batch given up", "loss", arg{name: "batch", value: int64(e.Batch)}, arg{name: "records", value: int64(b.Count)})
+			t.addInstantEvent(t.processIDs.producer+b.Producer, partitionThreadID(b.Partition), e.At, "batch given up", "loss", eventArg{name: "batch", value: int64(e.Batch)}, eventArg{name: "records", value: int64(b.RecordCount)})
 		}
 	}
 	for id, open := range begun {
 		if open {
 			b := &t.Batches[id]
-			t.add(event{at: t.End, phase: 'e', pid: t.pids.producer + b.Producer, tid: partitionThread(b.Partition), id: int64(id), name: "batch", category: "batch"})
+			t.add(event{at: t.EndTime, phase: 'e', pid: t.processIDs.producer + b.Producer, tid: partitionThreadID(b.Partition), id: int64(id), name: "batch", category: "batch"})
 		}
 	}
 	for i := range t.Disconnects {
 		d := &t.Disconnects[i]
-		t.addInstant(t.pids.producer+d.Producer, lifecycleThread, d.At, fmt.Sprintf("connection to broker %d closed", d.Broker+1), "produce")
+		t.addInstantEvent(t.processIDs.producer+d.Producer, lifecycleThreadID, d.At, fmt.Sprintf("connection to broker %d closed", d.Broker+1), "produce")
 	}
-	for i := range t.Drops {
-		d := &t.Drops[i]
-		t.addInstant(t.pids.producer+d.Producer, lifecycleThread, d.At, "record dropped", "loss", arg{name: "buffered records", value: int64(d.BufferedRecords)})
+	for i := range t.DroppedRecords {
+		d := &t.DroppedRecords[i]
+		t.addInstantEvent(t.processIDs.producer+d.Producer, lifecycleThreadID, d.At, "record dropped", "loss", eventArg{name: "buffered records", value: int64(d.BufferedRecords)})
 	}
-	t.drawClientLifecycles(len(t.Producers), t.ProducerNode(0), func(i int32) (pid, tid int32) { return t.pids.producer + i, lifecycleThread })
+	t.drawClientLifecycles(len(t.Producers), t.ProducerNode(0), func(i int32) (pid, tid int32) { return t.processIDs.producer + i, lifecycleThreadID })
 }
 
 // drawClientLifecycles adds an instant event for each lifecycle change of the n clients whose node
@@ -73,12 +73,12 @@ func (t *tracer) drawClientLifecycles(n int, firstNode int32, threadOf func(i in
 		if name == "" {
 			name = "resumes"
 		}
-		t.addInstant(pid, tid, l.At, name, "life")
+		t.addInstantEvent(pid, tid, l.At, name, "life")
 	}
 }
 
-// drawReplication draws the appends of leaders and followers, with flows for the produce and
-// replication requests.
+// drawReplication draws the log appends of leaders and followers, with flow arrows for the produce
+// and replication requests.
 func (t *tracer) drawReplication() {
 	lastSend := make([]int, len(t.Batches)) // per batch: 1 + the index in Sends of its latest send, or 0
 	next := 0
@@ -96,12 +96,12 @@ func (t *tracer) drawReplication() {
 			nextFollowerAppend++
 		}
 		b := &t.Batches[a.Batch]
-		here := flowEndpoint{a.At, t.serverPID(a.Broker), partitionThread(a.Partition)}
-		t.addSlice(here.pid, here.tid, a.At, a.At+minSliceDuration, "append", "produce",
-			arg{name: "offset", value: a.BaseOffset}, arg{name: "records", value: int64(b.Count)}, arg{name: "batch", value: int64(a.Batch)})
+		here := flowEndpoint{a.At, t.serverPID(a.Broker), partitionThreadID(a.Partition)}
+		t.addDurationEvent(here.pid, here.tid, a.At, a.At+minDrawnDuration, "append", "produce",
+			eventArg{name: "offset", value: a.BaseOffset}, eventArg{name: "records", value: int64(b.RecordCount)}, eventArg{name: "batch", value: int64(a.Batch)})
 		if n := lastSend[a.Batch]; n > 0 {
 			s := &t.Sends[n-1]
-			t.addFlow(flowEndpoint{s.At, t.pids.producer + s.Producer, partitionThread(b.Partition)}, here, "produce")
+			t.addFlowArrow(flowEndpoint{s.At, t.processIDs.producer + s.Producer, partitionThreadID(b.Partition)}, here, "produce")
 		}
 		logs[a.Partition] = append(logs[a.Partition], here)
 		baseOffsets[a.Partition] = append(baseOffsets[a.Partition], a.BaseOffset)
@@ -111,23 +111,23 @@ func (t *tracer) drawReplication() {
 	}
 }
 
-// drawFollowerAppend draws a follower's append, with a flow from the last leader append that it
-// contains.
+// drawFollowerAppend draws a follower's log append, with a flow arrow from the last leader append
+// that it replicates.
 func (t *tracer) drawFollowerAppend(k *eventlog.FollowerAppend, logs [][]flowEndpoint, baseOffsets [][]int64) {
-	here := flowEndpoint{k.At, t.serverPID(k.Broker), partitionThread(k.Partition)}
-	t.addSlice(here.pid, here.tid, k.At, k.At+minSliceDuration, fmt.Sprintf("copy from broker %d", k.Leader+1), "replicate",
-		arg{name: "offset", value: k.BaseOffset}, arg{name: "records", value: k.EndOffset - k.BaseOffset})
-	if from, found := lastAppendBelow(logs[k.Partition], baseOffsets[k.Partition], k.EndOffset, t.serverPID(k.Leader)); found {
-		t.addFlow(from, here, "replicate")
+	here := flowEndpoint{k.At, t.serverPID(k.Broker), partitionThreadID(k.Partition)}
+	t.addDurationEvent(here.pid, here.tid, k.At, k.At+minDrawnDuration, fmt.Sprintf("copy from broker %d", k.Leader+1), "replicate",
+		eventArg{name: "offset", value: k.BaseOffset}, eventArg{name: "records", value: k.EndOffset - k.BaseOffset})
+	if from, found := lastAppendBelowOffset(logs[k.Partition], baseOffsets[k.Partition], k.EndOffset, t.serverPID(k.Leader)); found {
+		t.addFlowArrow(from, here, "replicate")
 	}
 }
 
-// maxAppendsSearched limits how many recent appends are searched for the source of a flow.
+// maxAppendsSearched limits how many recent log appends are searched for the start of a flow arrow.
 const maxAppendsSearched = 64
 
-// lastAppendBelow returns the most recent append on the broker with the given pid whose base offset
-// is less than below.
-func lastAppendBelow(log []flowEndpoint, bases []int64, below int64, pid int32) (flowEndpoint, bool) {
+// lastAppendBelowOffset returns the most recent log append whose base offset is less than the
+// offset below. It considers only the broker whose trace process ID is pid.
+func lastAppendBelowOffset(log []flowEndpoint, bases []int64, below int64, pid int32) (flowEndpoint, bool) {
 	for i := len(log) - 1; i >= 0 && i >= len(log)-maxAppendsSearched; i-- {
 		if bases[i] < below && log[i].pid == pid {
 			return log[i], true
@@ -136,9 +136,9 @@ func lastAppendBelow(log []flowEndpoint, bases []int64, below int64, pid int32) 
 	return flowEndpoint{}, false
 }
 
-// drawGroups draws each consumer group's states and its members' fetches, polls, commits and
+// drawConsumerGroups draws each consumer group's states and its members' fetches, polls, commits and
 // assignments.
-func (t *tracer) drawGroups() {
+func (t *tracer) drawConsumerGroups() {
 	t.drawGroupStates()
 	logs := make([][]flowEndpoint, len(t.Partitions))
 	bases := make([][]int64, len(t.Partitions))
@@ -147,69 +147,71 @@ func (t *tracer) drawGroups() {
 		f := &t.Fetches[i]
 		for next < len(t.Appends) && t.Appends[next].At < f.At {
 			a := &t.Appends[next]
-			logs[a.Partition] = append(logs[a.Partition], flowEndpoint{a.At, t.serverPID(a.Broker), partitionThread(a.Partition)})
+			logs[a.Partition] = append(logs[a.Partition], flowEndpoint{a.At, t.serverPID(a.Broker), partitionThreadID(a.Partition)})
 			bases[a.Partition] = append(bases[a.Partition], a.BaseOffset)
 			next++
 		}
-		pid, tid := t.memberThread(f.Member, fetchThread)
-		t.addSlice(pid, tid, f.At, f.At+minSliceDuration, "fetched "+t.Partitions[f.Partition].Name, "fetch",
-			arg{name: "offset", value: f.From}, arg{name: "records", value: f.To - f.From}, arg{name: "broker", value: int64(f.Broker) + 1})
-		if from, found := lastAppendBelow(logs[f.Partition], bases[f.Partition], f.To, t.serverPID(f.Broker)); found {
-			t.addFlow(from, flowEndpoint{f.At, pid, tid}, "fetch")
+		pid, tid := t.memberThreadIDs(f.Member, fetchThreadOffset)
+		t.addDurationEvent(pid, tid, f.At, f.At+minDrawnDuration, "fetched "+t.Partitions[f.Partition].Name, "fetch",
+			eventArg{name: "offset", value: f.FromOffset}, eventArg{name: "records", value: f.ToOffset - f.FromOffset}, eventArg{name: "broker", value: int64(f.Broker) + 1})
+		if from, found := lastAppendBelowOffset(logs[f.Partition], bases[f.Partition], f.ToOffset, t.serverPID(f.Broker)); found {
+			t.addFlowArrow(from, flowEndpoint{f.At, pid, tid}, "fetch")
 		}
 	}
 	t.drawPolls()
 	for i := range t.Commits {
 		c := &t.Commits[i]
-		pid, tid := t.memberThread(c.Member, fetchThread)
+		pid, tid := t.memberThreadIDs(c.Member, fetchThreadOffset)
 		name := "committed"
 		if c.Error != "" {
 			name = "commit failed: " + c.Error
 		}
-		t.addInstant(pid, tid, c.At, name, "commit", arg{name: "partition", text: t.Partitions[c.Partition].Name}, arg{name: "offset", value: c.Offset})
+		t.addInstantEvent(pid, tid, c.At, name, "commit", eventArg{name: "partition", text: t.Partitions[c.Partition].Name}, eventArg{name: "offset", value: c.Offset})
 	}
 	for i := range t.OwnershipChanges {
 		o := &t.OwnershipChanges[i]
-		pid, tid := t.memberThread(o.Member, fetchThread)
+		pid, tid := t.memberThreadIDs(o.Member, fetchThreadOffset)
 		name := "gives up "
-		if o.Owns {
+		if o.IsAssigned {
 			name = "is assigned "
 		}
-		t.addInstant(pid, tid, o.At, name+t.Partitions[o.Partition].Name, "rebalance")
+		t.addInstantEvent(pid, tid, o.At, name+t.Partitions[o.Partition].Name, "rebalance")
 	}
-	t.drawClientLifecycles(len(t.Members), t.MemberNode(0), func(i int32) (pid, tid int32) { return t.memberThread(i, pollThread) })
+	t.drawClientLifecycles(len(t.Members), t.MemberNode(0), func(i int32) (pid, tid int32) { return t.memberThreadIDs(i, pollThreadOffset) })
 }
 
-// Offsets of a member's threads within its group's trace process.
+// Each consumer has two threads in its group's trace process. These are their offsets from the
+// consumer's first thread ID.
 const (
-	fetchThread = iota
-	pollThread
+	fetchThreadOffset = iota
+	pollThreadOffset
 	threadsPerMember
 )
 
-// memberThread returns the process and thread ID for the fetchThread or pollThread of member i.
-func (t *tracer) memberThread(i, offset int32) (pid, tid int32) {
+// memberThreadIDs returns the trace process ID and thread ID of a thread of group member i. offset
+// is fetchThreadOffset or pollThreadOffset.
+func (t *tracer) memberThreadIDs(i, offset int32) (pid, tid int32) {
 	m := &t.Members[i]
-	return t.pids.group + m.Group, firstPartitionThread + m.Number*threadsPerMember + offset
+	return t.processIDs.group + m.Group, firstPartitionThreadID + m.IndexInGroup*threadsPerMember + offset
 }
 
 // drawGroupStates draws the coordinator states of each consumer group.
 func (t *tracer) drawGroupStates() {
 	for g := range t.Spec.Groups {
-		var last *eventlog.GroupState
-		until := t.End
-		for i := range t.Groups {
-			s := &t.Groups[i]
+		var last *eventlog.GroupStateChange
+		until := t.EndTime
+		for i := range t.GroupStateChanges {
+			s := &t.GroupStateChanges[i]
 			if int(s.Group) != g {
 				continue
 			}
 			if last != nil {
-				t.addSlice(t.pids.group+int32(g), lifecycleThread, last.At, s.At, last.State, "rebalance", arg{name: "generation", value: int64(last.Generation)})
+				t.addDurationEvent(t.processIDs.group+int32(g), lifecycleThreadID, last.At, s.At, last.State, "rebalance", eventArg{name: "generation", value: int64(last.Generation)})
 			}
 			last = s
 		}
 		if last != nil {
-			t.addSlice(t.pids.group+int32(g), lifecycleThread, last.At, until, last.State, "rebalance", arg{name: "generation", value: int64(last.Generation)})
+			t.addDurationEvent(t.processIDs.group+int32(g), lifecycleThreadID, last.At, until, last.State, "rebalance", eventArg{name: "generation", value: int64(last.Generation)})
 		}
 	}
 }
@@ -223,8 +225,8 @@ func (t *tracer) drawPolls() {
 		if firstPoll[i] == 0 {
 			return
 		}
-		pid, tid := t.memberThread(i, pollThread)
-		t.addSlice(pid, tid, t.Polls[firstPoll[i]-1].At, e.At, "at work", "process", arg{name: "records", value: records[i]})
+		pid, tid := t.memberThreadIDs(i, pollThreadOffset)
+		t.addDurationEvent(pid, tid, t.Polls[firstPoll[i]-1].At, e.At, "at work", "process", eventArg{name: "records", value: records[i]})
 		firstPoll[i], records[i] = 0, 0
 	}
 	for i := range t.PollEnds {
@@ -234,12 +236,12 @@ func (t *tracer) drawPolls() {
 			if firstPoll[p.Member] == 0 {
 				firstPoll[p.Member] = next + 1
 			}
-			records[p.Member] += p.To - p.From
+			records[p.Member] += p.ToOffset - p.FromOffset
 			next++
 		}
 		end(e.Member, e)
 	}
 	for i := range t.Members {
-		end(int32(i), eventlog.PollEnd{At: t.End})
+		end(int32(i), eventlog.PollEnd{At: t.EndTime})
 	}
 }

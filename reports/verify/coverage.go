@@ -7,12 +7,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A nullDistribution is the resampled distribution of the number of misses, assuming that the
-// intervals miss a given fraction of the values. Each resample is stored as its excess over the
-// expected number of misses.
+// A nullDistribution describes how many measured values fall outside their prediction intervals by
+// chance, assuming that a given fraction of values does so on average. It is estimated by
+// resampling. Each resample is stored as its number of values outside minus the expected number.
 type nullDistribution struct {
-	missRate     float64 // expected fraction of values outside their interval
-	excessMisses []float64
+	expectedUncoveredFraction float64 // expected fraction of values outside their prediction interval
+	excessUncoveredCounts     []float64
 }
 
 func newNullDistribution(missRate float64, draws int) nullDistribution {
@@ -20,34 +20,36 @@ func newNullDistribution(missRate float64, draws int) nullDistribution {
 }
 
 func (n nullDistribution) add(other nullDistribution) {
-	for i, v := range other.excessMisses {
-		n.excessMisses[i] += v
+	for i, v := range other.excessUncoveredCounts {
+		n.excessUncoveredCounts[i] += v
 	}
 }
 
-// pValue returns the probability of at least the given number of misses among values. The
-// measurement counts as one more resample.
+// pValue returns the probability that chance alone puts at least misses of the given number of
+// measured values outside their prediction intervals. The real measurement counts as one additional
+// resample.
 func (n nullDistribution) pValue(values, misses int) float64 {
 	if values == 0 {
 		return math.NaN()
 	}
-	excess := float64(misses) - n.missRate*float64(values)
+	excess := float64(misses) - n.expectedUncoveredFraction*float64(values)
 	atLeast := 1
-	for _, e := range n.excessMisses {
+	for _, e := range n.excessUncoveredCounts {
 		if e >= excess-roundingEpsilon {
 			atLeast++
 		}
 	}
-	return float64(atLeast) / float64(len(n.excessMisses)+1)
+	return float64(atLeast) / float64(len(n.excessUncoveredCounts)+1)
 }
 
-// minCovered returns the smallest number of covered values whose p-value is above level.
-func (n nullDistribution) minCovered(values int, level float64) int {
-	sorted := slices.Clone(n.excessMisses)
+// minCoveredValuesToPass returns how many of the measured values must lie inside their prediction
+// intervals for the p-value to exceed the significance level.
+func (n nullDistribution) minCoveredValuesToPass(values int, level float64) int {
+	sorted := slices.Clone(n.excessUncoveredCounts)
 	slices.Sort(sorted)
 	covered := values
 	for covered > 0 {
-		excess := float64(values-covered+1) - n.missRate*float64(values)
+		excess := float64(values-covered+1) - n.expectedUncoveredFraction*float64(values)
 		below, _ := slices.BinarySearch(sorted, excess-roundingEpsilon)
 		if float64(len(sorted)-below+1)/float64(len(sorted)+1) <= level {
 			break
@@ -57,40 +59,43 @@ func (n nullDistribution) minCovered(values int, level float64) int {
 	return covered
 }
 
-// sampleNullDistributions resamples the number of misses in a scenario's counted rows, overall and
-// per metric, for intervals with the given miss rate. Each resample treats randomly chosen
-// replications of one Set as the measured repetitions.
+// sampleNullDistributions estimates by resampling how many of a scenario's measured values would
+// fall outside their prediction intervals by chance, in total and per metric.
+// expectedUncoveredFraction is the fraction of values that the intervals are assumed to exclude.
+// Each resample treats randomly chosen simulated runs of one result.Set as the measured
+// repetitions.
 func (s *comparedScenario) sampleNullDistributions(missRate float64, resamples int, seed uint64) (all nullDistribution, byMetric map[string]nullDistribution) {
 	all, byMetric = newNullDistribution(missRate, resamples), map[string]nullDistribution{}
-	var counted []*row
+	var counted []*metricRowState
 	for _, r := range s.rows {
-		if !r.Counted {
+		if !r.CountsInVerdict {
 			continue
 		}
 		counted = append(counted, r)
-		if _, known := byMetric[r.baseName]; !known {
-			byMetric[r.baseName] = newNullDistribution(missRate, resamples)
+		if _, known := byMetric[r.baseMetricName]; !known {
+			byMetric[r.baseMetricName] = newNullDistribution(missRate, resamples)
 		}
 	}
-	stream := rng.New(seed, "compare/"+s.in.Measured.Scenario, "misses")
-	chosen := make([]int, s.in.Measured.Replications)
+	stream := rng.New(seed, "compare/"+s.input.Measured.Scenario, "misses")
+	chosen := make([]int, s.input.Measured.Replications)
 	var order []int
 	for b := range resamples {
-		set := s.chooseSet(&stream)
-		order = chooseReplications(chosen, order, s.in.Predicted[set].Replications, &stream)
+		set := s.chooseRandomPredictionIndex(&stream)
+		order = chooseRandomReplications(chosen, order, s.input.Predicted[set].Replications, &stream)
 		for _, r := range counted {
-			e := r.excessMisses(missRate, set, chosen, &stream)
-			all.excessMisses[b] += e
-			byMetric[r.baseName].excessMisses[b] += e
+			e := r.excessUncoveredCount(missRate, set, chosen, &stream)
+			all.excessUncoveredCounts[b] += e
+			byMetric[r.baseMetricName].excessUncoveredCounts[b] += e
 		}
 	}
 	return all, byMetric
 }
 
-// chooseSet returns the index of a random predicted Set, weighted by its number of replications.
-func (s *comparedScenario) chooseSet(stream *rng.Stream) int {
-	at := stream.IntN(s.in.totalReplications())
-	for i, p := range s.in.Predicted {
+// chooseRandomPredictionIndex returns a random index into Input.Predicted. Each result set is
+// chosen with a probability proportional to its number of simulated runs.
+func (s *comparedScenario) chooseRandomPredictionIndex(stream *rng.Stream) int {
+	at := stream.IntN(s.input.totalReplications())
+	for i, p := range s.input.Predicted {
 		if at < p.Replications {
 			return i
 		}
@@ -99,10 +104,10 @@ func (s *comparedScenario) chooseSet(stream *rng.Stream) int {
 	panic("verify: no Set has this replication")
 }
 
-// chooseReplications fills chosen with distinct random replications of a Set that has n. If n is
-// too small, replications are reused, which overstates the correlation between repetitions and
-// makes the test conservative. order is a scratch buffer, which is returned for reuse.
-func chooseReplications(chosen, order []int, n int, stream *rng.Stream) []int {
+// chooseRandomReplications fills chosen with distinct random indexes of n simulated runs. If n is
+// too small, indexes are reused, which overstates the correlation between repetitions and makes the
+// test conservative. order is a scratch buffer, which is returned for reuse.
+func chooseRandomReplications(chosen, order []int, n int, stream *rng.Stream) []int {
 	order = order[:0]
 	for i := range n {
 		order = append(order, i)
@@ -119,17 +124,18 @@ func chooseReplications(chosen, order []int, n int, stream *rng.Stream) []int {
 	return order
 }
 
-// excessMisses ranks each chosen replication of a Set among the other samples and returns the
-// number of misses minus the number expected at missRate.
-func (r *row) excessMisses(missRate float64, set int, chosen []int, stream *rng.Stream) float64 {
-	ranks := r.ranks[set]
+// excessUncoveredCount treats the chosen simulated runs as measurements and ranks each one among
+// the remaining runs. It returns how many of them fall outside the prediction interval, minus the
+// number expected if the fraction expectedUncoveredFraction does so.
+func (r *metricRowState) excessUncoveredCount(missRate float64, set int, chosen []int, stream *rng.Stream) float64 {
+	ranks := r.predictedRanks[set]
 	taken := 0
 	for i, c := range chosen {
 		if ranks[c] > 0 && !slices.Contains(chosen[:i], c) {
 			taken++
 		}
 	}
-	others := float64(r.Observed - taken)
+	others := float64(r.PredictedValueCount - taken)
 	excess := 0.0
 	for _, c := range chosen {
 		if ranks[c] == 0 {
@@ -141,7 +147,8 @@ func (r *row) excessMisses(missRate float64, set int, chosen []int, stream *rng.
 				below--
 			}
 		}
-		// The level is uniform on (0, 1) if the chosen replication is exchangeable with the others.
+		// level is the chosen run's rank as a fraction. It is uniform on (0, 1) if that run is
+		// exchangeable with the remaining runs.
 		level := (float64(below) + stream.Float64()) / (others + 1)
 		excess -= missRate
 		if level < missRate/2 || level > 1-missRate/2 {

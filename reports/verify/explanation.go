@@ -10,11 +10,12 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// explain describes which of a row's values missed the interval, and by how much.
-func (r *row) explain() string {
-	values := result.DropNaN(r.measured)
+// explain describes which measured values of the metric lie outside the prediction interval, and by
+// how much.
+func (r *metricRowState) explain() string {
+	values := result.DropNaN(r.measuredValues)
 	figures := fmt.Sprintf("%s: %s measured, %s predicted", r.Title(), r.formatValues(values), r.FormatInterval())
-	low, high := float64(r.Low), float64(r.High)
+	low, high := float64(r.IntervalLow), float64(r.IntervalHigh)
 	var below, above int
 	var maxDistance float64 // largest distance outside the interval
 	for _, v := range values {
@@ -30,16 +31,16 @@ func (r *row) explain() string {
 	if below+above == 0 {
 		return figures + "; further to one side than chance goes"
 	}
-	return fmt.Sprintf("%s; %s, by %s%s", figures, describeMissSides(below, above, len(values)), upToPrefix(below+above > 1), result.FormatQuantity(maxDistance, r.Unit))
+	return fmt.Sprintf("%s; %s, by %s%s", figures, describeCountsOutsideInterval(below, above, len(values)), upToPrefix(below+above > 1), result.FormatQuantity(maxDistance, r.Unit))
 }
 
-// describeMissSides describes how many of n repetitions fell below and above the interval.
-func describeMissSides(below, above, n int) string {
+// describeCountsOutsideInterval describes how many of n repetitions fell below and above the interval.
+func describeCountsOutsideInterval(below, above, n int) string {
 	many := func(k int) string {
 		if k == n {
 			return "every repetition"
 		}
-		return fmt.Sprintf("%d of %s", k, result.Plural(n, "repetition"))
+		return fmt.Sprintf("%d of %s", k, result.FormatCount(n, "repetition"))
 	}
 	switch {
 	case above == 0:
@@ -58,7 +59,7 @@ func upToPrefix(several bool) string {
 }
 
 // formatValues lists up to three measured values, or gives the range of a longer list.
-func (r *row) formatValues(values []float64) string {
+func (r *metricRowState) formatValues(values []float64) string {
 	const maxListed = 3
 	if len(values) > maxListed {
 		return result.FormatRange(slices.Min(values), slices.Max(values), r.Unit)
@@ -74,37 +75,38 @@ func (r *row) formatValues(values []float64) string {
 }
 
 // FormatInterval formats the prediction interval with its unit.
-func (r *Row) FormatInterval() string {
-	return result.FormatRange(float64(r.Low), float64(r.High), r.Unit)
+func (r *MetricRow) FormatInterval() string {
+	return result.FormatRange(float64(r.IntervalLow), float64(r.IntervalHigh), r.Unit)
 }
 
-// explain describes a scenario's misses. Rows that missed by more than the margin come first, and
-// each group is sorted by p-value.
-func (s *Scenario) explain() []string {
+// explain describes the scenario's measured values that lie outside their prediction intervals.
+// Metrics that are off by more than the tolerance are listed before the rest, and both lists are
+// sorted by p-value.
+func (s *ScenarioResult) explain() []string {
 	out := []string{}
 	switch {
 	case s.Verdict != NoData:
-	case s.Repetitions < minRepetitions:
+	case s.MeasuredRuns < minRepetitions:
 		return append(out, fmt.Sprintf("No data: %s; at least %d are needed, because a single one cannot be told from a mishap.",
-			result.Plural(s.Repetitions, "repetition"), minRepetitions))
-	case s.Replications < minSamples:
+			result.FormatCount(s.MeasuredRuns, "repetition"), minRepetitions))
+	case s.SimulatedRuns < minSimulatedRuns:
 		return append(out, fmt.Sprintf("No data: %s; at least %d are needed for an interval of 95 %%.",
-			result.Plural(s.Replications, "run"), minSamples))
+			result.FormatCount(s.SimulatedRuns, "run"), minSimulatedRuns))
 	default:
 		return append(out, "No data: nothing was observed on both sides that could have come out otherwise.")
 	}
-	if s.Verdict == Fail && s.AdjustedP <= scenarioLevel {
+	if s.Verdict == Fail && s.AdjustedPValue <= scenarioSignificanceLevel {
 		out = append(out, fmt.Sprintf("%d of %d values are covered where at least %d should be.",
-			s.Summary.Covered, s.Summary.Values, s.Summary.MinCovered))
+			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount, s.Summary.MinCoveredValues))
 	}
-	var missed []*Row
+	var missed []*MetricRow
 	for i := range s.Rows {
 		if s.Rows[i].Explanation != "" {
 			missed = append(missed, &s.Rows[i])
 		}
 	}
-	slices.SortStableFunc(missed, func(a, b *Row) int {
-		return cmp.Or(cmp.Compare(min(b.Missed, 1), min(a.Missed, 1)), cmp.Compare(a.P, b.P))
+	slices.SortStableFunc(missed, func(a, b *MetricRow) int {
+		return cmp.Or(cmp.Compare(min(b.ValuesOutsideTolerance, 1), min(a.ValuesOutsideTolerance, 1)), cmp.Compare(a.PValue, b.PValue))
 	})
 	for _, r := range missed {
 		out = append(out, r.severityPrefix()+r.Explanation+".")
@@ -112,35 +114,37 @@ func (s *Scenario) explain() []string {
 	return out
 }
 
-// GrossMissPrefix starts the explanation of a row that fails.
-const GrossMissPrefix = "Grossly off: "
+// FailedPredictionPrefix starts the explanation for a metric whose measured values are so far from
+// the prediction that the verification fails.
+const FailedPredictionPrefix = "Grossly off: "
 
-// severityPrefix returns the start of a row's explanation, which states how severe the miss is.
-func (r *Row) severityPrefix() string {
+// severityPrefix returns the first words of the explanation for a metric. They state how seriously
+// the measurement differs from the prediction.
+func (r *MetricRow) severityPrefix() string {
 	switch {
 	case r.Verdict == Fail:
-		return GrossMissPrefix
-	case r.Missed > 0:
+		return FailedPredictionPrefix
+	case r.ValuesOutsideTolerance > 0:
 		return "Missed: "
-	case r.Covered < r.Values:
-		return "Missed by " + result.FormatPercent(missMargin) + " at most: "
+	case r.ValuesInsideInterval < r.MeasuredValueCount:
+		return "Missed by " + result.FormatPercent(relativeIntervalTolerance) + " at most: "
 	}
 	return "Inside: "
 }
 
 // explain describes the overall verdict in sentences.
 func (v *Verification) explain() []string {
-	p := &v.Pooled
-	least, ending := p.MinCovered, "A right model fails at most once in 20 such verifications."
-	if v.Gate != nil {
-		least = v.Gate.MinCovered
+	p := &v.OverallSummary
+	least, ending := p.MinCoveredValues, "A right model fails at most once in 20 such verifications."
+	if v.CoverageGate != nil {
+		least = v.CoverageGate.MinCoveredValues
 		ending = fmt.Sprintf("Judged by everything together alone: a model whose intervals cover %s fails in %s of such verifications.",
-			result.FormatPercent(v.Gate.Coverage), result.FormatPercent(pooledLevel))
+			result.FormatPercent(v.CoverageGate.MinCoverage), result.FormatPercent(pooledSignificanceLevel))
 	}
 	out := []string{}
-	if p.Values > 0 {
+	if p.MeasuredValueCount > 0 {
 		out = append(out, fmt.Sprintf("%s of %s lie in their 95 %% prediction interval (%s); fewer than %s would fail.",
-			result.FormatNumber(float64(p.Covered)), result.Plural(p.Values, "measured value"), result.FormatPercent(float64(p.Coverage)), result.FormatNumber(float64(least))))
+			result.FormatNumber(float64(p.ValuesInsideInterval)), result.FormatCount(p.MeasuredValueCount, "measured value"), result.FormatPercent(float64(p.IntervalCoverage)), result.FormatNumber(float64(least))))
 	}
 	var failed, lacking []string
 	for i := range v.Scenarios {
@@ -152,12 +156,12 @@ func (v *Verification) explain() []string {
 		case Pass, Inconclusive:
 		}
 	}
-	if n := v.countRows(func(r *Row) bool { return r.Verdict == Fail }); n > 0 {
-		out = append(out, fmt.Sprintf("%s grossly off, which chance does to any row in at most 1 of 100 right models.", result.Plural(n, "row")+isOrAre(n)))
+	if n := v.countRows(func(r *MetricRow) bool { return r.Verdict == Fail }); n > 0 {
+		out = append(out, fmt.Sprintf("%s grossly off, which chance does to any row in at most 1 of 100 right models.", result.FormatCount(n, "row")+isOrAre(n)))
 	}
-	if n := v.countRows(func(r *Row) bool { return r.Verdict == Pass && r.AdjustedP <= rowLevel }); n > 0 {
+	if n := v.countRows(func(r *MetricRow) bool { return r.Verdict == Pass && r.AdjustedPValue <= metricSignificanceLevel }); n > 0 {
 		out = append(out, fmt.Sprintf("%s further off than chance goes, but by %s at most: too little to fail.",
-			result.Plural(n, "row")+isOrAre(n), result.FormatPercent(missMargin)))
+			result.FormatCount(n, "row")+isOrAre(n), result.FormatPercent(relativeIntervalTolerance)))
 	}
 	if len(failed) > 0 && len(v.Scenarios) > 1 {
 		out = append(out, "Failed: "+strings.Join(failed, ", ")+".")
@@ -165,9 +169,9 @@ func (v *Verification) explain() []string {
 	if len(lacking) > 0 {
 		out = append(out, "No data: "+strings.Join(lacking, ", ")+".")
 	}
-	if u := p.Undisturbed; u != nil && u.Values > 0 {
+	if u := p.CoverageWithoutDisturbedRuns; u != nil && u.MeasuredValueCount > 0 {
 		out = append(out, fmt.Sprintf("Without the disturbed repetitions %s of %s (%s).",
-			result.FormatNumber(float64(u.Covered)), result.FormatNumber(float64(u.Values)), result.FormatPercent(float64(u.Covered)/float64(u.Values))))
+			result.FormatNumber(float64(u.ValuesInsideInterval)), result.FormatNumber(float64(u.MeasuredValueCount)), result.FormatPercent(float64(u.ValuesInsideInterval)/float64(u.MeasuredValueCount))))
 	}
 	if !math.IsNaN(float64(p.RelativeError)) {
 		out = append(out, fmt.Sprintf("Medians are off by %s in the median.", result.FormatPercent(float64(p.RelativeError))))
@@ -175,8 +179,8 @@ func (v *Verification) explain() []string {
 	return append(out, ending)
 }
 
-// countRows returns the number of rows in all scenarios that satisfy match.
-func (v *Verification) countRows(match func(*Row) bool) int {
+// countRows returns the number of metric rows in all scenarios for which match returns true.
+func (v *Verification) countRows(match func(*MetricRow) bool) int {
 	n := 0
 	for i := range v.Scenarios {
 		for k := range v.Scenarios[i].Rows {

@@ -11,17 +11,18 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A metricGenerator draws the metrics of one repetition. The machine stream yields the same numbers
-// for all repetitions of a Set.
+// A metricGenerator draws synthetic metric values for one run. The random stream machine yields the
+// same numbers in every run of a result.Set, to model properties of the hardware. The stream
+// repetition differs between runs.
 type metricGenerator func(machine *rng.Stream, repetition *rng.Stream) map[string][]float64
 
-// generateSet returns a Set of n repetitions drawn from f.
-func generateSet(t *testing.T, origin result.Origin, seed uint64, n int, f metricGenerator) *result.Set {
+// generateResultSet returns a result.Set of n synthetic runs whose metrics are drawn from f.
+func generateResultSet(t *testing.T, origin result.Origin, seed uint64, n int, f metricGenerator) *result.Set {
 	t.Helper()
 	machine := rng.New(seed, "test", "machine")
-	values := map[string][][]float64{} // indexed by metric, column and repetition
+	values := map[string][][]float64{} // indexed by metric name, statistic and run
 	for i := range n {
-		m := machine // copy the stream, so that every repetition draws the same machine
+		m := machine // copy the random stream, so that all runs get the same hardware
 		stream := rng.New(rng.DeriveSeed(seed, uint64(i)), "test", "repetition")
 		for name, row := range f(&m, &stream) {
 			if values[name] == nil {
@@ -32,22 +33,23 @@ func generateSet(t *testing.T, origin result.Origin, seed uint64, n int, f metri
 			}
 		}
 	}
-	return newSetFromSamples(t, origin, seed, n, values)
+	return newResultSetFromSamples(t, origin, seed, n, values)
 }
 
-// newSetFromSamples returns a Set with the given samples, indexed by metric, column and repetition.
-func newSetFromSamples(t *testing.T, origin result.Origin, seed uint64, n int, values map[string][][]float64) *result.Set {
+// newResultSetFromSamples returns a result.Set with the given values, which are indexed by metric
+// name, statistic (such as p50) and run.
+func newResultSetFromSamples(t *testing.T, origin result.Origin, seed uint64, n int, values map[string][][]float64) *result.Set {
 	t.Helper()
 	s := &result.Set{Header: result.Header{Origin: origin, Plane: "test", Scenario: "scenario", SpecSHA256: "abc", Seed: seed}, Replications: n}
 	for name, columnValues := range values {
-		base, _ := result.SplitName(name)
+		base, _ := result.SplitMetricName(name)
 		metric, found := scenario.MetricByName(base)
 		if !found {
 			t.Fatalf("no metric %s", name)
 		}
 		m := result.Metric{Name: name, Unit: metric.Unit, Kind: metric.Kind, Mean: math.NaN(), CI95: result.UnknownInterval()}
-		for c, column := range comparedColumns(metric.Kind) {
-			m.Samples = append(m.Samples, result.SampleColumn{Name: column, Values: columnValues[c]})
+		for c, column := range comparedStatisticNames(metric.Kind) {
+			m.Samples = append(m.Samples, result.PerRunValues{Name: column, Values: columnValues[c]})
 		}
 		s.Metrics = append(s.Metrics, m)
 	}

@@ -9,35 +9,39 @@ import (
 
 // An Input holds the prediction and the measurement of one scenario.
 type Input struct {
-	// Predicted holds one simulated Set per draw of the hardware profile, or a single Set if the
-	// profile is treated as exact. All samples are pooled.
+	// Predicted holds the simulation results. To represent calibration uncertainty, it has one
+	// result.Set for each randomly drawn hardware profile, and their runs are pooled. It has a
+	// single Set if the hardware profile is treated as exact.
 	Predicted []*result.Set
-	// Measured is a Set with one sample per repetition.
+	// Measured holds the results from real Kafka, with one value per metric and repetition.
 	Measured *result.Set
-	// Disturbed lists the repetitions affected by interference on the machine. They count like the
-	// others, but the verification names them and also reports the coverage without them.
-	Disturbed []Disturbance
+	// DisturbedRepetitions lists the measured runs that suffered interference on the machine. They
+	// still count towards the verdict, but the verification names them and also reports the
+	// interval coverage without them.
+	DisturbedRepetitions []Disturbance
 }
 
-// A Disturbance identifies a repetition that was affected by something outside the scenario.
+// A Disturbance identifies a run on real Kafka that suffered outside interference, such as other
+// load on the machine.
 type Disturbance struct {
-	Repetition int    `json:"repetition"` // starting at 1
+	Repetition int    `json:"repetition"` // number of the measured run, starting at 1
 	Reason     string `json:"reason"`
 }
 
-// NewInput pairs a prediction with its measurement. It finds the disturbed repetitions in the
-// measurement's warnings.
+// NewInput pairs simulation results with the measurement on real Kafka. It reads the measurement's
+// warnings to find the repetitions that suffered outside interference.
 func NewInput(predicted []*result.Set, measured *result.Set) Input {
 	in := Input{Predicted: predicted, Measured: measured}
 	for _, w := range measured.Warnings {
-		if n, reason, found := result.ParseDisturbedWarning(w); found {
-			in.Disturbed = append(in.Disturbed, Disturbance{Repetition: n, Reason: reason})
+		if n, reason, found := result.ParseDisturbedMeasurementWarning(w); found {
+			in.DisturbedRepetitions = append(in.DisturbedRepetitions, Disturbance{Repetition: n, Reason: reason})
 		}
 	}
 	return in
 }
 
-// validate returns an error if a Set is missing or the Sets belong to different scenarios.
+// validate returns an error if the prediction or the measurement is missing, or if they belong to
+// different scenarios.
 func (in *Input) validate() error {
 	if len(in.Predicted) == 0 || in.Measured == nil {
 		return errors.New("a prediction or a measurement is missing")
@@ -51,7 +55,7 @@ func (in *Input) validate() error {
 	return nil
 }
 
-// totalReplications returns the number of replications in all predicted Sets.
+// totalReplications returns the total number of simulated runs in the prediction.
 func (in *Input) totalReplications() int {
 	n := 0
 	for _, p := range in.Predicted {

@@ -9,53 +9,54 @@ import (
 
 // Confidence and significance levels, and minimum sample sizes. The package comment explains them.
 const (
-	confidence     = 0.95 // nominal coverage of a prediction interval
-	alpha          = 1 - confidence
-	pooledLevel    = 0.03
-	scenarioLevel  = 0.01
-	rowLevel       = 0.01
-	goalLevel      = 0.05 // significance level of the accuracy goal's test (docs/contract.md)
-	minSamples     = 39   // ⌈2/0.05⌉ − 1; the range of fewer samples covers less than 95 %
-	minRepetitions = 2    // a single repetition could be a fluke
+	confidenceLevel               = 0.95 // nominal coverage of a prediction interval
+	alpha                         = 1 - confidenceLevel
+	pooledSignificanceLevel       = 0.03
+	scenarioSignificanceLevel     = 0.01
+	metricSignificanceLevel       = 0.01
+	accuracyGoalSignificanceLevel = 0.05 // significance level of the accuracy goal's test (docs/contract.md)
+	minSimulatedRuns              = 39   // ⌈2/0.05⌉ − 1; fewer runs cannot give a 95 % prediction interval
+	minRepetitions                = 2    // a single repetition could be a fluke
 )
 
 // roundingEpsilon keeps a product that should be a whole number from being rounded to the wrong
 // integer because of floating-point error.
 const roundingEpsilon = 1e-9
 
-// computeInterval sets the row's prediction interval for one further repetition, and its predicted
-// median and quantiles.
-func (r *row) computeInterval() {
-	n := float64(r.Observed)
+// computePredictionInterval sets the interval in which the value of one further run should lie. It
+// also sets the median and quantiles of the predicted values.
+func (r *metricRowState) computePredictionInterval() {
+	n := float64(r.PredictedValueCount)
 	share, guaranteed := tailFraction(r.effectiveSampleSize())
 	at := max(int(share*(n+1)+roundingEpsilon), 1)
-	r.Low, r.High = result.Figure(r.sortedPredicted[at-1]), result.Figure(r.sortedPredicted[len(r.sortedPredicted)-at])
+	r.IntervalLow, r.IntervalHigh = result.Figure(r.sortedPredicted[at-1]), result.Figure(r.sortedPredicted[len(r.sortedPredicted)-at])
 	r.GuaranteedCoverage = result.Figure(guaranteed)
-	r.Median = result.Figure(stats.Median(r.sortedPredicted))
+	r.PredictedMedian = result.Figure(stats.Median(r.sortedPredicted))
 	for _, p := range reportedQuantiles() {
 		r.Quantiles = append(r.Quantiles, Quantile{P: p, Value: result.Figure(quantile(r.sortedPredicted, p))})
 	}
 }
 
-// tailFraction returns the fraction of ranks that an interval excludes on each side, and the
-// coverage that this guarantees with n independent samples.
-func tailFraction(n float64) (share, guaranteed float64) {
+// tailFraction returns the fraction of the sorted samples that a prediction interval excludes at
+// each end. It also returns the coverage probability that the interval guarantees with n
+// independent samples.
+func tailFraction(n float64) (fraction, guaranteed float64) {
 	left := math.Floor(alpha/2*(n+1) + roundingEpsilon)
 	if left < 1 {
-		return 0, max(1-2/(n+1), 0) // use the full range, which guarantees less than 95 %
+		return 0, max(1-2/(n+1), 0) // too few samples: even minimum to maximum covers less than 95 %
 	}
-	share = left / (n + 1)
-	return share, 1 - 2*share
+	fraction = left / (n + 1)
+	return fraction, 1 - 2*fraction
 }
 
-// effectiveSampleSize returns the number of independent samples to which the correlated predicted
-// samples are equivalent.
-func (r *row) effectiveSampleSize() float64 {
-	n := float64(r.Observed)
-	if len(r.predictedBySet) < 2 {
+// effectiveSampleSize returns how many independent samples the simulated runs are worth. Runs that
+// share a hardware profile are correlated, so the result can be less than the number of runs.
+func (r *metricRowState) effectiveSampleSize() float64 {
+	n := float64(r.PredictedValueCount)
+	if len(r.predictedByHardwareProfile) < 2 {
 		return n
 	}
-	return n / (1 + float64((n/float64(len(r.predictedBySet))-1)*r.intraclassCorr))
+	return n / (1 + float64((n/float64(len(r.predictedByHardwareProfile))-1)*r.intraclassCorrelation))
 }
 
 // intraclassCorrelation returns the fraction of the variance of values that lies between groups,

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// evenlySpaced returns one column of 400 evenly spaced values from low to high.
+// evenlySpaced returns 400 evenly spaced values from low to high, as the per-run values of a single
+// statistic.
 func evenlySpaced(low, high float64) [][]float64 {
 	values := make([]float64, 400)
 	for i := range values {
@@ -14,10 +15,10 @@ func evenlySpaced(low, high float64) [][]float64 {
 	return [][]float64{values}
 }
 
-// TestMissWithinMarginDoesNotFail uses three repetitions beyond all 400 replications, which is
-// highly significant (P = 2e-7). None is covered, but the row fails only if one lies outside the
-// interval by more than 1 %.
-func TestMissWithinMarginDoesNotFail(t *testing.T) {
+// TestValueSlightlyOutsidePredictionIntervalPasses uses three measured values beyond all 400
+// simulated values, which is highly significant (P = 2e-7). Even so, the metric fails only if a
+// measured value lies outside the prediction interval by more than 1 %.
+func TestValueSlightlyOutsidePredictionIntervalPasses(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, metric string
@@ -42,10 +43,10 @@ func TestMissWithinMarginDoesNotFail(t *testing.T) {
 			v := verifySamples(t, map[string][][]float64{c.metric: evenlySpaced(c.low, c.high)}, map[string][][]float64{c.metric: {c.measured}})
 			r := findRow(t, v, c.metric)
 			if r.Verdict != c.want {
-				t.Errorf("%s, want %s; %d of %d missed", r.Verdict, c.want, r.Missed, r.Values)
+				t.Errorf("%s, want %s; %d of %d missed", r.Verdict, c.want, r.ValuesOutsideTolerance, r.MeasuredValueCount)
 			}
-			if r.Covered != 0 || r.AdjustedP > rowLevel {
-				t.Errorf("%d covered with P %v, want none with less than %v", r.Covered, r.AdjustedP, rowLevel)
+			if r.ValuesInsideInterval != 0 || r.AdjustedPValue > metricSignificanceLevel {
+				t.Errorf("%d covered with P %v, want none with less than %v", r.ValuesInsideInterval, r.AdjustedPValue, metricSignificanceLevel)
 			}
 			prefix, summary := "Grossly off: ", "1 row is grossly off"
 			if c.want == Pass {
@@ -61,10 +62,10 @@ func TestMissWithinMarginDoesNotFail(t *testing.T) {
 	}
 }
 
-// TestValuesWithinResolutionAreCovered checks that a 5 s fault that lasts 0.1 ms longer gives the
+// TestIntervalAllowsForMeasurementResolution checks that a 5 s fault that lasts 0.1 ms longer gives the
 // predicted availability, and that a stall of 4.9995 s matches a prediction of 5 s. Record counts
 // must match exactly.
-func TestValuesWithinResolutionAreCovered(t *testing.T) {
+func TestIntervalAllowsForMeasurementResolution(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		metric    string
@@ -78,20 +79,21 @@ func TestValuesWithinResolutionAreCovered(t *testing.T) {
 		{"records.generated", 60_000, []float64{60_001, 59_999, 60_000}, 1},
 	} {
 		v := verifySamples(t, map[string][][]float64{c.metric: evenlySpaced(c.predicted, c.predicted)}, map[string][][]float64{c.metric: {c.measured}})
-		if r := findRow(t, v, c.metric); r.Covered != c.covered {
-			t.Errorf("%s, told as %v: %d of %v are covered, want %d", c.metric, c.predicted, r.Covered, c.measured, c.covered)
+		if r := findRow(t, v, c.metric); r.ValuesInsideInterval != c.covered {
+			t.Errorf("%s, told as %v: %d of %v are covered, want %d", c.metric, c.predicted, r.ValuesInsideInterval, c.measured, c.covered)
 		}
 	}
 }
 
-// TestOneSidedValuesInsideIntervalPass uses ten repetitions in the top 4 % of the predicted range.
-// The rank test is significant, but the row passes because all values are covered.
-func TestOneSidedValuesInsideIntervalPass(t *testing.T) {
+// TestBiasedValuesInsidePredictionIntervalPass uses ten measured values in the top 4 % of the
+// predicted range. The rank test is significant, but the metric passes because all values lie
+// inside the prediction interval.
+func TestBiasedValuesInsidePredictionIntervalPass(t *testing.T) {
 	t.Parallel()
-	v := verifySamples(t, map[string][][]float64{"produce.stall": evenlySpaced(5, 10)}, map[string][][]float64{"produce.stall": constantColumn(9.82, 10)})
+	v := verifySamples(t, map[string][][]float64{"produce.stall": evenlySpaced(5, 10)}, map[string][][]float64{"produce.stall": constantSamples(9.82, 10)})
 	r := findRow(t, v, "produce.stall")
-	if r.Verdict != Pass || r.Covered != 10 || r.AdjustedP > rowLevel || v.Verdict != Pass {
-		t.Errorf("%s with %d covered and P %v, altogether %s", r.Verdict, r.Covered, r.AdjustedP, v.Verdict)
+	if r.Verdict != Pass || r.ValuesInsideInterval != 10 || r.AdjustedPValue > metricSignificanceLevel || v.Verdict != Pass {
+		t.Errorf("%s with %d covered and P %v, altogether %s", r.Verdict, r.ValuesInsideInterval, r.AdjustedPValue, v.Verdict)
 	}
 	if explanation := v.Scenarios[0].Explanation; len(explanation) != 1 || !strings.HasPrefix(explanation[0], "Inside: produce.stall: ") {
 		t.Errorf("the words are %q", explanation)

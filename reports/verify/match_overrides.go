@@ -7,11 +7,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// MatchOverrides finds the overrides that reproduce the measured scenario. They are the original
-// overrides without the seed, since predictions use their own, plus the former values of defaults
-// that have changed since the measurement. On success it updates the measured Set's hash to match
-// and adds the former defaults to its overrides. The parse function parses the scenario with
-// overrides and returns nil if it is invalid.
+// MatchOverrides finds the --set overrides that reproduce the scenario of a stored measurement. It
+// starts from the original overrides and drops the seed, because predictions use their own. If
+// defaults have changed since the measurement, it adds their former values. On success, it updates
+// the scenario hash in measured and appends the former defaults to the overrides listed there. The
+// parse function parses the scenario with overrides and returns nil if it is invalid.
 func MatchOverrides(measured *result.Set, original []scenario.Override, parse func([]scenario.Override) *scenario.Spec) (changes []scenario.Override, found bool) {
 	hash := func(changes []scenario.Override) string {
 		if spec := parse(changes); spec != nil {

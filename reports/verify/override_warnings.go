@@ -5,12 +5,12 @@ import (
 	"strings"
 )
 
-// overrideWarnings returns a warning for each distinct way in which a prediction's overrides differ
-// from those of its measurement.
+// overrideWarnings returns a warning for each distinct difference between the --set overrides of a
+// prediction and those of its measurement.
 func overrideWarnings(all []*comparedScenario) []string {
 	var out []string
 	for _, s := range all {
-		warning := describeOverrideMismatch(s.in.Predicted[0].About.Overrides, s.in.Measured.About.Overrides)
+		warning := describeOverrideMismatch(s.input.Predicted[0].About.Overrides, s.input.Measured.About.Overrides)
 		if warning != "" && !slices.Contains(out, warning) {
 			out = append(out, warning)
 		}

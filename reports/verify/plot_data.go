@@ -10,19 +10,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// PlotData holds everything besides the rows that a report shows for a scenario, so that the report
-// can be rendered again from a verification file. Numbers are rounded to the precision of a plot.
+// PlotData holds a scenario's description, time series and distributions, so that the plots of a
+// report can be rendered again from a verification file. Numbers are rounded to the precision of a
+// plot.
 type PlotData struct {
-	Description   string               `json:"description"`
-	Duration      result.Figure        `json:"duration"` // in seconds
-	Warmup        result.Figure        `json:"warmup"`   // in seconds
-	Faults        []Fault              `json:"faults,omitempty"`
-	Overrides     []string             `json:"overrides,omitempty"`
-	Text          string               `json:"text"`  // source text of the scenario file
-	Start         result.Figure        `json:"start"` // time of the first point of each series, in seconds
-	Step          result.Figure        `json:"step"`
-	TimeSeries    []SeriesComparison   `json:"time_lines,omitempty"` // series that were both predicted and measured
-	Distributions []PooledDistribution `json:"pooled,omitempty"`     // distributions that were both predicted and measured
+	Description        string               `json:"description"`
+	Duration           result.Figure        `json:"duration"` // in seconds
+	Warmup             result.Figure        `json:"warmup"`   // in seconds
+	Faults             []Fault              `json:"faults,omitempty"`
+	Overrides          []string             `json:"overrides,omitempty"`
+	ScenarioText       string               `json:"text"`  // source text of the scenario file
+	SeriesStartSeconds result.Figure        `json:"start"` // time of the first point of each series, in seconds
+	SeriesStepSeconds  result.Figure        `json:"step"`
+	TimeSeries         []SeriesComparison   `json:"time_lines,omitempty"` // series that were both predicted and measured
+	Distributions      []PooledDistribution `json:"pooled,omitempty"`     // distributions that were both predicted and measured
 }
 
 // A Fault is a fault that the scenario schedules at a fixed time.
@@ -34,13 +35,13 @@ type Fault struct {
 
 // A SeriesComparison holds the predicted and measured versions of one time series.
 type SeriesComparison struct {
-	Name      string `json:"name"`
-	Predicted Band   `json:"predicted"` // mean and range over all replications
-	Measured  Band   `json:"measured"`
+	Name      string          `json:"name"`
+	Predicted SeriesWithRange `json:"predicted"` // mean and range over all simulated runs
+	Measured  SeriesWithRange `json:"measured"`
 }
 
-// A Band is a time series of means with the range around each.
-type Band struct {
+// A SeriesWithRange is a time series that has a minimum, mean and maximum at each point in time.
+type SeriesWithRange struct {
 	Low  []result.Figure `json:"low"`
 	Mean []result.Figure `json:"mean"`
 	High []result.Figure `json:"high"`
@@ -49,11 +50,11 @@ type Band struct {
 // A PooledDistribution holds the predicted and measured percentiles of a metric over all
 // observations.
 type PooledDistribution struct {
-	Metric string    `json:"metric"`
-	Unit   string    `json:"unit"`
-	P      []float64 `json:"p"`
-	// Predicted is the median over the hardware profile draws, and Low and High are the range over
-	// those draws.
+	Metric         string    `json:"metric"`
+	Unit           string    `json:"unit"`
+	QuantileLevels []float64 `json:"p"`
+	// Predicted is the median of each percentile over the simulations with different hardware
+	// profiles. Low and High are the minimum and maximum over those simulations.
 	Low       []result.Figure `json:"low"`
 	Predicted []result.Figure `json:"predicted"`
 	High      []result.Figure `json:"high"`
@@ -63,7 +64,7 @@ type PooledDistribution struct {
 // About returns the scenario's description in the form that a result.Set uses.
 func (p *PlotData) About() result.About {
 	a := result.About{
-		Description: p.Description, Text: p.Text, Overrides: p.Overrides, Duration: secondsToDuration(p.Duration), Warmup: secondsToDuration(p.Warmup),
+		Description: p.Description, Text: p.ScenarioText, Overrides: p.Overrides, Duration: secondsToDuration(p.Duration), Warmup: secondsToDuration(p.Warmup),
 	}
 	for _, f := range p.Faults {
 		out := result.Fault{At: secondsToDuration(f.At), Until: result.NoEndTime, Words: f.Description}
@@ -83,9 +84,9 @@ func secondsToDuration(n result.Figure) time.Duration {
 func newPlotData(in *Input) *PlotData {
 	about, grid := &in.Measured.About, in.Measured.Grid
 	p := &PlotData{
-		Description: about.Description, Text: about.Text, Overrides: about.Overrides,
+		Description: about.Description, ScenarioText: about.Text, Overrides: about.Overrides,
 		Duration: result.Figure(about.Duration.Seconds()), Warmup: result.Figure(about.Warmup.Seconds()),
-		Start: result.Figure(grid.Start.Seconds()), Step: result.Figure(grid.Step.Seconds()),
+		SeriesStartSeconds: result.Figure(grid.Start.Seconds()), SeriesStepSeconds: result.Figure(grid.Step.Seconds()),
 	}
 	for i := range about.Faults {
 		f := &about.Faults[i]
@@ -99,7 +100,7 @@ func newPlotData(in *Input) *PlotData {
 		measured := &in.Measured.Series[i]
 		predicted, found := pooledSeries(in.Predicted, measured.Name, grid)
 		if found && hasValues(measured.Mean) && hasValues(predicted.Mean) {
-			p.TimeSeries = append(p.TimeSeries, SeriesComparison{Name: measured.Name, Predicted: newBand(predicted), Measured: newBand(measured)})
+			p.TimeSeries = append(p.TimeSeries, SeriesComparison{Name: measured.Name, Predicted: newSeriesWithRange(predicted), Measured: newSeriesWithRange(measured)})
 		}
 	}
 	for i := range in.Measured.Metrics {
@@ -115,9 +116,9 @@ func hasValues(values []float64) bool {
 	return slices.ContainsFunc(values, func(v float64) bool { return !math.IsNaN(v) })
 }
 
-// pooledSeries merges the named series of several Sets whose grids have the same start and step. It
-// returns the mean weighted by replications, and the overall range. The series may differ in
-// length.
+// pooledSeries merges the time series with the given name from several result sets, which must have
+// the same start time and interval. It returns the mean, weighted by each set's number of runs, and
+// the overall minimum and maximum. The series may differ in length.
 func pooledSeries(sets []*result.Set, name string, grid result.Grid) (*result.SeriesSummary, bool) {
 	n := grid.Count
 	all := &result.SeriesSummary{Name: name, Mean: make([]float64, n), Min: make([]float64, n), Max: make([]float64, n)}
@@ -130,19 +131,19 @@ func pooledSeries(sets []*result.Set, name string, grid result.Grid) (*result.Se
 			if set.Grid.Start != grid.Start || set.Grid.Step != grid.Step {
 				return nil, false
 			}
-			addSeries(all, &set.Series[k], weights, float64(set.Replications))
+			addWeightedSeries(all, &set.Series[k], weights, float64(set.Replications))
 		}
 	}
 	for i, w := range weights {
-		if all.Mean[i] /= w; w == 0 { // the mean becomes NaN where no Set had a value
+		if all.Mean[i] /= w; w == 0 { // 0/0 gives NaN where no result set had a value
 			all.Min[i], all.Max[i] = math.NaN(), math.NaN()
 		}
 	}
 	return all, true
 }
 
-// addSeries adds the weighted series s to the running sums in all, point by point.
-func addSeries(all, s *result.SeriesSummary, weights []float64, weight float64) {
+// addWeightedSeries adds the weighted series s to the running sums in all, point by point.
+func addWeightedSeries(all, s *result.SeriesSummary, weights []float64, weight float64) {
 	for i, v := range s.Mean[:min(len(s.Mean), len(weights))] {
 		if math.IsNaN(v) {
 			continue
@@ -156,11 +157,11 @@ func addSeries(all, s *result.SeriesSummary, weights []float64, weight float64) 
 	}
 }
 
-func newBand(s *result.SeriesSummary) Band {
-	return Band{Low: roundAllForPlot(s.Min), Mean: roundAllForPlot(s.Mean), High: roundAllForPlot(s.Max)}
+func newSeriesWithRange(s *result.SeriesSummary) SeriesWithRange {
+	return SeriesWithRange{Low: roundAllForPlot(s.Min), Mean: roundAllForPlot(s.Mean), High: roundAllForPlot(s.Max)}
 }
 
-// roundAllForPlot rounds each value to plotDigits significant digits.
+// roundAllForPlot rounds each value to plotSignificantDigits significant digits.
 func roundAllForPlot(values []float64) []result.Figure {
 	out := make([]result.Figure, len(values))
 	for i, v := range values {
@@ -169,21 +170,22 @@ func roundAllForPlot(values []float64) []result.Figure {
 	return out
 }
 
-// plotDigits is the number of significant digits kept, which is more than a plot can resolve.
-const plotDigits = 5
+// plotSignificantDigits is the number of significant digits kept, which is more than a plot can resolve.
+const plotSignificantDigits = 5
 
 func roundForPlot(v float64) float64 {
-	if r, err := strconv.ParseFloat(strconv.FormatFloat(v, 'e', plotDigits-1, 64), 64); err == nil {
+	if r, err := strconv.ParseFloat(strconv.FormatFloat(v, 'e', plotSignificantDigits-1, 64), 64); err == nil {
 		return r
 	}
 	return v
 }
 
-// pooledQuantiles returns a distribution's percentiles over all observations: their median and
-// range over the predicted Sets, and the measured values. It skips labeled metrics, which their
-// totals represent.
+// pooledQuantiles compares the percentiles of a distribution metric, computed over all
+// observations. For each percentile, it returns the measured value, and the median and range over
+// the predicted result sets. It skips metrics with labels, such as per-topic ones, because the
+// unlabeled total represents them.
 func pooledQuantiles(in *Input, measured *result.Metric) (PooledDistribution, bool) {
-	if _, labels := result.SplitName(measured.Name); measured.Kind != result.Distribution || labels != "" || len(measured.Quantiles) == 0 {
+	if _, labels := result.SplitMetricName(measured.Name); measured.Kind != result.Distribution || labels != "" || len(measured.Quantiles) == 0 {
 		return PooledDistribution{}, false
 	}
 	out := PooledDistribution{Metric: measured.Name, Unit: measured.Unit}
@@ -204,11 +206,11 @@ func pooledQuantiles(in *Input, measured *result.Metric) (PooledDistribution, bo
 			continue
 		}
 		slices.Sort(values)
-		out.P = append(out.P, q.P)
+		out.QuantileLevels = append(out.QuantileLevels, q.P)
 		out.Low = append(out.Low, result.Figure(roundForPlot(values[0])))
 		out.Predicted = append(out.Predicted, result.Figure(roundForPlot(stats.Median(values))))
 		out.High = append(out.High, result.Figure(roundForPlot(values[len(values)-1])))
 		out.Measured = append(out.Measured, result.Figure(roundForPlot(q.Value)))
 	}
-	return out, len(out.P) > 0
+	return out, len(out.QuantileLevels) > 0
 }

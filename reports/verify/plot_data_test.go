@@ -12,11 +12,11 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// TestPlotDataHoldsPredictionAndMeasurement checks that the plot data for two profile draws and a
-// measurement is complete and survives a JSON round trip.
+// TestPlotDataHoldsPredictionAndMeasurement builds plot data from two simulations with different
+// hardware profiles and one measurement. The data must be complete and survive a JSON round trip.
 func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 	t.Parallel()
-	header := resulttest.SampleHeader()
+	header := resulttest.NewExampleHeader()
 	header.Grid = result.Grid{Step: time.Second, Count: 3}
 	header.About = result.About{
 		Description: "A leader dies.", Text: "scenario: x\n", Overrides: []string{"seed=7"}, Duration: 3 * time.Second, Warmup: time.Second,
@@ -31,15 +31,15 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 		h.Origin = origin
 		var runs []*resulttest.RunBuilder
 		for range n {
-			runs = append(runs, resulttest.NewRunBuilder().Count("delivered", 10).Count("acked", 10).
-				Distribution("produce.latency", latency).Distribution("produce.latency{topic=t}", latency).
-				Series("lag.records", lag...).Series("leaderless", nan, nan, nan))
+			runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("delivered", 10).WithRecordCount("acked", 10).
+				WithDistribution("produce.latency", latency).WithDistribution("produce.latency{topic=t}", latency).
+				WithSeries("lag.records", lag...).WithSeries("leaderless", nan, nan, nan))
 		}
-		return resulttest.NewSet(t, h, runs...)
+		return resulttest.NewResultSet(t, h, runs...)
 	}
 	in := verify.Input{
-		// The mean is weighted by replications: (1 + 3·5)/4. Neither Set has a value at the last
-		// point.
+		// The predicted mean at the first time point is weighted by the number of runs: (1 +
+		// 3·5)/4. Neither prediction has a value at the last time point.
 		Predicted: []*result.Set{newSet(result.Simulated, 1e6, 1, 1, nan, nan), newSet(result.Simulated, 3e6, 3, 5, 1./3, nan)},
 		Measured:  newSet(result.Measured, 2e6, 2, 4, 2, 1),
 	}
@@ -74,7 +74,7 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 		t.Fatalf("pooled: %+v", p.Distributions)
 	}
 	pooled := &p.Distributions[0]
-	if last := len(pooled.P) - 1; pooled.P[last] != 1 || pooled.Low[last] != 0.001 || pooled.High[last] != 0.003 || pooled.Predicted[last] != 0.002 || pooled.Measured[last] != 0.002 {
+	if last := len(pooled.QuantileLevels) - 1; pooled.QuantileLevels[last] != 1 || pooled.Low[last] != 0.001 || pooled.High[last] != 0.003 || pooled.Predicted[last] != 0.002 || pooled.Measured[last] != 0.002 {
 		t.Errorf("pooled: %+v", pooled)
 	}
 	about := p.About()

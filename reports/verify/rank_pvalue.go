@@ -8,28 +8,29 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// computeRankPValue sets the row's p-value from a two-sided test of the measured values' ranks
-// among the predicted ones.
-func (r *row) computeRankPValue() {
+// computeRankPValue sets the p-value of a two-sided test on the ranks of the measured values among
+// the predicted values.
+func (r *metricRowState) computeRankPValue() {
 	n, sum := 0.0, 0.0
-	for _, v := range r.measured {
+	for _, v := range r.measuredValues {
 		if math.IsNaN(v) {
 			continue
 		}
-		below, upTo := rankBounds(r.sortedPredicted, v)
+		below, upTo := countBelowAndUpTo(r.sortedPredicted, v)
 		level := (float64(below) + float64(upTo-below+1)/2) / float64(len(r.sortedPredicted)+1)
 		sum += distuv.UnitNormal.Quantile(level)
 		n++
 	}
-	// Repetitions share a hardware profile, so their effective number is n/(1+(n−1)ρ).
-	effectiveN, samples := n/(1+float64((n-1)*r.intraclassCorr)), r.effectiveSampleSize()
+	// The n measured runs share one machine and are correlated with coefficient ρ, so their
+	// effective number is n/(1+(n−1)ρ).
+	effectiveN, samples := n/(1+float64((n-1)*r.intraclassCorrelation)), r.effectiveSampleSize()
 	z := sum / n * math.Sqrt(effectiveN) / math.Sqrt(1+effectiveN/samples)
 	p := 2 * distuv.UnitNormal.CDF(-math.Abs(z))
-	r.P = result.Figure(min(max(p, 2/binomial(samples+effectiveN, effectiveN)), 1))
+	r.PValue = result.Figure(min(max(p, 2/binomialCoefficient(samples+effectiveN, effectiveN)), 1))
 }
 
-// binomial returns the binomial coefficient, generalized to non-integer arguments.
-func binomial(n, k float64) float64 {
+// binomialCoefficient returns the binomial coefficient, generalized to non-integer arguments.
+func binomialCoefficient(n, k float64) float64 {
 	a, _ := math.Lgamma(n + 1)
 	b, _ := math.Lgamma(k + 1)
 	c, _ := math.Lgamma(n - k + 1)

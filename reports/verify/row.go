@@ -10,59 +10,61 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A row is a Row together with the working data needed to compute it.
-type row struct {
-	Row
-	baseName        string      // metric name without labels
-	predictedBySet  [][]float64 // predicted samples of each Set; NaN where nothing was observed
-	measured        []float64
-	sortedPredicted []float64 // all non-NaN predicted samples, in ascending order
-	ranks           [][]int   // 1-based rank of each predicted sample, ties broken at random; 0 for NaN
-	intraclassCorr  float64   // intraclass correlation of the ranks within a Set
-	widthRatio      float64   // like WidthRatio, but infinite if only the prediction has a spread
+// A metricRowState holds the comparison of one metric's prediction and measurement, together with
+// the working data needed to compute it.
+type metricRowState struct {
+	MetricRow
+	baseMetricName             string      // metric name without labels
+	predictedByHardwareProfile [][]float64 // predicted values per hardware profile and run; NaN if unobserved
+	measuredValues             []float64
+	sortedPredicted            []float64 // all non-NaN predicted samples, in ascending order
+	predictedRanks             [][]int   // 1-based rank of each predicted sample, ties broken at random; 0 for NaN
+	intraclassCorrelation      float64   // correlation between runs that share a hardware profile, by rank
+	widthRatio                 float64   // interval width / measured spread; +Inf if only the spread is 0
 }
 
-// comparedColumns returns the columns that are compared for a kind of metric.
-func comparedColumns(kind result.Kind) []string {
+// comparedStatisticNames returns the statistics, such as p50 or max, on which prediction and
+// measurement are compared for a kind of metric.
+func comparedStatisticNames(kind result.Kind) []string {
 	if kind == result.Distribution {
 		return []string{"p50", "p99", "max", "mean"}
 	}
 	return []string{"value"}
 }
 
-const lossProbability = "loss.probability"
+const lossProbabilityMetric = "loss.probability"
 
-// buildRows returns the rows of one scenario in the order of the metric catalog, with each
-// unlabeled metric before its labeled variants. It also lists the metrics that one side did not
-// observe.
-func buildRows(in *Input) ([]*row, []UnobservedMetric) {
-	var rows []*row
+// buildMetricRows returns one row for each metric and statistic that is compared in a scenario. The
+// rows follow the order of the metric catalog, with each unlabeled metric before its labeled
+// variants. It also lists the metrics that the prediction or the measurement did not observe.
+func buildMetricRows(in *Input) ([]*metricRowState, []UnobservedMetric) {
+	var rows []*metricRowState
 	var absent []UnobservedMetric
 	for _, metric := range scenario.Metrics() {
-		if metric.Role == scenario.RoleExcluded {
+		if metric.Role == scenario.RoleNotCompared {
 			continue
 		}
-		for _, name := range labeledNames(in, metric.Name) {
-			if side := missingSide(in, name, comparedColumns(metric.Kind)[0]); side != "" {
+		for _, name := range metricNamesWithLabels(in, metric.Name) {
+			if side := sideWithoutObservations(in, name, comparedStatisticNames(metric.Kind)[0]); side != "" {
 				absent = append(absent, UnobservedMetric{name, side})
 				continue
 			}
-			for _, column := range comparedColumns(metric.Kind) {
-				rows = append(rows, newRow(in, metric, name, column))
+			for _, column := range comparedStatisticNames(metric.Kind) {
+				rows = append(rows, newMetricRowState(in, metric, name, column))
 			}
 		}
 	}
 	return rows, absent
 }
 
-// labeledNames returns the sorted full names, including labels, under which either side reports the
-// metric base.
-func labeledNames(in *Input, base string) []string {
+// metricNamesWithLabels returns the sorted full names, including labels, under which the prediction
+// or the measurement reports the metric named base.
+func metricNamesWithLabels(in *Input, base string) []string {
 	var all []string
 	for _, set := range append([]*result.Set{in.Measured}, in.Predicted...) {
 		for i := range set.Metrics {
 			name := set.Metrics[i].Name
-			if b, _ := result.SplitName(name); b == base {
+			if b, _ := result.SplitMetricName(name); b == base {
 				all = append(all, name)
 			}
 		}
@@ -71,9 +73,9 @@ func labeledNames(in *Input, base string) []string {
 	return slices.Compact(all)
 }
 
-// missingSide returns the side with no observation of a metric: "predicted", "measured", "both", or
-// "" if both sides have one.
-func missingSide(in *Input, name, column string) string {
+// sideWithoutObservations returns which results lack any value of a metric: "predicted", "measured"
+// or "both". It returns "" if both the prediction and the measurement have a value.
+func sideWithoutObservations(in *Input, name, column string) string {
 	predicted := !slices.ContainsFunc(in.Predicted, func(s *result.Set) bool { return hasObservations(s, name, column) })
 	switch measured := !hasObservations(in.Measured, name, column); {
 	case predicted && measured:
@@ -87,13 +89,14 @@ func missingSide(in *Input, name, column string) string {
 }
 
 func hasObservations(set *result.Set, name, column string) bool {
-	return len(result.DropNaN(columnSamples(set, name, column))) > 0
+	return len(result.DropNaN(statisticValuesPerRun(set, name, column))) > 0
 }
 
-// columnSamples returns the values of a metric's column, or all NaN if the Set does not have it.
-func columnSamples(set *result.Set, name, column string) []float64 {
+// statisticValuesPerRun returns one statistic of a metric, such as its p99, for each run in set.
+// All values are NaN if set does not have the statistic.
+func statisticValuesPerRun(set *result.Set, name, column string) []float64 {
 	if m, found := set.Metric(name); found {
-		if values := m.Column(column); values != nil {
+		if values := m.PerRunValues(column); values != nil {
 			return values
 		}
 	}
@@ -104,44 +107,45 @@ func columnSamples(set *result.Set, name, column string) []float64 {
 	return values
 }
 
-func newRow(in *Input, metric scenario.Metric, name, column string) *row {
-	r := &row{
-		baseName: metric.Name, measured: columnSamples(in.Measured, name, column),
-		Row: Row{Metric: name, Column: column, Unit: metric.Unit, Kind: metric.Kind.String(), Verdict: NoData},
+func newMetricRowState(in *Input, metric scenario.Metric, name, column string) *metricRowState {
+	r := &metricRowState{
+		baseMetricName: metric.Name, measuredValues: statisticValuesPerRun(in.Measured, name, column),
+		MetricRow: MetricRow{Metric: name, Statistic: column, Unit: metric.Unit, MetricKind: metric.Kind.String(), Verdict: NoData},
 	}
 	for _, set := range in.Predicted {
-		r.predictedBySet = append(r.predictedBySet, columnSamples(set, name, column))
+		r.predictedByHardwareProfile = append(r.predictedByHardwareProfile, statisticValuesPerRun(set, name, column))
 	}
-	r.sortedPredicted = result.DropNaN(slices.Concat(r.predictedBySet...))
+	r.sortedPredicted = result.DropNaN(slices.Concat(r.predictedByHardwareProfile...))
 	slices.Sort(r.sortedPredicted)
-	r.Observed = len(r.sortedPredicted)
-	r.Values = len(result.DropNaN(r.measured))
-	for _, v := range r.measured {
+	r.PredictedValueCount = len(r.sortedPredicted)
+	r.MeasuredValueCount = len(result.DropNaN(r.measuredValues))
+	for _, v := range r.measuredValues {
 		r.Measured = append(r.Measured, result.Figure(v))
 	}
 	return r
 }
 
-// computeRanks ranks the predicted samples and computes their intraclass correlation. Ties are
-// broken with a random stream specific to the row.
-func (r *row) computeRanks(seed uint64, scenario string) {
-	type place struct {
+// computeRanks ranks the predicted values and computes the intraclass correlation of runs that
+// share a hardware profile. Ties are broken with random numbers that are specific to the scenario,
+// metric and statistic.
+func (r *metricRowState) computeRanks(seed uint64, scenario string) {
+	type rankedSample struct {
 		set, index int
 		value      float64
 		tieBreaker uint64
 	}
-	stream := rng.New(seed, "compare/"+scenario+"/"+r.Metric+"/"+r.Column, "ties")
-	ranked := make([]place, 0, r.Observed)
-	r.ranks = make([][]int, len(r.predictedBySet))
-	for s, values := range r.predictedBySet {
-		r.ranks[s] = make([]int, len(values))
+	stream := rng.New(seed, "compare/"+scenario+"/"+r.Metric+"/"+r.Statistic, "ties")
+	ranked := make([]rankedSample, 0, r.PredictedValueCount)
+	r.predictedRanks = make([][]int, len(r.predictedByHardwareProfile))
+	for s, values := range r.predictedByHardwareProfile {
+		r.predictedRanks[s] = make([]int, len(values))
 		for i, v := range values {
 			if !math.IsNaN(v) {
-				ranked = append(ranked, place{s, i, v, stream.Uint64()})
+				ranked = append(ranked, rankedSample{s, i, v, stream.Uint64()})
 			}
 		}
 	}
-	slices.SortFunc(ranked, func(a, b place) int {
+	slices.SortFunc(ranked, func(a, b rankedSample) int {
 		switch {
 		case a.value < b.value:
 			return -1
@@ -153,62 +157,64 @@ func (r *row) computeRanks(seed uint64, scenario string) {
 		return 1
 	})
 	for i, p := range ranked {
-		r.ranks[p.set][p.index] = i + 1
+		r.predictedRanks[p.set][p.index] = i + 1
 	}
-	r.intraclassCorr = intraclassCorrelation(r.midRanks())
+	r.intraclassCorrelation = intraclassCorrelation(r.midRanks())
 }
 
-// midRanks returns the ranks of the predicted samples by Set, giving tied samples their average
-// rank.
-func (r *row) midRanks() [][]float64 {
-	out := make([][]float64, len(r.predictedBySet))
-	for s, values := range r.predictedBySet {
+// midRanks returns the ranks of the predicted values, grouped by hardware profile. Tied values get
+// their average rank.
+func (r *metricRowState) midRanks() [][]float64 {
+	out := make([][]float64, len(r.predictedByHardwareProfile))
+	for s, values := range r.predictedByHardwareProfile {
 		for _, v := range result.DropNaN(values) {
-			below, upTo := rankBounds(r.sortedPredicted, v)
+			below, upTo := countBelowAndUpTo(r.sortedPredicted, v)
 			out[s] = append(out[s], float64(below+upTo+1)/2)
 		}
 	}
 	return out
 }
 
-// rankBounds returns the number of sorted values less than v and the number less than or equal to
+// countBelowAndUpTo returns the number of sorted values less than v and the number less than or equal to
 // v.
-func rankBounds(sorted []float64, v float64) (below, upTo int) {
+func countBelowAndUpTo(sorted []float64, v float64) (below, upTo int) {
 	below, _ = slices.BinarySearch(sorted, v)
 	upTo = below + sort.Search(len(sorted)-below, func(i int) bool { return sorted[below+i] > v })
 	return below, upTo
 }
 
-// constantPrediction returns the predicted value and true if every replication predicted the same
+// constantPrediction returns the predicted value and true if every simulated run produced the same
 // value.
-func (r *row) constantPrediction() (float64, bool) {
+func (r *metricRowState) constantPrediction() (float64, bool) {
 	return r.sortedPredicted[0], r.sortedPredicted[0] == r.sortedPredicted[len(r.sortedPredicted)-1]
 }
 
-// isCertain reports whether every replication predicted one value and every repetition measured
-// that value.
-func (r *row) isCertain() bool {
+// matchesConstantPrediction reports whether all simulated runs and all measured runs produced one
+// and the same value.
+func (r *metricRowState) matchesConstantPrediction() bool {
 	value, constant := r.constantPrediction()
-	return constant && !slices.ContainsFunc(r.measured, func(v float64) bool { return !math.IsNaN(v) && v != value })
+	return constant && !slices.ContainsFunc(r.measuredValues, func(v float64) bool { return !math.IsNaN(v) && v != value })
 }
 
-// duplicateTolerance is the relative difference up to which two rows of one metric count as
-// duplicates. For example, partitions fail over within milliseconds of each other, so their p50,
-// p99, max and mean are one prediction, not four. Quantile sketches are accurate to 0.4 %.
+// duplicateTolerance is the relative difference up to which two statistics of one metric count as
+// duplicates. For example, partitions fail over within milliseconds of each other, so the p50, p99,
+// max and mean of the failover time are one prediction, not four. Quantile sketches are accurate to
+// 0.4 %.
 const duplicateTolerance = 0.01
 
-// isDuplicateOf reports whether two rows have the same value in every sample: within
-// duplicateTolerance for rows of one metric, and exactly for different metrics.
-func (r *row) isDuplicateOf(other *row) bool {
+// isDuplicateOf reports whether r and other have the same value in every simulated and measured
+// run. Statistics of the same metric may differ by duplicateTolerance; different metrics must match
+// exactly.
+func (r *metricRowState) isDuplicateOf(other *metricRowState) bool {
 	tolerance := 0.0
-	if r.baseName == other.baseName {
+	if r.baseMetricName == other.baseMetricName {
 		tolerance = duplicateTolerance
 	}
-	if r.Unit != other.Unit || !sameValues(r.measured, other.measured, tolerance) {
+	if r.Unit != other.Unit || !sameValues(r.measuredValues, other.measuredValues, tolerance) {
 		return false
 	}
-	for i := range r.predictedBySet {
-		if !sameValues(r.predictedBySet[i], other.predictedBySet[i], tolerance) {
+	for i := range r.predictedByHardwareProfile {
+		if !sameValues(r.predictedByHardwareProfile[i], other.predictedByHardwareProfile[i], tolerance) {
 			return false
 		}
 	}
@@ -221,28 +227,30 @@ func sameValues(a, b []float64, tolerance float64) bool {
 	})
 }
 
-// decideIfCounted marks the row as counted or records why it is not. before holds the earlier
-// counted rows.
-func (r *row) decideIfCounted(before []*row, metric scenario.Metric) {
+// markCountedInVerdict marks r as counting towards the verdict, or stores the reason why it does
+// not count. before holds the earlier rows that count; a duplicate of one of them is not counted
+// again.
+func (r *metricRowState) markCountedInVerdict(before []*metricRowState, metric scenario.Metric) {
 	duplicate := slices.IndexFunc(before, r.isDuplicateOf)
 	switch {
-	case metric.Role != scenario.RoleDecisive:
-		r.Reason = "informational"
-	case r.Observed < minSamples:
-		r.Reason = "too few runs observed it"
-	case r.isCertain():
-		r.Reason = "certain"
+	case metric.Role != scenario.RoleDecidesVerdict:
+		r.NotCountedReason = "informational"
+	case r.PredictedValueCount < minSimulatedRuns:
+		r.NotCountedReason = "too few runs observed it"
+	case r.matchesConstantPrediction():
+		r.NotCountedReason = "certain"
 	case duplicate >= 0:
-		r.Reason = "the same number as " + before[duplicate].Title()
+		r.NotCountedReason = "the same number as " + before[duplicate].Title()
 	default:
-		r.Counted = true
+		r.CountsInVerdict = true
 	}
 }
 
-// Title returns the row's display name: the metric, followed by the column for a distribution.
-func (r *Row) Title() string {
-	if r.Column == "value" {
+// Title returns the metric's name for display. For a distribution, the name of the statistic
+// follows, as in "produce.latency p99".
+func (r *MetricRow) Title() string {
+	if r.Statistic == "value" {
 		return r.Metric
 	}
-	return r.Metric + " " + r.Column
+	return r.Metric + " " + r.Statistic
 }

@@ -8,50 +8,52 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// Targets of the accuracy goal (docs/contract.md).
+// Accuracy targets for the simulator's predictions (docs/contract.md).
 const (
-	maxRelativeError = 0.10 // limit for the relative error of the medians
-	maxWidthRatio    = 2.0  // limit for the interval width divided by the measured spread
-	timeErrorScale   = 0.05 // seconds; denominator of a time's relative error if the measured median is 0
+	maxRelativeError              = 0.10 // limit for the relative error of a predicted median
+	maxIntervalWidthToSpreadRatio = 2.0  // limit for prediction interval width / spread of measured values
+	zeroMedianErrorScaleSeconds   = 0.05 // divides the error of a predicted time if the measured median is 0
 )
 
-// z975 is the 97.5th percentile of the standard normal distribution.
-const z975 = 1.959963984540054
+// normalQuantile975 is the 97.5th percentile of the standard normal distribution.
+const normalQuantile975 = 1.959963984540054
 
-// computeScores sets the row's coverage counts, relative error, interval scores and width ratio.
-func (r *row) computeScores() {
-	values := result.DropNaN(r.measured)
+// computeScores compares the measured values with the prediction. It sets the number of values
+// inside and outside the prediction interval, the relative error, the interval scores, and the
+// ratio of interval width to measured spread.
+func (r *metricRowState) computeScores() {
+	values := result.DropNaN(r.measuredValues)
 	slices.Sort(values)
 	median := stats.Median(values)
-	low, high := float64(r.Low), float64(r.High)
+	low, high := float64(r.IntervalLow), float64(r.IntervalHigh)
 	penalties := 0.0
 	for _, v := range values {
-		if r.covers(v) {
-			r.Covered++
+		if r.intervalContains(v) {
+			r.ValuesInsideInterval++
 		}
-		if r.isMiss(v) {
-			r.Missed++
+		if r.isOutsideTolerance(v) {
+			r.ValuesOutsideTolerance++
 		}
 		penalties += intervalScore(low, high, v)
 	}
 	r.MeasuredMedian = result.Figure(median)
-	r.RelativeError = result.Figure(relativeError(float64(r.Median), median, r.Unit))
-	r.Score = result.Figure(penalties / float64(len(values)))
-	r.ReferenceScore, r.WidthRatio, r.widthRatio = result.UnknownFigure(), result.UnknownFigure(), math.NaN()
+	r.RelativeError = result.Figure(relativeError(float64(r.PredictedMedian), median, r.Unit))
+	r.IntervalScore = result.Figure(penalties / float64(len(values)))
+	r.ReferenceIntervalScore, r.IntervalWidthToSpreadRatio, r.widthRatio = result.UnknownFigure(), result.UnknownFigure(), math.NaN()
 	if len(values) < minRepetitions {
 		return
 	}
 	spread := unbiasedStdDev(values)
-	half := max(z975*spread, medianTolerance(median, r.Unit))
+	half := max(normalQuantile975*spread, medianTolerance(median, r.Unit))
 	reference := 0.0
 	for _, v := range values {
 		reference += intervalScore(median-half, median+half, v)
 	}
-	r.ReferenceScore = result.Figure(reference / float64(len(values)))
+	r.ReferenceIntervalScore = result.Figure(reference / float64(len(values)))
 	switch width := high - low; {
 	case spread > 0:
-		r.widthRatio = width / (2 * z975 * spread)
-		r.WidthRatio = result.Figure(r.widthRatio)
+		r.widthRatio = width / (2 * normalQuantile975 * spread)
+		r.IntervalWidthToSpreadRatio = result.Figure(r.widthRatio)
 	case width > 0:
 		r.widthRatio = math.Inf(1)
 	}
@@ -67,26 +69,28 @@ func intervalScore(low, high, v float64) float64 {
 	return high - low + 2/alpha*miss
 }
 
-// relativeError returns the relative error of a predicted median, as the accuracy goal defines it.
+// relativeError returns the error of a predicted median as a fraction of the measured median
+// (docs/contract.md). If the measured median is 0, the error of a time is relative to 50 ms, and
+// any other error is absolute.
 func relativeError(predicted, measured float64, unit string) float64 {
 	off := math.Abs(predicted - measured)
 	switch {
 	case measured != 0:
 		return off / math.Abs(measured)
 	case unit == "s":
-		return off / timeErrorScale
+		return off / zeroMedianErrorScaleSeconds
 	}
 	return off
 }
 
-// medianTolerance returns the largest error of a median that meets the accuracy goal, in the
-// metric's unit.
+// medianTolerance returns how far a predicted median may differ from the measured median and still
+// meet the accuracy target, in the metric's unit.
 func medianTolerance(median float64, unit string) float64 {
 	switch {
 	case median != 0:
 		return maxRelativeError * math.Abs(median)
 	case unit == "s":
-		return maxRelativeError * timeErrorScale
+		return maxRelativeError * zeroMedianErrorScaleSeconds
 	}
 	return maxRelativeError
 }

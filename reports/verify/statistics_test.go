@@ -15,10 +15,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// TestIntervalsCoverOneFurtherValue checks that an interval covers a fraction 1 − 2⌊0.025
-// (N+1)⌋/(N+1) of further values, for both a normal and a highly skewed distribution. The tolerance
-// is four standard errors.
-func TestIntervalsCoverOneFurtherValue(t *testing.T) {
+// TestPredictionIntervalsHaveNominalCoverage checks that an interval built from N values contains a
+// fraction 1 − 2⌊0.025 (N+1)⌋/(N+1) of new values, for both a normal and a highly skewed
+// distribution. The tolerance is four standard errors.
+func TestPredictionIntervalsHaveNominalCoverage(t *testing.T) {
 	t.Parallel()
 	trials := effort.ByTestMode(2_000, 20_000, 20_000)
 	for name, dist := range map[string]func(*rng.Stream) float64{
@@ -29,13 +29,13 @@ func TestIntervalsCoverOneFurtherValue(t *testing.T) {
 		for n, want := range map[int]float64{39: 0.95, 100: 1 - 4./101, 199: 0.95} {
 			covered := 0
 			for range trials {
-				r := row{predictedBySet: [][]float64{make([]float64, n)}, sortedPredicted: make([]float64, n), Row: Row{Observed: n}}
+				r := metricRowState{predictedByHardwareProfile: [][]float64{make([]float64, n)}, sortedPredicted: make([]float64, n), MetricRow: MetricRow{PredictedValueCount: n}}
 				for i := range r.sortedPredicted {
 					r.sortedPredicted[i] = dist(&stream)
 				}
 				slices.Sort(r.sortedPredicted)
-				r.computeInterval()
-				if v := dist(&stream); float64(r.Low) <= v && v <= float64(r.High) {
+				r.computePredictionInterval()
+				if v := dist(&stream); float64(r.IntervalLow) <= v && v <= float64(r.IntervalHigh) {
 					covered++
 				}
 				if math.Abs(float64(r.GuaranteedCoverage)-want) > 1e-12 {
@@ -49,26 +49,27 @@ func TestIntervalsCoverOneFurtherValue(t *testing.T) {
 	}
 }
 
-// TestIntervalsUseEffectiveSampleSize uses predictions that vary only between profile draws, so 400
-// replications on 50 draws have an effective size of 50. The interval must cover a further machine
-// in at least 95 % of 4,000 trials, minus four standard errors of 0.35 %.
-func TestIntervalsUseEffectiveSampleSize(t *testing.T) {
+// TestPredictionIntervalsUseEffectiveSampleSize uses predictions that vary only between hardware
+// profiles, so 400 runs on 50 profiles have an effective sample size of 50. The interval must
+// contain the value of a new profile in at least 95 % of 4,000 trials, minus four standard errors
+// of 0.35 %.
+func TestPredictionIntervalsUseEffectiveSampleSize(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	stream := rng.New(7, "intervals", "draws")
 	const trials, draws, replicationsPerDraw = 4000, 50, 8
 	covered := 0
 	for range trials {
-		r := row{}
+		r := metricRowState{}
 		for range draws {
-			r.predictedBySet = append(r.predictedBySet, slices.Repeat([]float64{stream.Norm()}, replicationsPerDraw))
+			r.predictedByHardwareProfile = append(r.predictedByHardwareProfile, slices.Repeat([]float64{stream.Norm()}, replicationsPerDraw))
 		}
-		r.sortedPredicted = slices.Concat(r.predictedBySet...)
+		r.sortedPredicted = slices.Concat(r.predictedByHardwareProfile...)
 		slices.Sort(r.sortedPredicted)
-		r.Observed = len(r.sortedPredicted)
-		r.intraclassCorr = intraclassCorrelation(r.midRanks())
-		r.computeInterval()
-		if v := stream.Norm(); float64(r.Low) <= v && v <= float64(r.High) {
+		r.PredictedValueCount = len(r.sortedPredicted)
+		r.intraclassCorrelation = intraclassCorrelation(r.midRanks())
+		r.computePredictionInterval()
+		if v := stream.Norm(); float64(r.IntervalLow) <= v && v <= float64(r.IntervalHigh) {
 			covered++
 		}
 		if math.Abs(r.effectiveSampleSize()-draws) > 1e-6 {
@@ -107,38 +108,38 @@ func TestIntraclassCorrelation(t *testing.T) {
 	}
 }
 
-// TestNullDistributionHasFivePercentMissRate checks that the mean excess over 5 % misses is 0, even
-// for nearly constant values, and that perfectly correlated rows miss together, which increases the
-// variance.
-func TestNullDistributionHasFivePercentMissRate(t *testing.T) {
+// TestNullDistributionHasFivePercentOutsideInterval checks that on average 5 % of resampled values
+// fall outside the prediction interval, even for a nearly constant metric. It also checks that
+// perfectly correlated metrics fall outside together, which increases the variance.
+func TestNullDistributionHasFivePercentOutsideInterval(t *testing.T) {
 	t.Parallel()
-	shared := rampColumn(1, 200)[0]
+	shared := increasingSamples(1, 200)[0]
 	rare := slices.Repeat([]float64{0}, 200)
 	rare[17] = 3
 	values := map[string][][]float64{"produce.stall": {shared}, "records.phantom": {rare}, "lag.drain": {shared}, "leaderless.time": {shared}}
 	for _, distinct := range []string{"lag.drain", "leaderless.time"} {
 		values[distinct] = [][]float64{slices.Clone(shared)}
-		values[distinct][0][3]++ // otherwise the row is a duplicate and is not counted
+		values[distinct][0][3]++ // an exact duplicate of another metric would be ignored
 	}
 	values["leaderless.time"][0][4]++
 	in := Input{
-		Predicted: []*result.Set{newSetFromSamples(t, result.Simulated, 1, 200, values)},
-		Measured: newSetFromSamples(t, result.Measured, 1, 3, map[string][][]float64{
+		Predicted: []*result.Set{newResultSetFromSamples(t, result.Simulated, 1, 200, values)},
+		Measured: newResultSetFromSamples(t, result.Measured, 1, 3, map[string][][]float64{
 			"produce.stall": {{1, 2, 3}}, "records.phantom": {{0, 0, 0}}, "lag.drain": {{1, 2, 3}}, "leaderless.time": {{1, 2, 3}},
 		}),
 	}
 	s := newComparedScenario(&in, 20_000)
-	if n := len(countedRows([]*comparedScenario{s}, anyRow)); n != 4 {
+	if n := len(rowsCountedInVerdict([]*comparedScenario{s}, includeAllRows)); n != 4 {
 		t.Fatalf("%d rows count, want 4", n)
 	}
 	mean, squares := 0.0, 0.0
-	for _, e := range s.missDist.excessMisses {
-		mean += e / float64(len(s.missDist.excessMisses))
-		squares += e * e / float64(len(s.missDist.excessMisses))
+	for _, e := range s.coverageNullDistribution.excessUncoveredCounts {
+		mean += e / float64(len(s.coverageNullDistribution.excessUncoveredCounts))
+		squares += e * e / float64(len(s.coverageNullDistribution.excessUncoveredCounts))
 	}
-	// With three rows that miss together, one independent row and three repetitions, the variance
-	// is 3 × (9 + 1) × 0.0475 = 1.4. The mean of 20,000 resamples has a variance of 7e-5, so four
-	// standard errors are 0.034.
+	// Three metrics fall outside their intervals together and one is independent. With three
+	// repetitions, the variance of the number of values outside is 3 × (9 + 1) × 0.0475 = 1.4. The
+	// mean of 20,000 resamples has a variance of 7e-5, so four standard errors are 0.034.
 	if math.Abs(mean) > 0.034 {
 		t.Errorf("the mean excess is %.4f, want 0", mean)
 	}
@@ -147,19 +148,19 @@ func TestNullDistributionHasFivePercentMissRate(t *testing.T) {
 	}
 }
 
-func TestMinCoveredAgreesWithPValue(t *testing.T) {
+func TestCoveragePassThresholdAgreesWithPValue(t *testing.T) {
 	t.Parallel()
 	stream := rng.New(3, "null", "")
 	dist := newNullDistribution(0.05, 2000)
-	for i := range dist.excessMisses {
+	for i := range dist.excessUncoveredCounts {
 		for range 200 {
-			dist.excessMisses[i] -= 0.05
+			dist.excessUncoveredCounts[i] -= 0.05
 			if stream.Float64() < 0.05 {
-				dist.excessMisses[i]++
+				dist.excessUncoveredCounts[i]++
 			}
 		}
 	}
-	minCovered := dist.minCovered(200, 0.05)
+	minCovered := dist.minCoveredValuesToPass(200, 0.05)
 	if p := dist.pValue(200, 200-minCovered); p <= 0.05 {
 		t.Errorf("%d covered have P %.4f and should pass", minCovered, p)
 	}
@@ -171,7 +172,7 @@ func TestMinCoveredAgreesWithPValue(t *testing.T) {
 	if minCovered != 200-15 {
 		t.Errorf("at least %d must be covered, want 185", minCovered)
 	}
-	if minCovered := dist.minCovered(3, 0.0001); minCovered != 0 {
+	if minCovered := dist.minCoveredValuesToPass(3, 0.0001); minCovered != 0 {
 		t.Errorf("of 3 values at least %d, though no number of misses is that unlikely", minCovered)
 	}
 }
@@ -186,7 +187,7 @@ func TestRelativeErrors(t *testing.T) {
 		{9, 10, "s", 0.1},
 		{11, 10, "records", 0.1},
 		{0, 0, "s", 0},
-		{0.010, 0, "s", 0.2}, // relative to 50 ms
+		{0.010, 0, "s", 0.2}, // the measured time is 0, so the error is relative to 50 ms
 		{3, 0, "records", 3}, // absolute error in records
 		{0, 4, "", 1},
 	} {
@@ -196,8 +197,8 @@ func TestRelativeErrors(t *testing.T) {
 	}
 }
 
-// TestIntervalScores checks that missing by a fortieth of the interval's width costs as much as
-// doubling the width.
+// TestIntervalScores checks that a value outside the interval by a fortieth of its width gets the
+// same penalty as an interval twice as wide.
 func TestIntervalScores(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ low, high, v, want float64 }{
@@ -209,22 +210,22 @@ func TestIntervalScores(t *testing.T) {
 	}
 }
 
-// TestScoreRelativeToReferenceInterval checks that an exact prediction of a normal distribution has
+// TestIntervalScoreRatioGrowsWithIntervalWidth checks that an exact prediction of a normal distribution has
 // a mean score ratio near 1.19 (expected score over width, 4.67 σ / 3.92 σ) and a width ratio near
 // 1. An interval three times as wide scores about 3.
-func TestScoreRelativeToReferenceInterval(t *testing.T) {
+func TestIntervalScoreRatioGrowsWithIntervalWidth(t *testing.T) {
 	t.Parallel()
 	stream := rng.New(5, "score", "")
 	for _, widthFactor := range []float64{1, 3} {
 		var scores, widths []float64
 		for range 500 {
-			r := row{Row: Row{Unit: "s", Low: result.Figure(100 - 1.96*20*widthFactor), High: result.Figure(100 + 1.96*20*widthFactor), Median: 100}}
+			r := metricRowState{MetricRow: MetricRow{Unit: "s", IntervalLow: result.Figure(100 - 1.96*20*widthFactor), IntervalHigh: result.Figure(100 + 1.96*20*widthFactor), PredictedMedian: 100}}
 			for range 10 {
-				r.measured = append(r.measured, 100+20*stream.Norm())
+				r.measuredValues = append(r.measuredValues, 100+20*stream.Norm())
 			}
 			r.computeScores()
-			scores = append(scores, float64(r.Score/r.ReferenceScore))
-			widths = append(widths, float64(r.WidthRatio))
+			scores = append(scores, float64(r.IntervalScore/r.ReferenceIntervalScore))
+			widths = append(widths, float64(r.IntervalWidthToSpreadRatio))
 		}
 		if got := sum(scores) / 500; math.Abs(got-map[float64]float64{1: 1.2, 3: 3}[widthFactor]) > 0.15*widthFactor {
 			t.Errorf("%v times as wide scores %.3f", widthFactor, got)
@@ -256,11 +257,12 @@ func TestStdDevIsUnbiased(t *testing.T) {
 	}
 }
 
-// TestProportionIntervals checks that the interval matches the binomial one after many trials, and
-// stays wide after a few trials without a success.
-func TestProportionIntervals(t *testing.T) {
+// TestProportionPredictionIntervals checks that after many trials, the beta-binomial prediction
+// interval matches the binomial interval. After only a few trials without a success, the interval
+// must still allow successes.
+func TestProportionPredictionIntervals(t *testing.T) {
 	t.Parallel()
-	low, high := proportionInterval(300_000, 1_000_000, 20)
+	low, high := proportionPredictionInterval(300_000, 1_000_000, 20)
 	b := distuv.Binomial{N: 20, P: 0.3}
 	wantLow, wantHigh := 0., 0.
 	for b.CDF(wantLow) < 0.025 {
@@ -272,21 +274,21 @@ func TestProportionIntervals(t *testing.T) {
 	if low != wantLow/20 || high != wantHigh/20 {
 		t.Errorf("%v to %v, want %v to %v", low, high, wantLow/20, wantHigh/20)
 	}
-	if low, high := proportionInterval(0, 400, 5); low != 0 || high != 0 {
+	if low, high := proportionPredictionInterval(0, 400, 5); low != 0 || high != 0 {
 		t.Errorf("0 of 400: %v to %v of 5", low, high)
 	}
-	if _, high := proportionInterval(0, 10, 5); high == 0 {
+	if _, high := proportionPredictionInterval(0, 10, 5); high == 0 {
 		t.Error("0 of 10 leaves nothing to 5 more")
 	}
 }
 
 func TestJSONRoundTrip(t *testing.T) {
 	t.Parallel()
-	c := syntheticStudy{scenarios: 2, wrongScenarios: 1, repetitions: 2, profileDraws: 4, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
+	c := syntheticVerification{scenarioCount: 2, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 4, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
 	v := c.verify(t, 3)
 	v.Version = "1.2.3"
-	v.Calibration = &Calibration{Profile: "container", Source: "measured here", Draws: 4, Provenance: []string{"a line"}}
-	v.Environment = &Environment{Kafka: []string{"4.3.1"}, Image: "kafkasim/kafka:4.3.1"}
+	v.Calibration = &Calibration{Profile: "container", Source: "measured here", HardwareProfileCount: 4, Provenance: []string{"a line"}}
+	v.Environment = &Environment{KafkaVersions: []string{"4.3.1"}, Image: "kafkasim/kafka:4.3.1"}
 	var first, second bytes.Buffer
 	if err := v.WriteJSON(&first); err != nil {
 		t.Fatal(err)

@@ -8,119 +8,122 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A comparison holds the intermediate results for all scenarios.
+// A comparison holds the intermediate results of comparing predictions with measurements, for all
+// scenarios.
 type comparison struct {
-	scenarios        []*comparedScenario
-	pooledMissDist   nullDistribution
-	missDistByMetric map[string]nullDistribution
+	scenarios                []*comparedScenario
+	pooledNullDistribution   nullDistribution
+	nullDistributionByMetric map[string]nullDistribution
 }
 
-func anyRow(*row) bool { return true }
+func includeAllRows(*metricRowState) bool { return true }
 
-// buildVerification runs all tests and returns the verdicts for rows, scenarios and the whole.
-func (j *comparison) buildVerification(resamples int) *Verification {
+// buildVerification runs all statistical tests and returns the verdict of each metric, the verdict
+// of each scenario and the overall verdict.
+func (c *comparison) buildVerification(resamples int) *Verification {
 	v := &Verification{
-		Method:  DefaultMethod(),
-		Metrics: []MetricSummary{}, Scenarios: []Scenario{},
+		TestParameters: DefaultTestParameters(),
+		Metrics:        []MetricSummary{}, Scenarios: []ScenarioResult{},
 	}
-	v.Method.Resamples = resamples
-	for _, s := range j.scenarios {
+	v.TestParameters.ResampleCount = resamples
+	for _, s := range c.scenarios {
 		if !s.hasEnoughData() {
 			continue
 		}
-		j.pooledMissDist.add(s.missDist)
+		c.pooledNullDistribution.add(s.coverageNullDistribution)
 		for _, metric := range scenario.Metrics() {
-			if missDist, observed := s.missDistByMetric[metric.Name]; observed {
-				if _, ok := j.missDistByMetric[metric.Name]; !ok {
-					j.missDistByMetric[metric.Name] = newNullDistribution(alpha, resamples)
+			if nullDist, observed := s.nullDistributionByMetric[metric.Name]; observed {
+				if _, ok := c.nullDistributionByMetric[metric.Name]; !ok {
+					c.nullDistributionByMetric[metric.Name] = newNullDistribution(alpha, resamples)
 				}
-				j.missDistByMetric[metric.Name].add(missDist)
+				c.nullDistributionByMetric[metric.Name].add(nullDist)
 			}
 		}
 	}
-	j.assignRowVerdicts()
-	v.Pooled = summarize(countedRows(j.scenarios, anyRow), j.pooledMissDist, pooledLevel)
-	v.Pooled.Undisturbed = undisturbedCoverage(j.scenarios)
-	v.Goals = evaluateGoals(&v.Pooled)
+	c.assignRowVerdicts()
+	v.OverallSummary = summarizeCoverageAndErrors(rowsCountedInVerdict(c.scenarios, includeAllRows), c.pooledNullDistribution, pooledSignificanceLevel)
+	v.OverallSummary.CoverageWithoutDisturbedRuns = coverageWithoutDisturbedRuns(c.scenarios)
+	v.AccuracyGoals = evaluateAccuracyGoals(&v.OverallSummary)
 	for _, metric := range scenario.Metrics() {
-		if missDist, observed := j.missDistByMetric[metric.Name]; observed {
-			rows := countedRows(j.scenarios, func(r *row) bool { return r.baseName == metric.Name })
-			v.Metrics = append(v.Metrics, MetricSummary{metric.Name, summarize(rows, missDist, pooledLevel)})
+		if nullDist, observed := c.nullDistributionByMetric[metric.Name]; observed {
+			rows := rowsCountedInVerdict(c.scenarios, func(r *metricRowState) bool { return r.baseMetricName == metric.Name })
+			v.Metrics = append(v.Metrics, MetricSummary{metric.Name, summarizeCoverageAndErrors(rows, nullDist, pooledSignificanceLevel)})
 		}
 	}
-	v.Scenarios = j.assignScenarioVerdicts()
-	v.Partial = slices.ContainsFunc(v.Scenarios, func(s Scenario) bool { return s.Partial })
-	v.Warnings = overrideWarnings(j.scenarios)
+	v.Scenarios = c.assignScenarioVerdicts()
+	v.Partial = slices.ContainsFunc(v.Scenarios, func(s ScenarioResult) bool { return s.Partial })
+	v.Warnings = overrideWarnings(c.scenarios)
 	v.assignVerdict()
 	return v
 }
 
-// DefaultMethod returns the significance levels and minimum sample sizes of the tests.
-func DefaultMethod() Method {
-	return Method{
-		Confidence: confidence, PooledLevel: pooledLevel, ScenarioLevel: scenarioLevel, RowLevel: rowLevel,
-		Margin: missMargin, Resamples: defaultResamples, MinRepetitions: minRepetitions, MinReplications: minSamples,
+// DefaultTestParameters returns the significance levels and minimum sample sizes of the tests.
+func DefaultTestParameters() TestParameters {
+	return TestParameters{
+		Confidence: confidenceLevel, PooledSignificanceLevel: pooledSignificanceLevel, ScenarioSignificanceLevel: scenarioSignificanceLevel, MetricSignificanceLevel: metricSignificanceLevel,
+		RelativeIntervalTolerance: relativeIntervalTolerance, ResampleCount: defaultResampleCount, MinRepetitions: minRepetitions, MinReplications: minSimulatedRuns,
 	}
 }
 
-// assignRowVerdicts sets the verdict of every row. The family of hypotheses for Holm's correction
-// is all rows that users rely on and that do not duplicate another row. The margin is applied last,
-// so it can prevent a failure but never cause one.
-func (j *comparison) assignRowVerdicts() {
-	var family []*row
-	for _, s := range j.scenarios {
+// assignRowVerdicts sets the verdict of every compared metric statistic. Holm's correction for
+// multiple tests covers all statistics of decisive metrics, except duplicates. The tolerance for
+// negligible differences is applied last, so it can prevent a failure but never cause one.
+func (c *comparison) assignRowVerdicts() {
+	var family []*metricRowState
+	for _, s := range c.scenarios {
 		for _, r := range s.rows {
-			r.AdjustedP = result.UnknownFigure()
-			if s.hasEnoughData() && r.isTested() {
+			r.AdjustedPValue = result.UnknownFigure()
+			if s.hasEnoughData() && r.isHypothesisTested() {
 				family = append(family, r)
 			}
 		}
 	}
 	ps := make([]float64, len(family))
 	for i, r := range family {
-		ps[i] = float64(r.P)
+		ps[i] = float64(r.PValue)
 	}
-	for i, adjusted := range stats.HolmAdjust(ps) {
+	for i, adjusted := range stats.HolmAdjustPValues(ps) {
 		r := family[i]
-		r.AdjustedP = result.Figure(adjusted)
-		unlikely := adjusted <= rowLevel
+		r.AdjustedPValue = result.Figure(adjusted)
+		unlikely := adjusted <= metricSignificanceLevel
 		switch {
-		case r.Missed == 0:
+		case r.ValuesOutsideTolerance == 0:
 			r.Verdict = Pass
 		case unlikely:
 			r.Verdict = Fail
 		default:
 			r.Verdict = Inconclusive
 		}
-		if r.Covered < r.Values || unlikely {
+		if r.ValuesInsideInterval < r.MeasuredValueCount || unlikely {
 			r.Explanation = r.explain()
 		}
 	}
 }
 
-// isTested reports whether a row belongs to the family of hypotheses: it is counted, or it would
-// have been if the measurement had differed from the constant prediction.
-func (r *row) isTested() bool {
-	return (r.Counted || r.Reason == "certain") && r.Values >= minRepetitions
+// isHypothesisTested reports whether r is one of the tests that Holm's correction covers. These are
+// the rows that count towards the verdict, and the rows that were left out only because the
+// measurement matched a constant prediction.
+func (r *metricRowState) isHypothesisTested() bool {
+	return (r.CountsInVerdict || r.NotCountedReason == "certain") && r.MeasuredValueCount >= minRepetitions
 }
 
 // assignScenarioVerdicts returns the result of every scenario with its verdict.
-func (j *comparison) assignScenarioVerdicts() []Scenario {
-	out := make([]Scenario, 0, len(j.scenarios))
+func (c *comparison) assignScenarioVerdicts() []ScenarioResult {
+	out := make([]ScenarioResult, 0, len(c.scenarios))
 	var ps []float64
 	var judged []int
-	for i, s := range j.scenarios {
+	for i, s := range c.scenarios {
 		out = append(out, s.buildResult())
 		if s.hasEnoughData() {
-			ps = append(ps, float64(out[i].Summary.P))
+			ps = append(ps, float64(out[i].Summary.PValue))
 			judged = append(judged, i)
 		}
 	}
-	for i, adjusted := range stats.HolmAdjust(ps) {
+	for i, adjusted := range stats.HolmAdjustPValues(ps) {
 		o := &out[judged[i]]
-		o.AdjustedP = result.Figure(adjusted)
+		o.AdjustedPValue = result.Figure(adjusted)
 		o.Verdict = Pass
-		if adjusted <= scenarioLevel || slices.ContainsFunc(o.Rows, func(r Row) bool { return r.Verdict == Fail }) {
+		if adjusted <= scenarioSignificanceLevel || slices.ContainsFunc(o.Rows, func(r MetricRow) bool { return r.Verdict == Fail }) {
 			o.Verdict = Fail
 		}
 	}
@@ -131,29 +134,29 @@ func (j *comparison) assignScenarioVerdicts() []Scenario {
 }
 
 // buildResult returns the scenario's result without a verdict.
-func (s *comparedScenario) buildResult() Scenario {
-	measured, predicted := s.in.Measured, s.in.Predicted
-	o := Scenario{
-		Name: measured.Scenario, SpecSHA256: measured.SpecSHA256, Verdict: NoData, AdjustedP: result.UnknownFigure(),
-		Plane: predicted[0].Plane, Replications: s.in.totalReplications(), ProfileDraws: len(predicted), Repetitions: measured.Replications,
-		Partial:   measured.Partial || slices.ContainsFunc(predicted, func(p *result.Set) bool { return p.Partial }),
-		Disturbed: s.in.Disturbed, NotObserved: s.absent, Notes: presenceNotes(s.in), Rows: []Row{}, PlotData: newPlotData(s.in),
+func (s *comparedScenario) buildResult() ScenarioResult {
+	measured, predicted := s.input.Measured, s.input.Predicted
+	o := ScenarioResult{
+		Name: measured.Scenario, SpecSHA256: measured.SpecSHA256, Verdict: NoData, AdjustedPValue: result.UnknownFigure(),
+		ModelName: predicted[0].Plane, SimulatedRuns: s.input.totalReplications(), HardwareProfileCount: len(predicted), MeasuredRuns: measured.Replications,
+		Partial:              measured.Partial || slices.ContainsFunc(predicted, func(p *result.Set) bool { return p.Partial }),
+		DisturbedRepetitions: s.input.DisturbedRepetitions, UnobservedMetrics: s.unobservedMetrics, Notes: observationRateMismatchNotes(s.input), Rows: []MetricRow{}, PlotData: newPlotData(s.input),
 	}
 	for _, r := range s.rows {
-		o.Rows = append(o.Rows, r.Row)
+		o.Rows = append(o.Rows, r.MetricRow)
 	}
 	alone := []*comparedScenario{s}
-	o.Summary = summarize(countedRows(alone, anyRow), s.missDist, pooledLevel)
-	o.Summary.Undisturbed = undisturbedCoverage(alone)
+	o.Summary = summarizeCoverageAndErrors(rowsCountedInVerdict(alone, includeAllRows), s.coverageNullDistribution, pooledSignificanceLevel)
+	o.Summary.CoverageWithoutDisturbedRuns = coverageWithoutDisturbedRuns(alone)
 	for _, set := range append([]*result.Set{measured}, predicted...) {
 		for _, w := range set.About.Doubts {
-			if !slices.Contains(o.Ambiguities, w) {
-				o.Ambiguities = append(o.Ambiguities, w)
+			if !slices.Contains(o.InputAmbiguities, w) {
+				o.InputAmbiguities = append(o.InputAmbiguities, w)
 			}
 		}
-		for _, w := range set.OtherWarnings() {
+		for _, w := range set.WarningsWithoutCaveats() {
 			if len(predicted) > 1 && set != measured {
-				w = result.TrimRunCount(w) // one draw has too few replications to give a frequency
+				w = result.TrimRunCountSuffix(w) // one hardware profile has too few runs for a meaningful count
 			}
 			w = string(set.Origin) + ": " + w
 			if !slices.Contains(o.Warnings, w) {
@@ -166,14 +169,14 @@ func (s *comparedScenario) buildResult() Scenario {
 
 // assignVerdict sets the overall verdict. A failure takes precedence over a scenario without data.
 func (v *Verification) assignVerdict() {
-	fails := func(s Scenario) bool { return s.Verdict == Fail && v.Gate == nil }
-	lacksData := func(s Scenario) bool { return s.Verdict == NoData }
-	p := v.Pooled.P
-	if v.Gate != nil {
-		p = v.Gate.P
+	fails := func(s ScenarioResult) bool { return s.Verdict == Fail && v.CoverageGate == nil }
+	lacksData := func(s ScenarioResult) bool { return s.Verdict == NoData }
+	p := v.OverallSummary.PValue
+	if v.CoverageGate != nil {
+		p = v.CoverageGate.PValue
 	}
 	switch {
-	case slices.ContainsFunc(v.Scenarios, fails), p.Known() && p <= pooledLevel:
+	case slices.ContainsFunc(v.Scenarios, fails), p.Known() && p <= pooledSignificanceLevel:
 		v.Verdict = Fail
 	case len(v.Scenarios) == 0, slices.ContainsFunc(v.Scenarios, lacksData):
 		v.Verdict = NoData
@@ -183,26 +186,28 @@ func (v *Verification) assignVerdict() {
 	v.Explanation = v.explain()
 }
 
-// evaluateGate tests the pooled coverage against minCoverage. The null distribution is resampled as
-// for 95 % coverage, but with a miss rate of 1 − minCoverage.
-func (j *comparison) evaluateGate(minCoverage float64, all Summary, resamples int) *Gate {
-	missDist := newNullDistribution(1-minCoverage, resamples)
-	for _, s := range j.scenarios {
+// evaluateCoverageGate tests whether the prediction intervals of all scenarios together contain at
+// least the fraction minCoverage of the measured values. It resamples the null distribution on the
+// assumption that a fraction 1 − minCoverage of values lies outside its interval.
+func (c *comparison) evaluateCoverageGate(minCoverage float64, all Summary, resamples int) *CoverageGate {
+	nullDist := newNullDistribution(1-minCoverage, resamples)
+	for _, s := range c.scenarios {
 		if s.hasEnoughData() {
-			scenarioDist, _ := s.sampleNullDistributions(missDist.missRate, resamples, s.in.Predicted[0].Seed)
-			missDist.add(scenarioDist)
+			scenarioDist, _ := s.sampleNullDistributions(nullDist.expectedUncoveredFraction, resamples, s.input.Predicted[0].Seed)
+			nullDist.add(scenarioDist)
 		}
 	}
-	return &Gate{
-		Coverage: minCoverage, P: result.Figure(missDist.pValue(all.Values, all.Values-all.Covered)), MinCovered: missDist.minCovered(all.Values, pooledLevel),
+	return &CoverageGate{
+		MinCoverage: minCoverage, PValue: result.Figure(nullDist.pValue(all.MeasuredValueCount, all.MeasuredValueCount-all.ValuesInsideInterval)), MinCoveredValues: nullDist.minCoveredValuesToPass(all.MeasuredValueCount, pooledSignificanceLevel),
 	}
 }
 
-// evaluateGoals compares the pooled statistics with the targets of the accuracy study.
-func evaluateGoals(s *Summary) []Goal {
-	return []Goal{
-		{"p-value of the coverage being 95 % at least", goalLevel, s.P, s.P > goalLevel},
+// evaluateAccuracyGoals checks the statistics of all scenarios together against the simulator's
+// accuracy targets (docs/contract.md).
+func evaluateAccuracyGoals(s *Summary) []AccuracyGoal {
+	return []AccuracyGoal{
+		{"p-value of the coverage being 95 % at least", accuracyGoalSignificanceLevel, s.PValue, s.PValue > accuracyGoalSignificanceLevel},
 		{"median relative error of the medians at most", maxRelativeError, s.RelativeError, s.RelativeError <= maxRelativeError},
-		{"median width of the intervals over the measured spread at most", maxWidthRatio, s.WidthRatio, s.WidthRatio <= maxWidthRatio},
+		{"median width of the intervals over the measured spread at most", maxIntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio <= maxIntervalWidthToSpreadRatio},
 	}
 }

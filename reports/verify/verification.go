@@ -12,34 +12,36 @@ import (
 // A Verification is the result of comparing predictions with measurements. `kafkasim verify --json`
 // writes it as JSON.
 type Verification struct {
-	Version     string          `json:"version"`           // kafkasim version
-	Partial     bool            `json:"partial,omitempty"` // interrupted before all scenarios and repetitions finished
-	Verdict     Verdict         `json:"verdict"`
-	Explanation []string        `json:"words"`          // the verdict in sentences
-	Gate        *Gate           `json:"gate,omitempty"` // if not nil, the only test that decides the verdict
-	Method      Method          `json:"method"`
-	Pooled      Summary         `json:"pooled"`  // summary over all scenarios
-	Goals       []Goal          `json:"goals"`   // goals of the accuracy study, evaluated on these scenarios
-	Metrics     []MetricSummary `json:"metrics"` // per metric over all scenarios, in catalog order
-	Scenarios   []Scenario      `json:"scenarios"`
-	Calibration *Calibration    `json:"calibration,omitempty"`
-	Environment *Environment    `json:"environment,omitempty"`
-	Warnings    []string        `json:"warnings,omitempty"`
+	Version        string           `json:"version"`           // kafkasim version
+	Partial        bool             `json:"partial,omitempty"` // interrupted before all scenarios and repetitions finished
+	Verdict        Verdict          `json:"verdict"`
+	Explanation    []string         `json:"words"`          // the verdict in sentences
+	CoverageGate   *CoverageGate    `json:"gate,omitempty"` // if not nil, the only test that decides the verdict
+	TestParameters TestParameters   `json:"method"`
+	OverallSummary Summary          `json:"pooled"`  // summary over all scenarios
+	AccuracyGoals  []AccuracyGoal   `json:"goals"`   // accuracy targets, and whether these scenarios meet them
+	Metrics        []MetricSummary  `json:"metrics"` // per metric over all scenarios, in catalog order
+	Scenarios      []ScenarioResult `json:"scenarios"`
+	Calibration    *Calibration     `json:"calibration,omitempty"`
+	Environment    *Environment     `json:"environment,omitempty"`
+	Warnings       []string         `json:"warnings,omitempty"`
 }
 
-// A Gate is a test of the pooled coverage against a required minimum. If present, it alone decides
-// a verification's verdict.
-type Gate struct {
-	Coverage   float64       `json:"coverage"`      // required minimum coverage of the intervals
-	P          result.Figure `json:"p_value"`       // probability of at least this many misses at the required coverage
-	MinCovered int           `json:"least_covered"` // smallest number of covered values that passes
+// A CoverageGate tests whether the prediction intervals of all scenarios together contain a
+// required fraction of the measured values. If a verification has a gate, the gate alone decides
+// the verdict.
+type CoverageGate struct {
+	MinCoverage      float64       `json:"coverage"`      // required fraction of measured values inside their prediction intervals
+	PValue           result.Figure `json:"p_value"`       // p-value of the hypothesis that the required coverage is met
+	MinCoveredValues int           `json:"least_covered"` // measured values that must lie inside their intervals to pass
 }
 
 // A Verdict is the outcome of testing a prediction.
 type Verdict string
 
-// The possible verdicts. Inconclusive applies only to single rows: a value missed by more than the
-// margin, but chance can explain it given the number of rows.
+// The possible verdicts. Inconclusive applies only to a single metric: a measured value lies
+// outside the prediction interval by more than the tolerance, but chance can explain it because so
+// many metrics are tested.
 const (
 	NoData       Verdict = "no data"
 	Pass         Verdict = "pass"
@@ -47,50 +49,58 @@ const (
 	Inconclusive Verdict = "inconclusive"
 )
 
-// A Method holds the parameters of the statistical tests, which the package comment explains.
-type Method struct {
-	Confidence      float64 `json:"confidence"`         // nominal coverage of a prediction interval
-	PooledLevel     float64 `json:"pooled_level"`       // significance level for the pooled coverage
-	ScenarioLevel   float64 `json:"scenario_level"`     // family-wise significance level for the coverage of single scenarios
-	RowLevel        float64 `json:"row_level"`          // family-wise significance level for gross misses of single rows
-	Margin          float64 `json:"margin"`             // tolerated distance outside an interval, as a fraction of the nearest bound
-	Resamples       int     `json:"resamples"`          // number of resamples of the null distribution
-	MinRepetitions  int     `json:"least_repetitions"`  // fewer repetitions give the verdict NoData
-	MinReplications int     `json:"least_replications"` // fewer replications cannot guarantee the confidence level
+// TestParameters holds the parameters of the statistical tests, which the package comment explains.
+type TestParameters struct {
+	Confidence                float64 `json:"confidence"`         // nominal coverage of a prediction interval
+	PooledSignificanceLevel   float64 `json:"pooled_level"`       // significance level for the interval coverage of all scenarios together
+	ScenarioSignificanceLevel float64 `json:"scenario_level"`     // family-wise significance level for the coverage of single scenarios
+	MetricSignificanceLevel   float64 `json:"row_level"`          // family-wise significance level for the rank tests of single metrics
+	RelativeIntervalTolerance float64 `json:"margin"`             // tolerated distance outside an interval, as a fraction of the nearest bound
+	ResampleCount             int     `json:"resamples"`          // number of resamples of the null distribution
+	MinRepetitions            int     `json:"least_repetitions"`  // fewer repetitions give the verdict NoData
+	MinReplications           int     `json:"least_replications"` // fewer simulated runs cannot guarantee the confidence level
 }
 
-// A Summary holds the coverage and error statistics of the counted rows.
+// A Summary holds the prediction interval coverage and the prediction errors of the metrics that
+// count towards the verdict.
 type Summary struct {
-	Rows     int           `json:"rows"`     // number of counted rows
-	Values   int           `json:"values"`   // number of measured values in the counted rows
-	Covered  int           `json:"covered"`  // number of values inside their interval
-	Coverage result.Figure `json:"coverage"` // Covered / Values
-	// P is the probability of at least this many misses if the intervals cover 95 %.
-	P result.Figure `json:"p_value"`
-	// MinCovered is the smallest number of covered values that passes.
-	MinCovered int `json:"least_covered"`
-	// RelativeError is the median, over all rows, of the relative error of the predicted median.
+	RowCount             int           `json:"rows"`     // number of metric rows that count towards the verdict
+	MeasuredValueCount   int           `json:"values"`   // number of measured values that count towards the verdict
+	ValuesInsideInterval int           `json:"covered"`  // number of measured values inside their prediction interval
+	IntervalCoverage     result.Figure `json:"coverage"` // fraction of measured values inside their prediction interval
+	// PValue is the probability that at least this many measured values lie outside their
+	// prediction intervals if the intervals really cover 95 %.
+	PValue result.Figure `json:"p_value"`
+	// MinCoveredValues is the number of measured values that must lie inside their prediction
+	// intervals for the test to pass.
+	MinCoveredValues int `json:"least_covered"`
+	// RelativeError is the median, over all compared metrics, of the relative error of the
+	// predicted median.
 	RelativeError result.Figure `json:"median_relative_error"`
-	// ScoreRatio is the mean, over all rows, of the interval score divided by the reference score
-	// (like the mean scaled interval score of the M4 competition). ScoreMedian is the median of the
-	// same ratios.
-	ScoreRatio  result.Figure `json:"score_ratio"`
-	ScoreMedian result.Figure `json:"score_ratio_median"`
-	// WidthRatio is the median, over all rows, of the interval width divided by the measured
-	// spread. It is null if most rows have no measured spread.
-	WidthRatio result.Figure `json:"width_ratio"`
-	// Undisturbed is the coverage excluding disturbed repetitions, or nil if none was disturbed.
-	Undisturbed *CoverageCount `json:"undisturbed,omitempty"`
+	// MeanIntervalScoreRatio is the mean, over all compared metrics, of the prediction interval's
+	// score divided by the score of an interval built from the measurements alone (like the mean
+	// scaled interval score of the M4 competition). Lower is better. MedianIntervalScoreRatio is
+	// the median of these ratios.
+	MeanIntervalScoreRatio   result.Figure `json:"score_ratio"`
+	MedianIntervalScoreRatio result.Figure `json:"score_ratio_median"`
+	// IntervalWidthToSpreadRatio is the median, over all compared metrics, of the prediction
+	// interval's width divided by the spread of the measured values. It is null if most metrics
+	// have no measured spread.
+	IntervalWidthToSpreadRatio result.Figure `json:"width_ratio"`
+	// CoverageWithoutDisturbedRuns is the prediction interval coverage without the repetitions that
+	// suffered interference on the machine. It is nil if there were no such repetitions.
+	CoverageWithoutDisturbedRuns *CoverageCount `json:"undisturbed,omitempty"`
 }
 
-// A CoverageCount is a number of measured values and how many of them lie inside their intervals.
+// A CoverageCount is a number of measured values and how many of them lie inside their prediction
+// intervals.
 type CoverageCount struct {
-	Values  int `json:"values"`
-	Covered int `json:"covered"`
+	MeasuredValueCount   int `json:"values"`
+	ValuesInsideInterval int `json:"covered"`
 }
 
-// A Goal is an accuracy target (docs/contract.md) and whether this verification meets it.
-type Goal struct {
+// A AccuracyGoal is an accuracy target (docs/contract.md) and whether this verification meets it.
+type AccuracyGoal struct {
 	Name     string        `json:"name"`
 	Limit    result.Figure `json:"limit"`
 	Observed result.Figure `json:"observed"`
@@ -103,65 +113,65 @@ type MetricSummary struct {
 	Summary
 }
 
-// A Scenario is the verification result for one scenario.
-type Scenario struct {
-	Name         string             `json:"name"`
-	SpecSHA256   string             `json:"spec_sha256"`
-	Verdict      Verdict            `json:"verdict"`
-	Explanation  []string           `json:"words"` // sentences describing what missed, and by how much
-	Plane        string             `json:"plane"` // name of the model that made the prediction
-	Replications int                `json:"replications"`
-	ProfileDraws int                `json:"profile_draws"` // number of hardware profiles drawn for the replications
-	Repetitions  int                `json:"repetitions"`
-	Partial      bool               `json:"partial,omitempty"`
-	Disturbed    []Disturbance      `json:"disturbed,omitempty"`
-	Summary      Summary            `json:"summary"`
-	AdjustedP    result.Figure      `json:"adjusted_p_value"` // p-value of the coverage, Holm-adjusted over scenarios
-	Rows         []Row              `json:"rows"`
-	NotObserved  []UnobservedMetric `json:"not_observed,omitempty"`
-	Ambiguities  []string           `json:"doubts,omitempty"`   // possible misreadings of the scenario's files (see result.About)
-	Notes        []string           `json:"notes,omitempty"`    // metrics that had a value far more often on one side
-	Warnings     []string           `json:"warnings,omitempty"` // warnings from the measurement and the prediction
-	PlotData     *PlotData          `json:"picture,omitempty"`  // nil in files written by older versions
+// A ScenarioResult is the verification result for one scenario.
+type ScenarioResult struct {
+	Name                 string             `json:"name"`
+	SpecSHA256           string             `json:"spec_sha256"`
+	Verdict              Verdict            `json:"verdict"`
+	Explanation          []string           `json:"words"` // sentences on which predictions were wrong, and by how much
+	ModelName            string             `json:"plane"` // name of the model that made the prediction
+	SimulatedRuns        int                `json:"replications"`
+	HardwareProfileCount int                `json:"profile_draws"` // number of randomly drawn hardware profiles that were simulated
+	MeasuredRuns         int                `json:"repetitions"`
+	Partial              bool               `json:"partial,omitempty"`
+	DisturbedRepetitions []Disturbance      `json:"disturbed,omitempty"`
+	Summary              Summary            `json:"summary"`
+	AdjustedPValue       result.Figure      `json:"adjusted_p_value"` // p-value of the interval coverage, Holm-adjusted over scenarios
+	Rows                 []MetricRow        `json:"rows"`
+	UnobservedMetrics    []UnobservedMetric `json:"not_observed,omitempty"`
+	InputAmbiguities     []string           `json:"doubts,omitempty"`   // ways in which the scenario's input files may have been misread
+	Notes                []string           `json:"notes,omitempty"`    // metrics observed much more often in simulation than in measurement, or the reverse
+	Warnings             []string           `json:"warnings,omitempty"` // warnings from the measurement and the prediction
+	PlotData             *PlotData          `json:"picture,omitempty"`  // nil in files written by older versions
 }
 
 // An UnobservedMetric is a metric that the prediction, the measurement or both did not observe.
 type UnobservedMetric struct {
-	Metric string `json:"metric"`
-	Side   string `json:"side"` // side without observations: "predicted", "measured" or "both"
+	Metric      string `json:"metric"`
+	MissingFrom string `json:"side"` // results that lack the metric: "predicted", "measured" or "both"
 }
 
-// A Row compares the prediction and the measurement of one statistic that has one value per
-// repetition.
-type Row struct {
-	Metric   string  `json:"metric"` // metric name, including labels
-	Column   string  `json:"column"` // "value"; "p50", "p99", "max" or "mean" for a distribution; "share" for a fraction of repetitions
-	Unit     string  `json:"unit"`
-	Kind     string  `json:"kind"`
-	Verdict  Verdict `json:"verdict"`
-	Counted  bool    `json:"counted"`
-	Reason   string  `json:"reason,omitempty"` // why the row is not counted
-	Observed int     `json:"observed"`         // number of replications that had a value
+// A MetricRow compares the prediction and the measurement of one statistic of a metric, such as the
+// p99 of produce latency. The statistic has one value per run.
+type MetricRow struct {
+	Metric              string  `json:"metric"` // metric name, including labels
+	Statistic           string  `json:"column"` // "value"; "p50", "p99", "max" or "mean" for a distribution; "share" for a fraction of repetitions
+	Unit                string  `json:"unit"`
+	MetricKind          string  `json:"kind"`
+	Verdict             Verdict `json:"verdict"`
+	CountsInVerdict     bool    `json:"counted"`
+	NotCountedReason    string  `json:"reason,omitempty"` // why the row does not count towards the verdict
+	PredictedValueCount int     `json:"observed"`         // number of simulated runs in which the metric had a value
 
-	Median             result.Figure `json:"predicted_median"`
-	Low                result.Figure `json:"low"` // lower bound of the prediction interval
-	High               result.Figure `json:"high"`
-	GuaranteedCoverage result.Figure `json:"promised"` // minimum coverage that the sample size guarantees
+	PredictedMedian    result.Figure `json:"predicted_median"`
+	IntervalLow        result.Figure `json:"low"` // lower bound of the prediction interval
+	IntervalHigh       result.Figure `json:"high"`
+	GuaranteedCoverage result.Figure `json:"promised"` // probability that the interval contains a further run, at minimum
 	Quantiles          []Quantile    `json:"predicted_quantiles"`
 
-	Measured       []result.Figure `json:"measured"` // one value per repetition; null if not observed
-	MeasuredMedian result.Figure   `json:"measured_median"`
-	Values         int             `json:"values"` // number of measured values
-	Covered        int             `json:"covered"`
-	Missed         int             `json:"missed"` // number of values outside the interval by more than Method.Margin
+	Measured               []result.Figure `json:"measured"` // one value per repetition; null if not observed
+	MeasuredMedian         result.Figure   `json:"measured_median"`
+	MeasuredValueCount     int             `json:"values"` // number of measured values
+	ValuesInsideInterval   int             `json:"covered"`
+	ValuesOutsideTolerance int             `json:"missed"` // measured values outside the prediction interval by more than 1 %
 
-	RelativeError  result.Figure `json:"relative_error"`
-	Score          result.Figure `json:"score"`       // mean interval score, in the metric's unit
-	ReferenceScore result.Figure `json:"reference"`   // mean interval score of the reference interval
-	WidthRatio     result.Figure `json:"width_ratio"` // interval width divided by measured spread; null if the spread is 0
-	P              result.Figure `json:"p_value"`     // p-value of the rank test on the measured values
-	AdjustedP      result.Figure `json:"adjusted_p_value"`
-	Explanation    string        `json:"words,omitempty"` // description of the miss, if any
+	RelativeError              result.Figure `json:"relative_error"`
+	IntervalScore              result.Figure `json:"score"`       // mean interval score (Gneiting and Raftery), in the metric's unit
+	ReferenceIntervalScore     result.Figure `json:"reference"`   // score of an interval built from the measurements alone
+	IntervalWidthToSpreadRatio result.Figure `json:"width_ratio"` // interval width divided by measured spread; null if the spread is 0
+	PValue                     result.Figure `json:"p_value"`     // p-value of the rank test on the measured values
+	AdjustedPValue             result.Figure `json:"adjusted_p_value"`
+	Explanation                string        `json:"words,omitempty"` // how the measurement differs from the prediction; "" if they agree
 }
 
 // A Quantile is the value that a fraction P of the predicted samples does not exceed.
@@ -172,16 +182,16 @@ type Quantile struct {
 
 // A Calibration describes the origin of the hardware profile.
 type Calibration struct {
-	Profile    string   `json:"profile"`              // name of the hardware profile
-	Source     string   `json:"source"`               // origin of the profile, such as "measured here" or a file name
-	Draws      int      `json:"draws"`                // number of profiles drawn to represent calibration uncertainty
-	Provenance []string `json:"provenance,omitempty"` // lines describing the data that the profile was fitted to
+	Profile              string   `json:"profile"`              // name of the hardware profile
+	Source               string   `json:"source"`               // origin of the profile, such as "measured here" or a file name
+	HardwareProfileCount int      `json:"draws"`                // number of profiles drawn to represent calibration uncertainty
+	Provenance           []string `json:"provenance,omitempty"` // lines describing the data that the profile was fitted to
 }
 
 // An Environment describes the software on which the measurement ran.
 type Environment struct {
-	Kafka []string `json:"kafka,omitempty"` // Kafka versions
-	Image string   `json:"image,omitempty"` // container image, if one was specified
+	KafkaVersions []string `json:"kafka,omitempty"` // Kafka versions
+	Image         string   `json:"image,omitempty"` // container image, if one was specified
 }
 
 // Exit codes of a verification (docs/contract.md).
@@ -224,7 +234,7 @@ func Read(r io.Reader) (*Verification, error) {
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
 		return nil, errors.New("this is not a verification: something follows after its end")
 	}
-	if v.Verdict == "" || v.Method.Confidence == 0 {
+	if v.Verdict == "" || v.TestParameters.Confidence == 0 {
 		return nil, errors.New("this is not a verification: verdict or method is missing")
 	}
 	return &v, nil

@@ -10,39 +10,42 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// defaultResamples is the number of resamples of the null distribution of misses. It gives a
-// p-value of 1 % a standard error of 0.14 %.
-const defaultResamples = 5000
+// defaultResampleCount is the number of resamples used to estimate how many measured values fall
+// outside their prediction intervals by chance. With this many resamples, a p-value of 1 % has a
+// standard error of 0.14 %.
+const defaultResampleCount = 5000
 
-// Compare tests each input's prediction against its measurement, and all inputs pooled. The result
-// is deterministic. It returns an error if an input's Sets belong to different scenarios or if a
-// scenario appears twice.
+// Compare tests whether the simulator's predictions agree with the measurements on real Kafka, for
+// each scenario and for all scenarios together. The result is deterministic. It returns an error if
+// an input mixes results of different scenarios or if a scenario appears twice.
 func Compare(inputs []Input) (*Verification, error) {
-	j, err := newComparison(inputs, defaultResamples)
+	c, err := newComparison(inputs, defaultResampleCount)
 	if err != nil {
 		return nil, err
 	}
-	return j.buildVerification(defaultResamples), nil
+	return c.buildVerification(defaultResampleCount), nil
 }
 
-// CompareAsGate is like Compare, but the verdict depends only on whether the pooled coverage is at
-// least minCoverage, which must be above 0 and at most 0.95. Scenarios and rows that miss are
-// reported but do not cause a failure. It is meant as a regression gate, which passes while the
-// model is as accurate as before and fails when it gets worse.
-func CompareAsGate(inputs []Input, minCoverage float64) (*Verification, error) {
-	if !(minCoverage > 0 && minCoverage <= confidence) {
+// CompareWithMinCoverage is like Compare, but the verdict depends on a single test: whether the
+// prediction intervals of all scenarios together contain at least the fraction minCoverage of the
+// measured values. minCoverage must be above 0 and at most 0.95. Wrong predictions for single
+// scenarios or metrics are reported but do not cause a failure. The function is meant as a
+// regression gate, which passes while the model is as accurate as before and fails when it gets
+// worse.
+func CompareWithMinCoverage(inputs []Input, minCoverage float64) (*Verification, error) {
+	if !(minCoverage > 0 && minCoverage <= confidenceLevel) {
 		panic(fmt.Sprintf("verify: a gate at a coverage of %g", minCoverage))
 	}
-	return compareAsGate(inputs, minCoverage, defaultResamples)
+	return compareWithMinCoverage(inputs, minCoverage, defaultResampleCount)
 }
 
-func compareAsGate(inputs []Input, minCoverage float64, resamples int) (*Verification, error) {
-	j, err := newComparison(inputs, resamples)
+func compareWithMinCoverage(inputs []Input, minCoverage float64, resamples int) (*Verification, error) {
+	c, err := newComparison(inputs, resamples)
 	if err != nil {
 		return nil, err
 	}
-	v := j.buildVerification(resamples)
-	v.Gate = j.evaluateGate(minCoverage, v.Pooled, resamples)
+	v := c.buildVerification(resamples)
+	v.CoverageGate = c.evaluateCoverageGate(minCoverage, v.OverallSummary, resamples)
 	v.assignVerdict()
 	return v, nil
 }
@@ -54,59 +57,61 @@ func newComparison(inputs []Input, resamples int) (*comparison, error) {
 		if err := in.validate(); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(all, func(s *comparedScenario) bool { return s.in.Measured.Scenario == in.Measured.Scenario }) {
+		if slices.ContainsFunc(all, func(s *comparedScenario) bool { return s.input.Measured.Scenario == in.Measured.Scenario }) {
 			return nil, fmt.Errorf("the scenario %s is here twice", in.Measured.Scenario)
 		}
 		all = append(all, newComparedScenario(in, resamples))
 	}
-	return &comparison{scenarios: all, pooledMissDist: newNullDistribution(alpha, resamples), missDistByMetric: map[string]nullDistribution{}}, nil
+	return &comparison{scenarios: all, pooledNullDistribution: newNullDistribution(alpha, resamples), nullDistributionByMetric: map[string]nullDistribution{}}, nil
 }
 
 // A comparedScenario holds the intermediate results for one Input during a comparison.
 type comparedScenario struct {
-	in               *Input
-	rows             []*row
-	absent           []UnobservedMetric
-	missDist         nullDistribution
-	missDistByMetric map[string]nullDistribution
+	input                    *Input
+	rows                     []*metricRowState
+	unobservedMetrics        []UnobservedMetric
+	coverageNullDistribution nullDistribution
+	nullDistributionByMetric map[string]nullDistribution
 }
 
 func newComparedScenario(in *Input, resamples int) *comparedScenario {
-	s := &comparedScenario{in: in}
-	s.rows, s.absent = buildRows(in)
+	s := &comparedScenario{input: in}
+	s.rows, s.unobservedMetrics = buildMetricRows(in)
 	seed := in.Predicted[0].Seed
-	var counted []*row
+	var counted []*metricRowState
 	for _, r := range s.rows {
 		r.computeRanks(seed, in.Measured.Scenario)
-		r.computeInterval()
+		r.computePredictionInterval()
 		r.computeScores()
 		r.computeRankPValue()
-		metric, _ := scenario.MetricByName(r.baseName)
-		r.decideIfCounted(counted, metric)
-		if r.Counted {
+		metric, _ := scenario.MetricByName(r.baseMetricName)
+		r.markCountedInVerdict(counted, metric)
+		if r.CountsInVerdict {
 			counted = append(counted, r)
 		}
 	}
-	s.rows = append(s.rows, s.lossRows()...)
-	s.missDist, s.missDistByMetric = s.sampleNullDistributions(alpha, resamples, seed)
+	s.rows = append(s.rows, s.lossProbabilityRows()...)
+	s.coverageNullDistribution, s.nullDistributionByMetric = s.sampleNullDistributions(alpha, resamples, seed)
 	return s
 }
 
-// hasEnoughData reports whether the scenario has enough repetitions and replications for a verdict.
+// hasEnoughData reports whether the scenario has enough measured repetitions and simulated runs for
+// a verdict.
 func (s *comparedScenario) hasEnoughData() bool {
-	return s.in.Measured.Replications >= minRepetitions &&
-		slices.ContainsFunc(s.rows, func(r *row) bool { return r.Counted })
+	return s.input.Measured.Replications >= minRepetitions &&
+		slices.ContainsFunc(s.rows, func(r *metricRowState) bool { return r.CountsInVerdict })
 }
 
-// countedRows returns the counted rows that satisfy include, from the scenarios with enough data.
-func countedRows(all []*comparedScenario, include func(*row) bool) []*row {
-	var rows []*row
+// rowsCountedInVerdict returns the metric rows that count towards the verdict and for which include
+// returns true. It skips scenarios without enough data.
+func rowsCountedInVerdict(all []*comparedScenario, include func(*metricRowState) bool) []*metricRowState {
+	var rows []*metricRowState
 	for _, s := range all {
 		if !s.hasEnoughData() {
 			continue
 		}
 		for _, r := range s.rows {
-			if r.Counted && include(r) {
+			if r.CountsInVerdict && include(r) {
 				rows = append(rows, r)
 			}
 		}
@@ -114,34 +119,36 @@ func countedRows(all []*comparedScenario, include func(*row) bool) []*row {
 	return rows
 }
 
-// summarize aggregates rows and tests their number of misses against its null distribution.
-func summarize(rows []*row, missDist nullDistribution, level float64) Summary {
-	s := Summary{Rows: len(rows), Coverage: result.UnknownFigure()}
+// summarizeCoverageAndErrors returns the combined coverage and error statistics of the metric rows.
+// It also tests whether more measured values lie outside their prediction intervals than chance
+// explains.
+func summarizeCoverageAndErrors(rows []*metricRowState, nullDist nullDistribution, level float64) Summary {
+	s := Summary{RowCount: len(rows), IntervalCoverage: result.UnknownFigure()}
 	var errors, scores, widths []float64
 	for _, r := range rows {
-		s.Values += r.Values
-		s.Covered += r.Covered
+		s.MeasuredValueCount += r.MeasuredValueCount
+		s.ValuesInsideInterval += r.ValuesInsideInterval
 		if e := float64(r.RelativeError); !math.IsNaN(e) {
 			errors = append(errors, e)
 		}
-		if r.ReferenceScore > 0 {
-			scores = append(scores, float64(r.Score/r.ReferenceScore))
+		if r.ReferenceIntervalScore > 0 {
+			scores = append(scores, float64(r.IntervalScore/r.ReferenceIntervalScore))
 		}
 		if !math.IsNaN(r.widthRatio) {
 			widths = append(widths, r.widthRatio)
 		}
 	}
-	if s.Values > 0 {
-		s.Coverage = result.Figure(float64(s.Covered) / float64(s.Values))
-		s.MinCovered = missDist.minCovered(s.Values, level)
+	if s.MeasuredValueCount > 0 {
+		s.IntervalCoverage = result.Figure(float64(s.ValuesInsideInterval) / float64(s.MeasuredValueCount))
+		s.MinCoveredValues = nullDist.minCoveredValuesToPass(s.MeasuredValueCount, level)
 	}
-	s.P = result.Figure(missDist.pValue(s.Values, s.Values-s.Covered))
+	s.PValue = result.Figure(nullDist.pValue(s.MeasuredValueCount, s.MeasuredValueCount-s.ValuesInsideInterval))
 	mean := 0.0
 	for _, v := range scores {
 		mean += v
 	}
-	s.ScoreRatio = result.Figure(mean / float64(len(scores))) // NaN if there are no scores
-	s.RelativeError, s.ScoreMedian, s.WidthRatio = finiteMedian(errors), finiteMedian(scores), finiteMedian(widths)
+	s.MeanIntervalScoreRatio = result.Figure(mean / float64(len(scores))) // NaN if there are no scores
+	s.RelativeError, s.MedianIntervalScoreRatio, s.IntervalWidthToSpreadRatio = finiteMedian(errors), finiteMedian(scores), finiteMedian(widths)
 	return s
 }
 
@@ -155,32 +162,34 @@ func finiteMedian(values []float64) result.Figure {
 	return result.Figure(m)
 }
 
-// undisturbedCoverage returns the coverage excluding disturbed repetitions, or nil if none was
-// disturbed.
-func undisturbedCoverage(all []*comparedScenario) *CoverageCount {
-	var share CoverageCount
+// coverageWithoutDisturbedRuns counts the measured values inside their prediction intervals,
+// leaving out repetitions that suffered interference on the machine. It returns nil if there were
+// no such repetitions.
+func coverageWithoutDisturbedRuns(all []*comparedScenario) *CoverageCount {
+	var count CoverageCount
 	disturbed := false
 	for _, s := range all {
-		for _, r := range countedRows([]*comparedScenario{s}, anyRow) {
-			disturbed = disturbed || len(s.in.Disturbed) > 0
-			share.add(r, s.in.Disturbed)
+		for _, r := range rowsCountedInVerdict([]*comparedScenario{s}, includeAllRows) {
+			disturbed = disturbed || len(s.input.DisturbedRepetitions) > 0
+			count.add(r, s.input.DisturbedRepetitions)
 		}
 	}
 	if !disturbed {
 		return nil
 	}
-	return &share
+	return &count
 }
 
-// add counts a row's measured and covered values, skipping the excluded repetitions.
-func (s *CoverageCount) add(r *row, excluded []Disturbance) {
-	for i, v := range r.measured {
+// add counts the measured values of r, and how many of them lie inside the prediction interval. It
+// skips the excluded repetitions.
+func (c *CoverageCount) add(r *metricRowState, excluded []Disturbance) {
+	for i, v := range r.measuredValues {
 		if math.IsNaN(v) || slices.ContainsFunc(excluded, func(d Disturbance) bool { return d.Repetition == i+1 }) {
 			continue
 		}
-		s.Values++
-		if float64(r.Low) <= v && v <= float64(r.High) {
-			s.Covered++
+		c.MeasuredValueCount++
+		if float64(r.IntervalLow) <= v && v <= float64(r.IntervalHigh) {
+			c.ValuesInsideInterval++
 		}
 	}
 }

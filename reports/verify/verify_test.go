@@ -14,35 +14,37 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A syntheticStudy describes a verification of generated scenarios.
-type syntheticStudy struct {
-	scenarios, repetitions, profileDraws int
-	predicted, measured                  metricGenerator
-	wrongScenarios                       int // number of scenarios whose measurements come from the measured generator
+// A syntheticVerification describes a verification in which both the predictions and the
+// measurements are randomly generated.
+type syntheticVerification struct {
+	scenarioCount, repetitions, hardwareProfileCount int
+	predicted, measured                              metricGenerator
+	mispredictedScenarioCount                        int // scenarios whose measurements use a different generator than the predictions
 }
 
-// inputs generates the inputs of the n-th verification, with seeds derived from n. Except in the
-// wrong scenarios, measurements come from the same generator as predictions.
-func (c *syntheticStudy) inputs(t *testing.T, n int) (inputs []Input) {
+// inputs generates the inputs of the n-th verification, with seeds derived from n. The first
+// mispredictedScenarioCount scenarios draw their measurements from c.measured. All other
+// predictions and measurements come from c.predicted.
+func (c *syntheticVerification) inputs(t *testing.T, n int) (inputs []Input) {
 	t.Helper()
-	for s := range c.scenarios {
+	for s := range c.scenarioCount {
 		seed := rng.DeriveSeed(uint64(n), uint64(s))
 		measured := c.predicted
-		if s < c.wrongScenarios {
+		if s < c.mispredictedScenarioCount {
 			measured = c.measured
 		}
 		name := fmt.Sprintf("scenario-%d", s)
-		in := Input{Measured: withScenarioName(generateSet(t, result.Measured, rng.DeriveSeed(seed, 1000), c.repetitions, measured), name)}
-		for d := range c.profileDraws {
-			in.Predicted = append(in.Predicted, withScenarioName(generateSet(t, result.Simulated, rng.DeriveSeed(seed, uint64(d)), 400/c.profileDraws, c.predicted), name))
+		in := Input{Measured: withScenarioName(generateResultSet(t, result.Measured, rng.DeriveSeed(seed, 1000), c.repetitions, measured), name)}
+		for d := range c.hardwareProfileCount {
+			in.Predicted = append(in.Predicted, withScenarioName(generateResultSet(t, result.Simulated, rng.DeriveSeed(seed, uint64(d)), 400/c.hardwareProfileCount, c.predicted), name))
 		}
 		inputs = append(inputs, in)
 	}
 	return inputs
 }
 
-// verify runs the n-th verification.
-func (c *syntheticStudy) verify(t *testing.T, n int) *Verification {
+// verify runs a verification on inputs generated with seed n.
+func (c *syntheticVerification) verify(t *testing.T, n int) *Verification {
 	t.Helper()
 	j, err := newComparison(c.inputs(t, n), 1000)
 	if err != nil {
@@ -51,10 +53,11 @@ func (c *syntheticStudy) verify(t *testing.T, n int) *Verification {
 	return j.buildVerification(1000)
 }
 
-// verifyAsGate runs the n-th verification as a gate on the pooled coverage.
-func (c *syntheticStudy) verifyAsGate(t *testing.T, n int, minCoverage float64) *Verification {
+// verifyWithMinCoverage runs a verification on inputs generated with seed n. Its verdict depends
+// only on whether the overall interval coverage reaches minCoverage.
+func (c *syntheticVerification) verifyWithMinCoverage(t *testing.T, n int, minCoverage float64) *Verification {
 	t.Helper()
-	v, err := compareAsGate(c.inputs(t, n), minCoverage, 1000)
+	v, err := compareWithMinCoverage(c.inputs(t, n), minCoverage, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +65,7 @@ func (c *syntheticStudy) verifyAsGate(t *testing.T, n int, minCoverage float64) 
 }
 
 // countPasses runs the given number of verifications and returns how many pass.
-func (c *syntheticStudy) countPasses(t *testing.T, trials int) int {
+func (c *syntheticVerification) countPasses(t *testing.T, trials int) int {
 	t.Helper()
 	passed := 0
 	for n := range trials {
@@ -73,8 +76,9 @@ func (c *syntheticStudy) countPasses(t *testing.T, trials int) int {
 	return passed
 }
 
-// machineDependentGenerator scales latencies and lag by a lognormal factor that all repetitions of
-// a Set share. spread is the standard deviation of the factor's logarithm.
+// machineDependentGenerator returns a generator that scales latencies and lag by a lognormal
+// factor. The factor models the machine's speed, so all runs of a result.Set share it. spread is
+// the standard deviation of the factor's logarithm.
 func machineDependentGenerator(spread float64) metricGenerator {
 	return func(machine, s *rng.Stream) map[string][]float64 {
 		factor := math.Exp(spread * machine.Norm())
@@ -88,9 +92,9 @@ func machineDependentGenerator(spread float64) metricGenerator {
 	}
 }
 
-// TestCorrectModelsPass checks that at most 5 % of correct models fail. At a failure rate of
+// TestCorrectModelsPassVerification checks that at most 5 % of correct models fail. At a failure rate of
 // exactly 5 %, this test would fail once in a thousand runs.
-func TestCorrectModelsPass(t *testing.T) {
+func TestCorrectModelsPassVerification(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	trials := effort.ByTestMode(0, 25, 400)
@@ -98,12 +102,12 @@ func TestCorrectModelsPass(t *testing.T) {
 	for (distuv.Binomial{N: float64(trials), P: 0.05}).CDF(float64(allowed)) < 0.999 {
 		allowed++
 	}
-	for name, c := range map[string]syntheticStudy{
-		"one scenario, two repetitions":      {scenarios: 1, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(9)},
-		"one scenario, ten repetitions":      {scenarios: 1, repetitions: 10, profileDraws: 1, predicted: failoverGenerator(9)},
-		"six scenarios, two repetitions":     {scenarios: 6, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(9)},
-		"the machine is known to 30 %":       {scenarios: 1, repetitions: 3, profileDraws: 40, predicted: machineDependentGenerator(0.3)},
-		"hardly more than the machine's law": {scenarios: 1, repetitions: 3, profileDraws: 40, predicted: machineDependentGenerator(3)},
+	for name, c := range map[string]syntheticVerification{
+		"one scenario, two repetitions":      {scenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(9)},
+		"one scenario, ten repetitions":      {scenarioCount: 1, repetitions: 10, hardwareProfileCount: 1, predicted: failoverGenerator(9)},
+		"six scenarios, two repetitions":     {scenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(9)},
+		"the machine is known to 30 %":       {scenarioCount: 1, repetitions: 3, hardwareProfileCount: 40, predicted: machineDependentGenerator(0.3)},
+		"hardly more than the machine's law": {scenarioCount: 1, repetitions: 3, hardwareProfileCount: 40, predicted: machineDependentGenerator(3)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -116,22 +120,22 @@ func TestCorrectModelsPass(t *testing.T) {
 	}
 }
 
-// TestWrongModelsFail predicts with a session timeout of 6 s instead of 9 s, which puts the
+// TestWrongModelsFailVerification predicts with a session timeout of 6 s instead of 9 s, which puts the
 // measured failover 3 s later, outside the predicted range. Every such verification must fail.
-func TestWrongModelsFail(t *testing.T) {
+func TestWrongModelsFailVerification(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	for name, c := range map[string]syntheticStudy{
-		"two repetitions":                        {scenarios: 1, wrongScenarios: 1, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
-		"six scenarios":                          {scenarios: 6, wrongScenarios: 6, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
-		"one of six":                             {scenarios: 6, wrongScenarios: 1, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
-		"one of 20, five repetitions":            {scenarios: 20, wrongScenarios: 1, repetitions: 5, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
-		"the same where latencies are uncertain": {scenarios: 1, wrongScenarios: 1, repetitions: 2, profileDraws: 40, predicted: machineDependentGenerator(0.3), measured: failoverGenerator(12)},
+	for name, c := range map[string]syntheticVerification{
+		"two repetitions":                        {scenarioCount: 1, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
+		"six scenarios":                          {scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
+		"one of six":                             {scenarioCount: 6, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
+		"one of 20, five repetitions":            {scenarioCount: 20, mispredictedScenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
+		"the same where latencies are uncertain": {scenarioCount: 1, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 40, predicted: machineDependentGenerator(0.3), measured: failoverGenerator(12)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			trials := effort.ByTestMode(0, 15, 30)
-			if c.scenarios == 20 {
+			if c.scenarioCount == 20 {
 				trials = 5
 			}
 			if n := c.countPasses(t, trials); n > 0 {
@@ -141,11 +145,12 @@ func TestWrongModelsFail(t *testing.T) {
 	}
 }
 
-// TestIgnoringCalibrationUncertaintyFails shows why profiles are drawn: verification fails if a
-// machine that is known only to 30 % is treated as exact.
+// TestIgnoringCalibrationUncertaintyFails shows why predictions use several randomly drawn hardware
+// profiles. If the machine's speed is uncertain by 30 % but a single profile is treated as exact,
+// verification usually fails.
 func TestIgnoringCalibrationUncertaintyFails(t *testing.T) {
 	t.Parallel()
-	c := syntheticStudy{scenarios: 1, repetitions: 5, profileDraws: 1, predicted: machineDependentGenerator(0.3)}
+	c := syntheticVerification{scenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predicted: machineDependentGenerator(0.3)}
 	trials := effort.ByTestMode(0, 15, 30)
 	if n := c.countPasses(t, trials); n > trials/2 {
 		t.Errorf("%d of %d passed although the prediction is of another machine", n, trials)
@@ -154,7 +159,7 @@ func TestIgnoringCalibrationUncertaintyFails(t *testing.T) {
 
 func TestExplanationNamesFailedScenario(t *testing.T) {
 	t.Parallel()
-	c := syntheticStudy{scenarios: 3, wrongScenarios: 1, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
+	c := syntheticVerification{scenarioCount: 3, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
 	v := c.verify(t, 1)
 	if v.ExitCode() != 99 {
 		t.Errorf("exit code %d, want 99", v.ExitCode())
@@ -177,10 +182,10 @@ func TestExplanationNamesFailedScenario(t *testing.T) {
 	}
 }
 
-// TestGateUsesOnlyPooledCoverage checks that a gross miss of one metric in one of 20 scenarios
-// fails a verification but not a gate, that six wrong scenarios out of six fail the gate too, and
-// that the explanation still names the failed scenario.
-func TestGateUsesOnlyPooledCoverage(t *testing.T) {
+// TestCoverageGateUsesOnlyOverallCoverage first makes one metric in one of 20 scenarios badly
+// wrong. A normal verification must fail, whereas the coverage gate must pass and still name the
+// failed scenario. If all six of six scenarios are wrong, the gate must fail too.
+func TestCoverageGateUsesOnlyOverallCoverage(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	offInOneRow := func(machine, s *rng.Stream) map[string][]float64 {
@@ -190,45 +195,46 @@ func TestGateUsesOnlyPooledCoverage(t *testing.T) {
 		}
 		return values
 	}
-	c := syntheticStudy{scenarios: 20, wrongScenarios: 1, repetitions: 5, profileDraws: 1, predicted: failoverGenerator(9), measured: offInOneRow}
+	c := syntheticVerification{scenarioCount: 20, mispredictedScenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predicted: failoverGenerator(9), measured: offInOneRow}
 	v := c.verify(t, 1)
 	if v.ExitCode() != 99 {
 		t.Fatalf("exit code %d, want 99", v.ExitCode())
 	}
-	v = c.verifyAsGate(t, 1, 0.95)
+	v = c.verifyWithMinCoverage(t, 1, 0.95)
 	explanation := strings.Join(v.Explanation, " ")
 	if v.ExitCode() != 0 || !strings.Contains(explanation, "Judged by everything together alone") || !strings.Contains(explanation, "Failed: scenario-0.") {
 		t.Errorf("exit code %d, want 0; the words are %q", v.ExitCode(), explanation)
 	}
-	c = syntheticStudy{scenarios: 6, wrongScenarios: 6, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
+	c = syntheticVerification{scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
 	for _, covered := range []float64{0.95, 0.8} {
-		if v = c.verifyAsGate(t, 1, covered); v.ExitCode() != 99 {
+		if v = c.verifyWithMinCoverage(t, 1, covered); v.ExitCode() != 99 {
 			t.Errorf("a wrong model at %g: exit code %d, want 99", covered, v.ExitCode())
 		}
 	}
-	c = syntheticStudy{scenarios: 1, repetitions: 1, profileDraws: 1, predicted: failoverGenerator(9)}
-	if v = c.verifyAsGate(t, 1, 0.95); v.ExitCode() != 98 {
+	c = syntheticVerification{scenarioCount: 1, repetitions: 1, hardwareProfileCount: 1, predicted: failoverGenerator(9)}
+	if v = c.verifyWithMinCoverage(t, 1, 0.95); v.ExitCode() != 98 {
 		t.Errorf("a single repetition: exit code %d, want 98", v.ExitCode())
 	}
 }
 
-// TestGateAppliesRequestedCoverage uses machines that differ from the predicted one by 15 %, which
-// gives a coverage between 80 % and 95 %.
-func TestGateAppliesRequestedCoverage(t *testing.T) {
+// TestCoverageGateAppliesRequestedMinimum uses machines whose speed differs from the predicted one
+// by 15 %. Between 80 % and 95 % of the measured values then lie inside their prediction intervals.
+func TestCoverageGateAppliesRequestedMinimum(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	trials := 10
 	strict, loose := 0, 0
 	for n := range trials {
-		c := syntheticStudy{scenarios: 8, wrongScenarios: 8, repetitions: 2, profileDraws: 1, predicted: machineDependentGenerator(0), measured: machineDependentGenerator(0.15)}
-		if c.verifyAsGate(t, n, 0.95).Verdict == Pass {
+		c := syntheticVerification{scenarioCount: 8, mispredictedScenarioCount: 8, repetitions: 2, hardwareProfileCount: 1, predicted: machineDependentGenerator(0), measured: machineDependentGenerator(0.15)}
+		if c.verifyWithMinCoverage(t, n, 0.95).Verdict == Pass {
 			strict++
 		}
-		if c.verifyAsGate(t, n, 0.8).Verdict == Pass {
+		if c.verifyWithMinCoverage(t, n, 0.8).Verdict == Pass {
 			loose++
 		}
 	}
-	// With these seeds, 2 of 10 pass the strict gate and all 10 pass the loose one.
+	// With these seeds, 2 of 10 verifications pass at a required coverage of 95 %, and all 10 pass
+	// at 80 %.
 	if strict > trials/2 || loose < trials-1 {
 		t.Errorf("of %d verifications %d pass at 95 %% and %d at 80 %%", trials, strict, loose)
 	}
@@ -245,8 +251,8 @@ func verifySamples(t *testing.T, predicted, measured map[string][][]float64) *Ve
 		m = len(values[0])
 	}
 	v, err := Compare([]Input{{
-		Predicted: []*result.Set{newSetFromSamples(t, result.Simulated, 1, n, predicted)},
-		Measured:  newSetFromSamples(t, result.Measured, 1, m, measured),
+		Predicted: []*result.Set{newResultSetFromSamples(t, result.Simulated, 1, n, predicted)},
+		Measured:  newResultSetFromSamples(t, result.Measured, 1, m, measured),
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -254,11 +260,14 @@ func verifySamples(t *testing.T, predicted, measured map[string][][]float64) *Ve
 	return v
 }
 
-// constantColumn returns one column with n copies of v.
-func constantColumn(v float64, n int) [][]float64 { return [][]float64{slices.Repeat([]float64{v}, n)} }
+// constantSamples returns n copies of v, as the per-run values of a single statistic.
+func constantSamples(v float64, n int) [][]float64 {
+	return [][]float64{slices.Repeat([]float64{v}, n)}
+}
 
-// rampColumn returns one column with the n values from, from+1, and so on.
-func rampColumn(from float64, n int) [][]float64 {
+// increasingSamples returns the n values from, from+1, and so on, as the per-run values of a single
+// statistic.
+func increasingSamples(from float64, n int) [][]float64 {
 	values := make([]float64, n)
 	for i := range values {
 		values[i] = from + float64(i)
@@ -267,7 +276,7 @@ func rampColumn(from float64, n int) [][]float64 {
 }
 
 // findRow returns the first scenario's row with the given title.
-func findRow(t *testing.T, v *Verification, title string) *Row {
+func findRow(t *testing.T, v *Verification, title string) *MetricRow {
 	t.Helper()
 	for i := range v.Scenarios[0].Rows {
 		if r := &v.Scenarios[0].Rows[i]; r.Title() == title {
@@ -278,9 +287,10 @@ func findRow(t *testing.T, v *Verification, title string) *Row {
 	return nil
 }
 
-// TestConstantPredictions checks that a constant prediction is not counted if the measurement
-// agrees, is counted if it disagrees, and fails if several repetitions disagree.
-func TestConstantPredictions(t *testing.T) {
+// TestConstantPredictionCountsOnlyIfMeasurementDiffers uses a metric that has the same value in
+// every simulated run. The metric counts towards the verdict only if a measured value differs, and
+// it fails if several do.
+func TestConstantPredictionCountsOnlyIfMeasurementDiffers(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name     string
@@ -295,34 +305,34 @@ func TestConstantPredictions(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			v := verifySamples(t, map[string][][]float64{"records.lost.acked": constantColumn(0, 400), "produce.stall": rampColumn(1, 400)},
+			v := verifySamples(t, map[string][][]float64{"records.lost.acked": constantSamples(0, 400), "produce.stall": increasingSamples(1, 400)},
 				map[string][][]float64{"records.lost.acked": {c.measured}, "produce.stall": {{100, 200, 300}}})
 			r := findRow(t, v, "records.lost.acked")
-			if r.Low != 0 || r.High != 0 {
-				t.Errorf("the interval is %v to %v, want 0 alone", r.Low, r.High)
+			if r.IntervalLow != 0 || r.IntervalHigh != 0 {
+				t.Errorf("the interval is %v to %v, want 0 alone", r.IntervalLow, r.IntervalHigh)
 			}
-			if r.Counted != c.counted || r.Covered != c.covered || r.Verdict != c.verdict {
-				t.Errorf("counted %v, covered %d, %s; want %v, %d, %s", r.Counted, r.Covered, r.Verdict, c.counted, c.covered, c.verdict)
+			if r.CountsInVerdict != c.counted || r.ValuesInsideInterval != c.covered || r.Verdict != c.verdict {
+				t.Errorf("counted %v, covered %d, %s; want %v, %d, %s", r.CountsInVerdict, r.ValuesInsideInterval, r.Verdict, c.counted, c.covered, c.verdict)
 			}
 		})
 	}
 }
 
-func TestDuplicateRowsAreCountedOnce(t *testing.T) {
+func TestMetricsWithIdenticalValuesAreCountedOnce(t *testing.T) {
 	t.Parallel()
 	same := map[string][][]float64{}
 	measured := map[string][][]float64{}
 	for _, name := range []string{"produce.stall", "produce.stall{topic=events}", "leaderless.time"} {
-		same[name], measured[name] = rampColumn(1, 100), [][]float64{{20, 30}}
+		same[name], measured[name] = increasingSamples(1, 100), [][]float64{{20, 30}}
 	}
-	same["produce.stall{topic=other}"], measured["produce.stall{topic=other}"] = rampColumn(1, 100), [][]float64{{20, 31}}
-	distribution := rampColumn(1, 100)[0]
+	same["produce.stall{topic=other}"], measured["produce.stall{topic=other}"] = increasingSamples(1, 100), [][]float64{{20, 31}}
+	distribution := increasingSamples(1, 100)[0]
 	same["leader.failover"] = [][]float64{distribution, distribution, distribution, distribution}
 	measured["leader.failover"] = [][]float64{{40, 50}, {40, 50}, {40, 50}, {40, 51}}
 	v := verifySamples(t, same, measured)
 	var got []string
 	for _, r := range v.Scenarios[0].Rows {
-		if r.Counted {
+		if r.CountsInVerdict {
 			got = append(got, r.Title())
 		}
 	}
@@ -330,48 +340,48 @@ func TestDuplicateRowsAreCountedOnce(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("counted %v, want %v", got, want)
 	}
-	if r := findRow(t, v, "leaderless.time"); r.Reason != "the same number as produce.stall" {
-		t.Errorf("the reason is %q", r.Reason)
+	if r := findRow(t, v, "leaderless.time"); r.NotCountedReason != "the same number as produce.stall" {
+		t.Errorf("the reason is %q", r.NotCountedReason)
 	}
-	if v.Pooled.Values != 8 || v.Pooled.Rows != 4 {
-		t.Errorf("%d values of %d rows, want 8 of 4", v.Pooled.Values, v.Pooled.Rows)
+	if v.OverallSummary.MeasuredValueCount != 8 || v.OverallSummary.RowCount != 4 {
+		t.Errorf("%d values of %d rows, want 8 of 4", v.OverallSummary.MeasuredValueCount, v.OverallSummary.RowCount)
 	}
 }
 
 func TestInformationalAndUnobservedMetricsAreNotCounted(t *testing.T) {
 	t.Parallel()
-	never := constantColumn(math.NaN(), 100)
+	never := constantSamples(math.NaN(), 100)
 	v := verifySamples(t, map[string][][]float64{
-		"produce.stall": rampColumn(1, 100), "lag.drain": never, "rebalance.pause": rampColumn(1, 100), "under_min_isr.time": rampColumn(0, 100),
-		"loss.bound.acked": rampColumn(1, 100), "durability.acked.nines": rampColumn(1, 100), "durability.acked": rampColumn(1, 100),
-		"loss.probability": constantColumn(0, 100), "leaderless.time": {append(slices.Repeat([]float64{math.NaN()}, 70), rampColumn(1, 30)[0]...)},
+		"produce.stall": increasingSamples(1, 100), "lag.drain": never, "rebalance.pause": increasingSamples(1, 100), "under_min_isr.time": increasingSamples(0, 100),
+		"loss.bound.acked": increasingSamples(1, 100), "durability.acked.nines": increasingSamples(1, 100), "durability.acked": increasingSamples(1, 100),
+		"loss.probability": constantSamples(0, 100), "leaderless.time": {append(slices.Repeat([]float64{math.NaN()}, 70), increasingSamples(1, 30)[0]...)},
 	}, map[string][][]float64{
-		"produce.stall": {{50, math.NaN(), 60}}, "lag.drain": {{1, 2, 3}}, "rebalance.pause": constantColumn(math.NaN(), 3),
+		"produce.stall": {{50, math.NaN(), 60}}, "lag.drain": {{1, 2, 3}}, "rebalance.pause": constantSamples(math.NaN(), 3),
 		"loss.bound.acked": {{1, 2, 3}}, "durability.acked.nines": {{1, 2, 3}}, "durability.acked": {{1, 2, 3}},
 		"loss.probability": {{0, 1, 1}}, "leaderless.time": {{1, 2, 3}},
 	})
 	s := &v.Scenarios[0]
 	want := []UnobservedMetric{{"under_min_isr.time", "measured"}, {"lag.drain", "predicted"}, {"rebalance.pause", "measured"}}
-	if !slices.Equal(s.NotObserved, want) {
-		t.Errorf("not observed: %v, want %v", s.NotObserved, want)
+	if !slices.Equal(s.UnobservedMetrics, want) {
+		t.Errorf("not observed: %v, want %v", s.UnobservedMetrics, want)
 	}
 	for _, r := range s.Rows {
 		if r.Metric == "loss.bound.acked" || r.Metric == "durability.acked.nines" {
 			t.Errorf("%s has a row", r.Metric)
 		}
-		if r.Counted != (r.Metric == "produce.stall") {
-			t.Errorf("%s: counted %v (%s)", r.Title(), r.Counted, r.Reason)
+		if r.CountsInVerdict != (r.Metric == "produce.stall") {
+			t.Errorf("%s: counted %v (%s)", r.Title(), r.CountsInVerdict, r.NotCountedReason)
 		}
 	}
-	if r := findRow(t, v, "produce.stall"); r.Values != 2 || len(r.Measured) != 3 || r.Measured[1].Known() {
-		t.Errorf("produce.stall has %d values: %v", r.Values, r.Measured)
+	if r := findRow(t, v, "produce.stall"); r.MeasuredValueCount != 2 || len(r.Measured) != 3 || r.Measured[1].Known() {
+		t.Errorf("produce.stall has %d values: %v", r.MeasuredValueCount, r.Measured)
 	}
-	if r := findRow(t, v, "leaderless.time"); r.Reason != "too few runs observed it" {
-		t.Errorf("leaderless.time does not count because: %q", r.Reason)
+	if r := findRow(t, v, "leaderless.time"); r.NotCountedReason != "too few runs observed it" {
+		t.Errorf("leaderless.time does not count because: %q", r.NotCountedReason)
 	}
-	// None of the 100 replications lost records, but two of the three repetitions did.
-	if r := findRow(t, v, "loss.probability share"); r.Median != 0 || math.Abs(float64(r.MeasuredMedian)-2./3) > 1e-12 || r.Covered != 0 {
-		t.Errorf("loss.probability: %v predicted, %v measured, covered %d", r.Median, r.MeasuredMedian, r.Covered)
+	// None of the 100 simulated runs lost records, but two of the three measured runs did.
+	if r := findRow(t, v, "loss.probability share"); r.PredictedMedian != 0 || math.Abs(float64(r.MeasuredMedian)-2./3) > 1e-12 || r.ValuesInsideInterval != 0 {
+		t.Errorf("loss.probability: %v predicted, %v measured, covered %d", r.PredictedMedian, r.MeasuredMedian, r.ValuesInsideInterval)
 	}
 	notes := strings.Join(s.Notes, " ")
 	for _, explanation := range []string{
@@ -396,7 +406,7 @@ func TestTooFewSamplesGiveNoDataVerdict(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			v := verifySamples(t, map[string][][]float64{"produce.stall": rampColumn(1, c.replications)}, map[string][][]float64{"produce.stall": rampColumn(5, c.repetitions)})
+			v := verifySamples(t, map[string][][]float64{"produce.stall": increasingSamples(1, c.replications)}, map[string][][]float64{"produce.stall": increasingSamples(5, c.repetitions)})
 			if v.Verdict != NoData || v.ExitCode() != 98 || v.Scenarios[0].Explanation[0] != c.explanation {
 				t.Errorf("%s, exit code %d: %q", v.Verdict, v.ExitCode(), v.Scenarios[0].Explanation)
 			}
@@ -407,18 +417,18 @@ func TestTooFewSamplesGiveNoDataVerdict(t *testing.T) {
 	}
 }
 
-// TestNoDataDoesNotHideAFailure checks that a scenario with too few repetitions makes the overall
+// TestFailVerdictTakesPrecedenceOverNoData checks that a scenario with too few repetitions makes the overall
 // verdict NoData only if no other scenario fails.
-func TestNoDataDoesNotHideAFailure(t *testing.T) {
+func TestFailVerdictTakesPrecedenceOverNoData(t *testing.T) {
 	t.Parallel()
 	lacking := Input{
-		Predicted: []*result.Set{withScenarioName(generateSet(t, result.Simulated, 1, 400, failoverGenerator(9)), "lacking")},
-		Measured:  withScenarioName(generateSet(t, result.Measured, 2, 1, failoverGenerator(9)), "lacking"),
+		Predicted: []*result.Set{withScenarioName(generateResultSet(t, result.Simulated, 1, 400, failoverGenerator(9)), "lacking")},
+		Measured:  withScenarioName(generateResultSet(t, result.Measured, 2, 1, failoverGenerator(9)), "lacking"),
 	}
 	for session, want := range map[float64]Verdict{9: NoData, 6: Fail} {
 		v, err := Compare([]Input{lacking, {
-			Predicted: []*result.Set{generateSet(t, result.Simulated, 3, 400, failoverGenerator(session))},
-			Measured:  generateSet(t, result.Measured, 4, 3, failoverGenerator(9)),
+			Predicted: []*result.Set{generateResultSet(t, result.Simulated, 3, 400, failoverGenerator(session))},
+			Measured:  generateResultSet(t, result.Measured, 4, 3, failoverGenerator(9)),
 		}})
 		if err != nil || v.Verdict != want {
 			t.Errorf("session timeout %v: %s, want %s (%v)", session, v.Verdict, want, err)
@@ -428,18 +438,18 @@ func TestNoDataDoesNotHideAFailure(t *testing.T) {
 
 func TestDisturbedRepetitionsAreCountedAndReported(t *testing.T) {
 	t.Parallel()
-	predicted := newSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": rampColumn(1, 100)})
-	measured := newSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 500, 50, 60}}})
+	predicted := newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})
+	measured := newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 500, 50, 60}}})
 	v, err := Compare([]Input{{
-		Predicted: []*result.Set{predicted}, Measured: measured, Disturbed: []Disturbance{{2, "the clock jumped"}},
+		Predicted: []*result.Set{predicted}, Measured: measured, DisturbedRepetitions: []Disturbance{{2, "the clock jumped"}},
 	}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v.Pooled.Values != 4 || v.Pooled.Covered != 3 {
-		t.Errorf("%d of %d, want 3 of 4", v.Pooled.Covered, v.Pooled.Values)
+	if v.OverallSummary.MeasuredValueCount != 4 || v.OverallSummary.ValuesInsideInterval != 3 {
+		t.Errorf("%d of %d, want 3 of 4", v.OverallSummary.ValuesInsideInterval, v.OverallSummary.MeasuredValueCount)
 	}
-	if u := v.Pooled.Undisturbed; u == nil || *u != (CoverageCount{3, 3}) {
+	if u := v.OverallSummary.CoverageWithoutDisturbedRuns; u == nil || *u != (CoverageCount{3, 3}) {
 		t.Errorf("undisturbed %v, want 3 of 3", u)
 	}
 	if explanation := strings.Join(v.Explanation, " "); !strings.Contains(explanation, "Without the disturbed repetitions 3 of 3 (100 %).") {
@@ -447,14 +457,14 @@ func TestDisturbedRepetitionsAreCountedAndReported(t *testing.T) {
 	}
 }
 
-// TestAmbiguityIsReportedOnce checks that an ambiguity shared by several result Sets of a scenario
-// is listed once.
-func TestAmbiguityIsReportedOnce(t *testing.T) {
+// TestInputAmbiguityWarningIsReportedOnce gives the prediction and the measurement the same warning
+// about an ambiguous input file. The verification must list the warning once.
+func TestInputAmbiguityWarningIsReportedOnce(t *testing.T) {
 	t.Parallel()
 	const ambiguity = "measured.csv: its column may be no traffic"
 	in := Input{
-		Predicted: []*result.Set{newSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": rampColumn(1, 100)})},
-		Measured:  newSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 50, 50, 60}}}),
+		Predicted: []*result.Set{newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})},
+		Measured:  newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 50, 50, 60}}}),
 	}
 	for _, set := range []*result.Set{in.Measured, in.Predicted[0]} {
 		set.About.Doubts, set.Warnings = []string{ambiguity}, []string{ambiguity, "another"}
@@ -464,15 +474,15 @@ func TestAmbiguityIsReportedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := &v.Scenarios[0]
-	if !slices.Equal(s.Ambiguities, []string{ambiguity}) || !slices.Equal(s.Warnings, []string{"measured: another", "simulated: another"}) {
-		t.Errorf("doubts %q, warnings %q", s.Ambiguities, s.Warnings)
+	if !slices.Equal(s.InputAmbiguities, []string{ambiguity}) || !slices.Equal(s.Warnings, []string{"measured: another", "simulated: another"}) {
+		t.Errorf("doubts %q, warnings %q", s.InputAmbiguities, s.Warnings)
 	}
 }
 
-func TestSetsOfDifferentScenariosAreRejected(t *testing.T) {
+func TestResultsOfDifferentScenariosAreRejected(t *testing.T) {
 	t.Parallel()
-	a := newSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": rampColumn(1, 100)})
-	b := newSetFromSamples(t, result.Measured, 1, 100, map[string][][]float64{"produce.stall": rampColumn(1, 100)})
+	a := newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})
+	b := newResultSetFromSamples(t, result.Measured, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})
 	b.SpecSHA256 = "other"
 	if _, err := Compare([]Input{{Predicted: []*result.Set{a}, Measured: b}}); err == nil {
 		t.Error("two specs were compared")

@@ -5,84 +5,84 @@ import (
 	"time"
 )
 
-// clutchRPSKind describes the Mantis autoscaler that is based on records per second per member.
-func clutchRPSKind() Kind {
+// clutchRPSAutoscalerKind describes the Mantis autoscaler that is based on records per second per member.
+func clutchRPSAutoscalerKind() Kind {
 	return Kind{
-		Name: "clutch_rps", Metrics: []string{"records_per_second"}, DefaultMetric: "records_per_second", UsesOffsets: true,
-		Keys: []Key{
-			newKey("rope_low", FractionValue, "below the set point without error; 30 %", "30 %"),
-			newKey("rope_high", FractionValue, "above the set point without error; 0 %", "0 %"),
-			newKey("integral_decay", FractionValue, "0.1", "0.1"),
-			newKey("scale_up_above_pct", FractionValue, "smallest step up; 0 %", "0 %"),
-			newKey("scale_down_below_pct", FractionValue, "smallest step down; 0 %", "0 %"),
-			newKey("scale_up_multiplier", NumberValue, "1", "1"),
-			newKey("scale_down_multiplier", NumberValue, "1", "1"),
-			newKey("learn", DurationValue, "how long it only watches at first; 10 min", "10 min"),
-			newKey("cooldown", DurationValue, "after any change; 300 s", "300 s"),
+		Name: "clutch_rps", SupportedMetrics: []string{"records_per_second"}, DefaultMetric: "records_per_second", UsesOffsets: true,
+		ConfigKeys: []ConfigKey{
+			newConfigKey("rope_low", FractionValue, "below the set point without error; 30 %", "30 %"),
+			newConfigKey("rope_high", FractionValue, "above the set point without error; 0 %", "0 %"),
+			newConfigKey("integral_decay", FractionValue, "0.1", "0.1"),
+			newConfigKey("scale_up_above_pct", FractionValue, "smallest step up; 0 %", "0 %"),
+			newConfigKey("scale_down_below_pct", FractionValue, "smallest step down; 0 %", "0 %"),
+			newConfigKey("scale_up_multiplier", NumberValue, "1", "1"),
+			newConfigKey("scale_down_multiplier", NumberValue, "1", "1"),
+			newConfigKey("learn", DurationValue, "how long it only watches at first; 10 min", "10 min"),
+			newConfigKey("cooldown", DurationValue, "after any change; 300 s", "300 s"),
 		},
-		newScaler: newClutchRPS,
+		newScaler: newClutchRPSScaler,
 	}
 }
 
-// clutchRPS is the Mantis autoscaler that is based on records per second per member. It learns its
+// clutchRPSScaler is the Mantis autoscaler that is based on records per second per member. It learns its
 // set point from past rates and scales the group by a fraction of its size (Netflix/mantis,
 // .../clutch/rps).
-type clutchRPS struct {
+type clutchRPSScaler struct {
 	ticker
-	min, max                     int
-	ropeLow, ropeHigh            float64 // dead band ("rope") below and above the set point, as fractions of it
-	integralRetention            float64 // fraction of the integral kept at each evaluation
-	minScaleUp, minScaleDown     float64 // smallest relative size changes that are acted on
-	upMultiplier, downMultiplier float64 // applied to the integral when scaling
-	cooldown                     time.Duration
+	minMembers, maxMembers                   int
+	deadBandBelow, deadBandAbove             float64 // tolerated deviation below and above the target rate, as fractions of it (Mantis's "rope")
+	integralRetentionFactor                  float64 // fraction of the error integral that is kept at each evaluation
+	minScaleUpFraction, minScaleDownFraction float64 // smallest relative changes in group size that trigger scaling
+	scaleUpMultiplier, scaleDownMultiplier   float64 // factors applied to the error integral to get the relative change in group size
+	cooldown                                 time.Duration
 
-	readings       delayBuffer[float64]
-	backlog        backlogEstimator
-	observedRates  histogram
-	setPointTicker ticker // fires when the set point is recomputed
-	setPoint       float64
-	gain           float64
-	lastError      float64 // control error at the previous evaluation
-	integral       float64 // accumulated change, as a fraction of the group size
-	lastScaledAt   time.Duration
+	delayedRates         delayBuffer[float64]
+	backlog              backlogEstimator
+	observedRates        histogram
+	setPointUpdateTicker ticker // fires when the target rate per member is due to be recomputed
+	targetRatePerMember  float64
+	controllerGain       float64
+	lastControlError     float64 // control error at the previous evaluation
+	errorIntegral        float64 // accumulated control error, as a relative change in group size
+	lastScaledAt         time.Duration
 }
 
-func newClutchRPS(config *Config, c ticker) Scaler {
+func newClutchRPSScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
-	return &clutchRPS{
-		ticker: c, min: config.Min, max: config.Max, ropeLow: p["rope_low"], ropeHigh: p["rope_high"], integralRetention: 1 - p["integral_decay"],
-		minScaleUp: p["scale_up_above_pct"], minScaleDown: p["scale_down_below_pct"], upMultiplier: p["scale_up_multiplier"], downMultiplier: p["scale_down_multiplier"],
-		cooldown: secondsToDuration(p["cooldown"]), readings: delayBuffer[float64]{delay: config.MetricDelay}, lastScaledAt: distantPast,
-		setPointTicker: ticker{c.next + secondsToDuration(p["learn"]), time.Hour},
+	return &clutchRPSScaler{
+		ticker: evaluationTicker, minMembers: config.Min, maxMembers: config.Max, deadBandBelow: p["rope_low"], deadBandAbove: p["rope_high"], integralRetentionFactor: 1 - p["integral_decay"],
+		minScaleUpFraction: p["scale_up_above_pct"], minScaleDownFraction: p["scale_down_below_pct"], scaleUpMultiplier: p["scale_up_multiplier"], scaleDownMultiplier: p["scale_down_multiplier"],
+		cooldown: secondsToDuration(p["cooldown"]), delayedRates: delayBuffer[float64]{delay: config.MetricDelay}, lastScaledAt: distantPast,
+		setPointUpdateTicker: ticker{evaluationTicker.nextDueAt + secondsToDuration(p["learn"]), time.Hour},
 	}
 }
 
-func (c *clutchRPS) Next() time.Duration { return c.next }
+func (c *clutchRPSScaler) NextEvaluationAt() time.Duration { return c.nextDueAt }
 
-func (c *clutchRPS) Evaluate(v *GroupState) Decision {
-	now, n := c.next, v.Members
-	c.next += c.interval
-	backlog := c.backlog.update(now, v)
-	if v.ReadyMembers == 0 {
+func (c *clutchRPSScaler) Evaluate(state *GroupState) Decision {
+	now, n := c.nextDueAt, state.RequestedMembers
+	c.nextDueAt += c.interval
+	backlog := c.backlog.update(now, state)
+	if state.ReadyMembers == 0 {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	rate, ok := c.readings.read(now, (v.ProcessedPerSecond+backlog)/float64(v.ReadyMembers))
+	rate, ok := c.delayedRates.pushAndReadDelayed(now, (state.ProcessedRecordsPerSecond+backlog)/float64(state.ReadyMembers))
 	if !ok {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
 	c.observedRates.add(rate)
-	if c.setPointTicker.tick(now) {
+	if c.setPointUpdateTicker.advanceIfDue(now) {
 		c.updateSetPoint()
 	}
-	d := Decision{Members: n, MetricValue: rate, DesiredMembers: n, LimitedBy: Waiting}
-	if c.setPoint == 0 {
+	d := Decision{Members: n, MetricValue: rate, DesiredMembers: n, LimitedBy: WaitingForDataOrMembers}
+	if c.targetRatePerMember == 0 {
 		return d
 	}
-	e := deadBandError(rate, c.setPoint*(1-c.ropeLow), c.setPoint*(1+c.ropeHigh))
-	c.integral = c.integral*c.integralRetention + c.gain*(e+e-c.lastError)
-	c.lastError = e
+	e := distanceOutsideDeadBand(rate, c.targetRatePerMember*(1-c.deadBandBelow), c.targetRatePerMember*(1+c.deadBandAbove))
+	c.errorIntegral = c.errorIntegral*c.integralRetentionFactor + c.controllerGain*(e+e-c.lastControlError)
+	c.lastControlError = e
 	d.DesiredMembers = c.desiredMembers(n)
-	allowed := min(max(d.DesiredMembers, c.min), c.max)
+	allowed := min(max(d.DesiredMembers, c.minMembers), c.maxMembers)
 	switch {
 	case d.DesiredMembers == n:
 		d.LimitedBy = WithinTolerance
@@ -91,42 +91,43 @@ func (c *clutchRPS) Evaluate(v *GroupState) Decision {
 	case now < c.lastScaledAt+c.cooldown:
 		d.LimitedBy = CoolingDown
 	default:
-		d.Members, d.LimitedBy, c.lastScaledAt, c.integral = allowed, clampReason(d.DesiredMembers, allowed), now, 0
+		d.Members, d.LimitedBy, c.lastScaledAt, c.errorIntegral = allowed, clampReason(d.DesiredMembers, allowed), now, 0
 	}
 	return d
 }
 
-// desiredMembers returns the group size that results from applying the integral to n members.
-func (c *clutchRPS) desiredMembers(n int) int {
-	change := c.integral
+// desiredMembers returns the size to which a group of n members should be scaled, based on the
+// accumulated control error.
+func (c *clutchRPSScaler) desiredMembers(n int) int {
+	change := c.errorIntegral
 	switch {
-	case change > -c.minScaleDown && change < c.minScaleUp:
+	case change > -c.minScaleDownFraction && change < c.minScaleUpFraction:
 		return n
 	case change > 0:
-		change *= c.upMultiplier
+		change *= c.scaleUpMultiplier
 	default:
-		change *= c.downMultiplier
+		change *= c.scaleDownMultiplier
 	}
 	return int(math.Round(float64(n) * (1 + change)))
 }
 
-// updateSetPoint derives the set point from the 75th percentile of the observed rates. It chooses
-// the gain so that a relative error that lasts for one cooldown period changes the group size by
-// the same fraction.
-func (c *clutchRPS) updateSetPoint() {
+// updateSetPoint derives the target rate per member from the 75th percentile of the observed rates.
+// It also sets the controller gain so that a rate that is x % off target for one cooldown period
+// changes the group size by x %.
+func (c *clutchRPSScaler) updateSetPoint() {
 	const setPointQuantile = 0.75
 	setPoint := c.observedRates.quantile(setPointQuantile)
 	if c.observedRates.quantile(0.99)*setPointQuantile > setPoint {
 		setPoint *= 1.1
 	}
-	if setPoint == 0 || setPoint >= 0.95*c.setPoint && setPoint <= 1.05*c.setPoint {
+	if setPoint == 0 || setPoint >= 0.95*c.targetRatePerMember && setPoint <= 1.05*c.targetRatePerMember {
 		return
 	}
 	sum := 0.0
 	for range int(c.cooldown / c.interval) {
-		sum = float64(sum*c.integralRetention) + 1
+		sum = float64(sum*c.integralRetentionFactor) + 1
 	}
-	c.setPoint, c.gain, c.lastError, c.integral = setPoint, 1/max(setPoint, 1)/max(sum, 1), 0, 0
+	c.targetRatePerMember, c.controllerGain, c.lastControlError, c.errorIntegral = setPoint, 1/max(setPoint, 1)/max(sum, 1), 0, 0
 }
 
 // A histogram counts values of 1 or more in buckets that are each 0.5 % wide.

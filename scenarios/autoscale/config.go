@@ -11,20 +11,20 @@ type Config struct {
 	Metric      string
 	MetricDelay time.Duration
 	Startup     time.Duration
-	Target      float64            // per member, in base units (1/s, s, records, ratio)
+	Target      float64            // target metric value per member, in base units (1/s, s, records, ratio)
 	Parameters  map[string]float64 // remaining numeric parameters by name, in base units (seconds for durations)
 	Flags       map[string]bool    // boolean parameters by name
 	Words       map[string]string  // enumerated parameters by name
-	Behavior    *Behavior          `json:",omitempty"` // keda, hpa: nil means no behavior block, which differs from a default one
-	Also        []MetricTarget     `json:",omitempty"` // keda, hpa: additional metrics; the largest desired size wins
-	Steps       []ScheduleStep     `json:",omitempty"` // used only by the schedule kind
+	Behavior    *Behavior          `json:",omitempty"` // HPA behavior block (keda and hpa only); nil means none, which differs from a default block
+	Also        []MetricTarget     `json:",omitempty"` // additional metrics (keda and hpa only); the largest desired group size wins
+	Steps       []ScheduleStep     `json:",omitempty"` // group sizes by time of day; used only by the "schedule" autoscaler
 }
 
 // A MetricTarget is one of the metrics of an HPA, together with its target value.
 type MetricTarget struct {
 	Metric string
-	Type   string  // metric_type; "" selects the metric's default
-	Target float64 // in base units
+	Type   string  // the metric_type setting, "value" or "average_value"; "" selects the metric's default
+	Target float64 // target metric value in base units (1/s, s, records, ratio)
 }
 
 // Metrics returns the names of all metrics that the autoscaler tracks.

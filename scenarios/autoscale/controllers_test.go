@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func flinkDefaults() *Config {
+func defaultFlinkConfig() *Config {
 	return &Config{Kind: "flink", Min: 1, Max: 200, Interval: 15 * time.Second, Parameters: map[string]float64{
 		"catch_up": 1800, "restart_time": 300, "utilization_target": 0.7, "utilization_min": 0.4, "utilization_max": 1,
 		"max_scale_down_factor": 0.6, "max_scale_up_factor": 100_000, "scale_down_interval": 3600, "metrics_window": 900,
@@ -27,7 +27,7 @@ func TestFlinkDesiredMembersWithBacklog(t *testing.T) {
 		"never fewer while a backlog waits":                {40, 64, 400_000, 50_000, 20e6, 40},
 		"no more than partitions":                          {8, 12, 100_000, 900_000, 0, 12},
 	} {
-		if got, _ := newFlinkScaler(flinkDefaults(), ticker{}).(*flinkScaler).desiredMembers(c.n, c.capacity, c.input, c.backlog, c.partitions); got != c.want {
+		if got, _ := newFlinkScaler(defaultFlinkConfig(), ticker{}).(*flinkScaler).desiredMembers(c.n, c.capacity, c.input, c.backlog, c.partitions); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}
@@ -37,11 +37,11 @@ func TestFlinkDesiredMembersWithBacklog(t *testing.T) {
 // group size. It returns the number of evaluations and the last decision.
 func evaluateUntilResize(s Scaler, v GroupState, maxEvaluations int) (int, Decision) {
 	for i := range maxEvaluations {
-		if d := s.Evaluate(&v); d.Members != v.Members {
+		if d := s.Evaluate(&v); d.Members != v.RequestedMembers {
 			return i + 1, d
 		}
 	}
-	return maxEvaluations, Decision{Members: v.Members}
+	return maxEvaluations, Decision{Members: v.RequestedMembers}
 }
 
 // The Flink autoscaler scales up as soon as its metrics window is full, but delays scaling down by
@@ -49,26 +49,26 @@ func evaluateUntilResize(s Scaler, v GroupState, maxEvaluations int) (int, Decis
 func TestFlinkWaitsForMetricsWindowAndDelaysScaleDown(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		input, processed, busy float64
-		want                   int
-		after                  time.Duration
+		input, processed, utilization float64
+		want                          int
+		after                         time.Duration
 	}{
 		{110_000, 95_000, 1, 16, 5*time.Minute + 15*time.Minute},
 		{20_000, 20_000, 0.2, 4, 5*time.Minute + 15*time.Minute + time.Hour},
 	} {
-		s, v := New(flinkDefaults(), 0), GroupState{Members: 8, ReadyMembers: 8, ProcessedPerSecond: c.processed, Utilization: c.busy}
+		s, v := New(defaultFlinkConfig(), 0), GroupState{RequestedMembers: 8, ReadyMembers: 8, ProcessedRecordsPerSecond: c.processed, Utilization: c.utilization}
 		v.Partitions = make([]PartitionOffsets, 64)
 		var at time.Duration
 		var last Decision
-		for v.Members == 8 && at < 2*time.Hour {
-			at = s.Next()
-			v.Partitions[0].End = int64(c.input*at.Seconds()) + 1
-			v.Partitions[0].Committed = v.Partitions[0].End
+		for v.RequestedMembers == 8 && at < 2*time.Hour {
+			at = s.NextEvaluationAt()
+			v.Partitions[0].LogEnd = int64(c.input*at.Seconds()) + 1
+			v.Partitions[0].Committed = v.Partitions[0].LogEnd
 			last = s.Evaluate(&v)
-			v.Members = last.Members
+			v.RequestedMembers = last.Members
 		}
-		if v.Members != c.want || at != c.after {
-			t.Errorf("%v records/s: %d members after %v, want %d after %v", c.input, v.Members, at, c.want, c.after)
+		if v.RequestedMembers != c.want || at != c.after {
+			t.Errorf("%v records/s: %d members after %v, want %d after %v", c.input, v.RequestedMembers, at, c.want, c.after)
 		}
 		if perMember := c.processed / 8; math.Abs(last.MetricValue-perMember) > 1 {
 			t.Errorf("it saw %v records/s a member, and there were %v", last.MetricValue, perMember)
@@ -76,49 +76,49 @@ func TestFlinkWaitsForMetricsWindowAndDelaysScaleDown(t *testing.T) {
 	}
 }
 
-// The expected values follow from the constants of Mantis, for 10 workers, a set point of 60 % and
-// a dead band (rope) of 25 % above it.
+// The expected group sizes follow from the default constants of Mantis's Clutch autoscaler, for 10
+// members, a CPU target of 60 % and a dead band of 25 percentage points above the target.
 func TestClutchIntegratesErrorOutsideDeadBand(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		busy        float64
-		looks, want int
+		utilization       float64
+		evaluations, want int
 	}{
-		{0.9, 1, 11},   // the first step adds 0.01·5 + 0.01·5 members
-		{0.47, 7, 9},   // -0.26 members at first, then -0.13 per evaluation
-		{0.8, 200, 10}, // inside the dead band
+		{0.9, 1, 11},   // the control error is 5, so the first evaluation adds 0.01·5 + 0.01·5 members, which rounds up to 1
+		{0.47, 7, 9},   // the desired size falls by 0.26 members at the first evaluation and by 0.13 at each later one
+		{0.8, 200, 10}, // 80 % CPU usage is inside the dead band, so the group size never changes
 	} {
 		s := New(&Config{Kind: "clutch", Min: 1, Max: 40, Interval: 30 * time.Second, Metric: "cpu", Parameters: map[string]float64{
 			"set_point": 0.6, "rope_high": 0.25, "kp": 0.01, "kd": 0.01, "max_adjustment": 10, "cooldown": 300,
 		}}, 0)
-		if after, d := evaluateUntilResize(s, GroupState{Members: 10, ReadyMembers: 10, Utilization: c.busy, ProcessedPerSecond: 1000}, 200); after != c.looks || d.Members != c.want {
-			t.Errorf("%v busy: %d members after %d looks, want %d after %d", c.busy, d.Members, after, c.want, c.looks)
+		if after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 10, ReadyMembers: 10, Utilization: c.utilization, ProcessedRecordsPerSecond: 1000}, 200); after != c.evaluations || d.Members != c.want {
+			t.Errorf("%v busy: %d members after %d looks, want %d after %d", c.utilization, d.Members, after, c.want, c.evaluations)
 		}
 	}
 }
 
 func TestClutchDampsOscillation(t *testing.T) {
 	t.Parallel()
-	var c clutch
+	var c clutchScaler
 	for _, want := range []float64{1, 1, 0.125} { // gain after no action, after a scale-up, and after a scale-up and a scale-down
 		if got := c.dampedGain(0); math.Abs(got-want) > 1e-12 {
-			t.Errorf("%d actions: %v, want %v", len(c.actions), got, want)
+			t.Errorf("%d actions: %v, want %v", len(c.recentScaleDirections), got, want)
 		}
-		c.actions = append(c.actions, timestamped[int]{0, 1 - 2*len(c.actions)})
+		c.recentScaleDirections = append(c.recentScaleDirections, timestamped[int]{0, 1 - 2*len(c.recentScaleDirections)})
 	}
 }
 
-// A load of 1.2 times the learned rate adds 21 % more members after one cooldown period, so 20
-// members become 24.
+// When the load rises to 1.2 times the rate that the autoscaler has learned, the group grows by 21
+// % after one cooldown period, from 20 to 24 members.
 func TestClutchRPSLearnsSetPoint(t *testing.T) {
 	t.Parallel()
 	s := New(&Config{Kind: "clutch_rps", Min: 1, Max: 100, Interval: 30 * time.Second, Parameters: map[string]float64{
 		"rope_low": 0.3, "integral_decay": 0.1, "scale_up_above_pct": 0.205, "scale_up_multiplier": 1, "scale_down_multiplier": 1, "learn": 600, "cooldown": 300,
 	}}, 0)
-	if after, d := evaluateUntilResize(s, GroupState{Members: 20, ReadyMembers: 20, ProcessedPerSecond: 20_000}, 100); d.Members != 20 {
+	if after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 20, ReadyMembers: 20, ProcessedRecordsPerSecond: 20_000}, 100); d.Members != 20 {
 		t.Errorf("%d members after %d looks at what is usual", d.Members, after)
 	}
-	if after, d := evaluateUntilResize(s, GroupState{Members: 20, ReadyMembers: 20, ProcessedPerSecond: 24_000}, 100); d.Members != 24 {
+	if after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 20, ReadyMembers: 20, ProcessedRecordsPerSecond: 24_000}, 100); d.Members != 24 {
 		t.Errorf("%d members after %d looks at 1.2 times as much, want 24", d.Members, after)
 	}
 }

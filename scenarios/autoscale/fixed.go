@@ -2,8 +2,8 @@ package autoscale
 
 import "time"
 
-// fixedKind describes an autoscaler that never scales and keeps the configured group size.
-func fixedKind() Kind {
+// fixedAutoscalerKind describes an autoscaler that never scales and keeps the configured group size.
+func fixedAutoscalerKind() Kind {
 	return Kind{
 		Name:      "fixed",
 		newScaler: newFixedScaler,
@@ -12,17 +12,17 @@ func fixedKind() Kind {
 
 // fixedScaler keeps a consumer group at a constant size.
 type fixedScaler struct {
-	next, interval time.Duration
-	members        int
+	nextEvaluationAt, interval time.Duration
+	memberCount                int
 }
 
-func newFixedScaler(config *Config, c ticker) Scaler {
-	return &fixedScaler{next: c.next, interval: c.interval, members: max(config.Min, 1)}
+func newFixedScaler(config *Config, evaluationTicker ticker) Scaler {
+	return &fixedScaler{nextEvaluationAt: evaluationTicker.nextDueAt, interval: evaluationTicker.interval, memberCount: max(config.Min, 1)}
 }
 
-func (f *fixedScaler) Next() time.Duration { return f.next }
+func (f *fixedScaler) NextEvaluationAt() time.Duration { return f.nextEvaluationAt }
 
 func (f *fixedScaler) Evaluate(v *GroupState) Decision {
-	f.next += f.interval
-	return Decision{Members: f.members, MetricValue: float64(v.Members), DesiredMembers: f.members}
+	f.nextEvaluationAt += f.interval
+	return Decision{Members: f.memberCount, MetricValue: float64(v.RequestedMembers), DesiredMembers: f.memberCount}
 }

@@ -6,25 +6,25 @@ import (
 	"time"
 )
 
-// flinkKind describes the autoscaler of the Flink Kubernetes operator 1.15.
-func flinkKind() Kind {
+// flinkAutoscalerKind describes the autoscaler of the Flink Kubernetes operator 1.15.
+func flinkAutoscalerKind() Kind {
 	return Kind{
-		Name: "flink", Metrics: []string{"records_per_second"}, DefaultMetric: "records_per_second", UsesOffsets: true,
-		Keys: []Key{
-			newKey("catch_up", DurationValue, "in which a backlog is to be gone; 30 min", "30 min"),
-			newKey("restart_time", DurationValue, "5 min", "5 min"),
-			newKey("utilization_target", FractionValue, "0.7", "0.7"),
-			newKey("utilization_min", FractionValue, "0.4", "0.4"),
-			newKey("utilization_max", FractionValue, "1", "1"),
-			newKey("max_scale_down_factor", FractionValue, "0.6", "0.6"),
-			newKey("max_scale_up_factor", NumberValue, "100000", "100000"),
-			newKey("scale_down_interval", DurationValue, "1 h", "1 h"),
-			newKey("metrics_window", DurationValue, "15 min", "15 min"),
-			newKey("stabilization_interval", DurationValue, "5 min", "5 min"),
-			newKey("lag_threshold", DurationValue, "backlog that counts as catching up; 30 s", "30 s"),
-			newKey("backlog_threshold", DurationValue, "backlog that forbids scaling down; 5 min", "5 min"),
-			newKey("block_ineffective_scaling", BoolValue, "false", "false"),
-			newKey("ineffective_threshold", FractionValue, "0.1", "0.1"),
+		Name: "flink", SupportedMetrics: []string{"records_per_second"}, DefaultMetric: "records_per_second", UsesOffsets: true,
+		ConfigKeys: []ConfigKey{
+			newConfigKey("catch_up", DurationValue, "in which a backlog is to be gone; 30 min", "30 min"),
+			newConfigKey("restart_time", DurationValue, "5 min", "5 min"),
+			newConfigKey("utilization_target", FractionValue, "0.7", "0.7"),
+			newConfigKey("utilization_min", FractionValue, "0.4", "0.4"),
+			newConfigKey("utilization_max", FractionValue, "1", "1"),
+			newConfigKey("max_scale_down_factor", FractionValue, "0.6", "0.6"),
+			newConfigKey("max_scale_up_factor", NumberValue, "100000", "100000"),
+			newConfigKey("scale_down_interval", DurationValue, "1 h", "1 h"),
+			newConfigKey("metrics_window", DurationValue, "15 min", "15 min"),
+			newConfigKey("stabilization_interval", DurationValue, "5 min", "5 min"),
+			newConfigKey("lag_threshold", DurationValue, "backlog that counts as catching up; 30 s", "30 s"),
+			newConfigKey("backlog_threshold", DurationValue, "backlog that forbids scaling down; 5 min", "5 min"),
+			newConfigKey("block_ineffective_scaling", BoolValue, "false", "false"),
+			newConfigKey("ineffective_threshold", FractionValue, "0.1", "0.1"),
 		},
 		newScaler: newFlinkScaler,
 	}
@@ -36,38 +36,38 @@ func flinkKind() Kind {
 // AutoScalerUtils.java).
 type flinkScaler struct {
 	ticker
-	min, max                       int
-	catchUpTime, restartTime       time.Duration
-	targetUtilization              float64 // utilization to scale to; no scaling happens between minUtilization and maxUtilization
-	minUtilization, maxUtilization float64
-	maxScaleDown, maxScaleUp       float64       // largest step, as a fraction of the group size
-	scaleDownDelay                 time.Duration // how long a scale-down is postponed
-	metricsWindow, stabilization   time.Duration // averaging window; time after a rescaling in which metrics are ignored
-	lagThreshold                   time.Duration // a backlog older than this means that the group is catching up
-	backlogThreshold               time.Duration // a backlog older than this blocks scaling down
-	ineffectiveThreshold           float64       // fraction of the expected gain below which scale-ups stop; 0 disables the check
+	minMembers, maxMembers               int
+	catchUpTime, restartTime             time.Duration
+	targetUtilization                    float64 // utilization to scale to; no scaling happens between minUtilization and maxUtilization
+	minUtilization, maxUtilization       float64
+	maxScaleDownFactor, maxScaleUpFactor float64       // largest step, as a fraction of the group size
+	scaleDownDelay                       time.Duration // how long a scale-down is postponed
+	metricsWindow, stabilizationInterval time.Duration // averaging window; time after a rescaling in which metrics are ignored
+	catchUpLagThreshold                  time.Duration // a backlog older than this means that the group is catching up
+	maxLagForScaleDown                   time.Duration // a backlog older than this blocks scaling down
+	minScaleUpEffectiveness              float64       // scale-ups stop if the last one achieved less than this fraction of the expected capacity gain; 0 disables the check
 
-	estimator         backlogEstimator
-	readings          delayBuffer[flinkReading]
-	windowReadings    []flinkReading // readings in the metrics window
-	lastScaledAt      time.Duration
-	pendingScaleDowns []timestamped[int] // sizes recommended since the group first became too large
-	previousCapacity  float64            // group capacity in records/s before the last scale-up
-	expectedCapacity  float64            // group capacity in records/s expected from the last scale-up
+	backlogEstimator             backlogEstimator
+	delayedReadings              delayBuffer[flinkReading]
+	windowReadings               []flinkReading // readings in the metrics window
+	lastScaledAt                 time.Duration
+	pendingScaleDowns            []timestamped[int] // sizes recommended since the group first became too large
+	capacityBeforeScaleUp        float64            // group capacity in records/s before the last scale-up
+	expectedCapacityAfterScaleUp float64            // group capacity in records/s expected from the last scale-up
 }
 
-func newFlinkScaler(config *Config, c ticker) Scaler {
+func newFlinkScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
 	f := &flinkScaler{
-		ticker: c, min: config.Min, max: config.Max, catchUpTime: secondsToDuration(p["catch_up"]), restartTime: secondsToDuration(p["restart_time"]),
+		ticker: evaluationTicker, minMembers: config.Min, maxMembers: config.Max, catchUpTime: secondsToDuration(p["catch_up"]), restartTime: secondsToDuration(p["restart_time"]),
 		targetUtilization: p["utilization_target"], minUtilization: p["utilization_min"], maxUtilization: p["utilization_max"],
-		maxScaleDown: p["max_scale_down_factor"], maxScaleUp: p["max_scale_up_factor"], scaleDownDelay: secondsToDuration(p["scale_down_interval"]),
-		metricsWindow: secondsToDuration(p["metrics_window"]), stabilization: secondsToDuration(p["stabilization_interval"]),
-		lagThreshold: secondsToDuration(p["lag_threshold"]), backlogThreshold: secondsToDuration(p["backlog_threshold"]),
-		readings: delayBuffer[flinkReading]{delay: config.MetricDelay}, lastScaledAt: c.next,
+		maxScaleDownFactor: p["max_scale_down_factor"], maxScaleUpFactor: p["max_scale_up_factor"], scaleDownDelay: secondsToDuration(p["scale_down_interval"]),
+		metricsWindow: secondsToDuration(p["metrics_window"]), stabilizationInterval: secondsToDuration(p["stabilization_interval"]),
+		catchUpLagThreshold: secondsToDuration(p["lag_threshold"]), maxLagForScaleDown: secondsToDuration(p["backlog_threshold"]),
+		delayedReadings: delayBuffer[flinkReading]{delay: config.MetricDelay}, lastScaledAt: evaluationTicker.nextDueAt,
 	}
 	if config.Flags["block_ineffective_scaling"] {
-		f.ineffectiveThreshold = p["ineffective_threshold"]
+		f.minScaleUpEffectiveness = p["ineffective_threshold"]
 	}
 	return f
 }
@@ -75,19 +75,19 @@ func newFlinkScaler(config *Config, c ticker) Scaler {
 type flinkReading struct {
 	at                       time.Duration
 	processedRate, inputRate float64 // records/s
-	utilization              float64 // 0 to 1
-	backlog                  float64 // records
+	utilization              float64 // fraction of time that members were busy, 0 to 1
+	backlogRecords           float64 // records waiting to be processed
 }
 
-func (f *flinkScaler) Next() time.Duration { return f.next }
+func (f *flinkScaler) NextEvaluationAt() time.Duration { return f.nextDueAt }
 
-func (f *flinkScaler) Evaluate(v *GroupState) Decision {
-	now, n := f.next, v.Members
-	f.next += f.interval
-	backlog := f.estimator.update(now, v)
-	reading, ok := f.readings.read(now, flinkReading{now, v.ProcessedPerSecond, f.estimator.inputRate, v.Utilization, backlog})
-	d := Decision{Members: n, DesiredMembers: n, LimitedBy: Waiting}
-	if !ok || now < f.lastScaledAt+f.stabilization || v.ReadyMembers < n || n == 0 || len(v.Partitions) == 0 {
+func (f *flinkScaler) Evaluate(state *GroupState) Decision {
+	now, n := f.nextDueAt, state.RequestedMembers
+	f.nextDueAt += f.interval
+	backlog := f.backlogEstimator.update(now, state)
+	reading, ok := f.delayedReadings.pushAndReadDelayed(now, flinkReading{now, state.ProcessedRecordsPerSecond, f.backlogEstimator.inputRecordsPerSecond, state.Utilization, backlog})
+	d := Decision{Members: n, DesiredMembers: n, LimitedBy: WaitingForDataOrMembers}
+	if !ok || now < f.lastScaledAt+f.stabilizationInterval || state.ReadyMembers < n || n == 0 || len(state.Partitions) == 0 {
 		f.windowReadings = f.windowReadings[:0]
 		return d
 	}
@@ -103,22 +103,22 @@ func (f *flinkScaler) Evaluate(v *GroupState) Decision {
 		return d
 	}
 	d.MetricValue = average.processedRate / float64(n)
-	d.DesiredMembers, d.LimitedBy = f.desiredMembers(n, capacity, average.inputRate, average.backlog, partitionCount(v.Partitions))
+	d.DesiredMembers, d.LimitedBy = f.desiredMembers(n, capacity, average.inputRate, average.backlogRecords, partitionCount(state.Partitions))
 	switch {
 	case d.DesiredMembers > n:
 		f.pendingScaleDowns = f.pendingScaleDowns[:0]
-		if f.ineffectiveThreshold > 0 && f.expectedCapacity > 0 && capacity-f.previousCapacity < f.ineffectiveThreshold*(f.expectedCapacity-f.previousCapacity) {
+		if f.minScaleUpEffectiveness > 0 && f.expectedCapacityAfterScaleUp > 0 && capacity-f.capacityBeforeScaleUp < f.minScaleUpEffectiveness*(f.expectedCapacityAfterScaleUp-f.capacityBeforeScaleUp) {
 			d.LimitedBy = LimitedByPolicy
 			return d
 		}
-		f.previousCapacity, f.expectedCapacity = capacity, capacity*float64(d.DesiredMembers)/float64(n)
+		f.capacityBeforeScaleUp, f.expectedCapacityAfterScaleUp = capacity, capacity*float64(d.DesiredMembers)/float64(n)
 	case d.DesiredMembers == n:
 		f.pendingScaleDowns = f.pendingScaleDowns[:0]
 		return d
 	default:
 		f.pendingScaleDowns = append(f.pendingScaleDowns, timestamped[int]{now, d.DesiredMembers})
 		if now < f.pendingScaleDowns[0].at+f.scaleDownDelay {
-			d.LimitedBy = Stabilizing
+			d.LimitedBy = InStabilizationWindow
 			return d
 		}
 		for _, w := range f.pendingScaleDowns {
@@ -138,7 +138,7 @@ func (f *flinkScaler) windowAverage() flinkReading {
 		sum.processedRate, sum.utilization, sum.inputRate = sum.processedRate+r.processedRate, sum.utilization+r.utilization, sum.inputRate+r.inputRate
 	}
 	count := float64(len(f.windowReadings))
-	return flinkReading{processedRate: sum.processedRate / count, utilization: sum.utilization / count, inputRate: sum.inputRate / count, backlog: f.windowReadings[len(f.windowReadings)-1].backlog}
+	return flinkReading{processedRate: sum.processedRate / count, utilization: sum.utilization / count, inputRate: sum.inputRate / count, backlogRecords: f.windowReadings[len(f.windowReadings)-1].backlogRecords}
 }
 
 // processingCapacity estimates how many records per second the group could process, as its
@@ -149,7 +149,7 @@ func (f *flinkScaler) processingCapacity(r flinkReading) float64 {
 		return 0
 	}
 	capacity := r.processedRate / r.utilization
-	if r.backlog > r.inputRate*f.lagThreshold.Seconds() && capacity > 1.15*r.processedRate {
+	if r.backlogRecords > r.inputRate*f.catchUpLagThreshold.Seconds() && capacity > 1.15*r.processedRate {
 		return r.processedRate
 	}
 	return capacity
@@ -165,24 +165,24 @@ func (f *flinkScaler) requiredCapacity(input, backlog, utilization float64, incl
 	return required
 }
 
-// desiredMembers returns the size that a group of n members should be scaled to, and what limited
-// it.
+// desiredMembers returns the size to which a group of n members should be scaled, and the limit, if
+// any, that constrained that size.
 func (f *flinkScaler) desiredMembers(n int, capacity, input, backlog float64, partitions int) (int, LimitReason) {
 	minCapacity, maxCapacity := f.requiredCapacity(input, backlog, f.maxUtilization, false), f.requiredCapacity(input, backlog, f.minUtilization, true)
-	if backlog > input*f.backlogThreshold.Seconds() {
+	if backlog > input*f.maxLagForScaleDown.Seconds() {
 		minCapacity, maxCapacity = f.requiredCapacity(input, backlog, 1, false), math.Inf(1)
 	}
 	if capacity >= minCapacity && capacity <= maxCapacity {
 		return n, WithinTolerance
 	}
-	scale := min(max(f.requiredCapacity(input, backlog, f.targetUtilization, true)/capacity, 1-f.maxScaleDown), 1+f.maxScaleUp)
-	maxMembers := min(f.max, partitions)
+	scale := min(max(f.requiredCapacity(input, backlog, f.targetUtilization, true)/capacity, 1-f.maxScaleDownFactor), 1+f.maxScaleUpFactor)
+	maxMembers := min(f.maxMembers, partitions)
 	unclamped := int(math.Ceil(float64(n) * scale))
-	desired := min(max(unclamped, f.min), maxMembers)
+	desired := min(max(unclamped, f.minMembers), maxMembers)
 	aligned := alignToPartitions(desired, partitions, maxMembers)
 	switch {
 	case desired > n && aligned <= n || desired < n && aligned >= n || desired == n && unclamped > n && maxMembers == partitions:
-		return n, AtPartitionCount // aligning to the partition count would reverse the direction
+		return n, AtPartitionCount // the bounds and the rounding to a divisor of the partition count leave no step in the desired direction
 	case desired < unclamped:
 		return aligned, AtMaximum
 	case desired > unclamped:
@@ -191,9 +191,9 @@ func (f *flinkScaler) desiredMembers(n int, capacity, input, backlog float64, pa
 	return aligned, NotLimited
 }
 
-// alignToPartitions returns the smallest size from desired to maxMembers that divides the partition
-// count. If there is none, it returns the smallest size that gives the busiest member no more
-// partitions than desired does.
+// alignToPartitions returns the smallest group size from desired to maxMembers that divides the
+// partition count. If there is no such size, it returns the smallest group size with the same
+// number of partitions per member, rounded down, as a group of desired members.
 func alignToPartitions(desired, partitions, maxMembers int) int {
 	for n := desired; n <= maxMembers; n++ {
 		if partitions%n == 0 {

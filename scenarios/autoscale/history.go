@@ -2,8 +2,8 @@ package autoscale
 
 import "time"
 
-// A History lists the decisions of an autoscaler in one run, so that reports can explain them. Of
-// consecutive equal decisions, only the first is kept.
+// A History lists the decisions of an autoscaler in one run, so that reports can explain them. A
+// decision that repeats the previous one is omitted.
 type History []HistoryEntry
 
 // A HistoryEntry is an autoscaler decision that differs from the previous one.

@@ -45,23 +45,24 @@ func DefaultBehavior(tolerance float64) Behavior {
 	}
 }
 
-// hpaKeys returns the configuration keys of a HorizontalPodAutoscaler. All but the first three
-// belong to its behavior block, which exists if any of them is set.
-func hpaKeys() []Key {
-	return []Key{
-		omitDefault(newKey("requests", QuantityValue, "processors that a member's pod requests, as 500m, of which cpu is then a share", "")),
-		omitDefault(newKey("limits", QuantityValue, "processors that it may use", "")),
-		newKey("tolerance", ToleranceValue, "relative error that changes nothing; 0.1", "0.1"),
-		newKey("scale_up_stabilization_window", DurationValue, "0 s", "0 s"),
-		newKey("scale_down_stabilization_window", DurationValue, "300 s", "300 s"),
-		newKey("scale_up_percent", FractionValue, "of the members, in a period; 100 %, if there is no scale_up_pods", "100 %"),
-		newKey("scale_up_pods", IntValue, "members, in a period; 4, if there is no scale_up_percent", "4"),
-		newKey("scale_up_period", IntervalValue, "15 s", "15 s"),
-		newKey("scale_up_select_policy", EnumValue, "max", "max", "max", "min", "disabled"),
-		newKey("scale_down_percent", FractionValue, "of the members, in a period; 100 %, if there is no scale_down_pods", "100 %"),
-		newKey("scale_down_pods", IntValue, "members, in a period; 0 for no such policy", "0"),
-		newKey("scale_down_period", IntervalValue, "15 s", "15 s"),
-		newKey("scale_down_select_policy", EnumValue, "max", "max", "max", "min", "disabled"),
+// hpaConfigKeys returns the configuration keys of a HorizontalPodAutoscaler. All keys but the first
+// three belong to the HPA's behavior block. The autoscaler has a behavior block if a scenario sets
+// any of those keys.
+func hpaConfigKeys() []ConfigKey {
+	return []ConfigKey{
+		withOmitDefault(newConfigKey("requests", KubernetesQuantityValue, "processors that a member's pod requests, as 500m, of which cpu is then a share", "")),
+		withOmitDefault(newConfigKey("limits", KubernetesQuantityValue, "processors that it may use", "")),
+		newConfigKey("tolerance", ToleranceValue, "relative error that changes nothing; 0.1", "0.1"),
+		newConfigKey("scale_up_stabilization_window", DurationValue, "0 s", "0 s"),
+		newConfigKey("scale_down_stabilization_window", DurationValue, "300 s", "300 s"),
+		newConfigKey("scale_up_percent", FractionValue, "of the members, in a period; 100 %, if there is no scale_up_pods", "100 %"),
+		newConfigKey("scale_up_pods", IntValue, "members, in a period; 4, if there is no scale_up_percent", "4"),
+		newConfigKey("scale_up_period", IntervalValue, "15 s", "15 s"),
+		newConfigKey("scale_up_select_policy", EnumValue, "max", "max", "max", "min", "disabled"),
+		newConfigKey("scale_down_percent", FractionValue, "of the members, in a period; 100 %, if there is no scale_down_pods", "100 %"),
+		newConfigKey("scale_down_pods", IntValue, "members, in a period; 0 for no such policy", "0"),
+		newConfigKey("scale_down_period", IntervalValue, "15 s", "15 s"),
+		newConfigKey("scale_down_select_policy", EnumValue, "max", "max", "max", "min", "disabled"),
 	}
 }
 
@@ -69,16 +70,16 @@ func hpaKeys() []Key {
 // and scaling limits to the size that a metric recommends
 // (pkg/controller/podautoscaler/horizontal.go).
 type hpaController struct {
-	min, max        int
-	tolerance       float64            // the controller's default, used in both directions
-	behavior        *Behavior          // nil if there is no behavior block
-	recommendations []timestamped[int] // recent desired sizes, oldest first
-	scaleUpEvents   []timestamped[int] // recorded only if there is a behavior block
-	scaleDownEvents []timestamped[int]
+	minMembers, maxMembers int
+	defaultTolerance       float64            // tolerated relative metric error in both directions, if there is no behavior block
+	behavior               *Behavior          // nil if there is no behavior block
+	recentDesiredSizes     []timestamped[int] // recent desired sizes, oldest first
+	scaleUpEvents          []timestamped[int] // members added per scale-up; recorded only if the HPA has a behavior block
+	scaleDownEvents        []timestamped[int]
 }
 
 func newHPAController(config *Config) hpaController {
-	return hpaController{min: max(1, config.Min), max: config.Max, tolerance: config.Parameters["tolerance"], behavior: config.Behavior}
+	return hpaController{minMembers: max(1, config.Min), maxMembers: config.Max, defaultTolerance: config.Parameters["tolerance"], behavior: config.Behavior}
 }
 
 // DownscaleWindow is the scale-down stabilization window of an HPA without a behavior block
@@ -88,60 +89,61 @@ const DownscaleWindow = 300 * time.Second
 // isWithinTolerance reports whether the ratio of a metric to its target is too close to 1 to
 // trigger scaling.
 func (h *hpaController) isWithinTolerance(ratio float64) bool {
-	up, down := h.tolerance, h.tolerance
+	up, down := h.defaultTolerance, h.defaultTolerance
 	if h.behavior != nil {
 		up, down = h.behavior.Up.Tolerance, h.behavior.Down.Tolerance
 	}
 	return 1-down <= ratio && ratio <= 1+up
 }
 
-// sync returns the next size of a group of n members, given the size that the metrics recommend.
-func (h *hpaController) sync(now time.Duration, n, desired int) (int, LimitReason) {
-	if len(h.recommendations) == 0 {
-		h.recommendations = append(h.recommendations, timestamped[int]{now, n})
+// nextGroupSize returns the next size of a group of n members, given the size that the metrics recommend.
+func (h *hpaController) nextGroupSize(now time.Duration, n, desired int) (int, LimitReason) {
+	if len(h.recentDesiredSizes) == 0 {
+		h.recentDesiredSizes = append(h.recentDesiredSizes, timestamped[int]{now, n})
 	}
 	switch {
 	case n == 0: // an HPA is disabled while its target is scaled to zero
 		return 0, NotLimited
-	case n > h.max:
-		return h.recordScaleEvent(now, n, h.max), AtMaximum
-	case n < h.min:
-		return h.recordScaleEvent(now, n, h.min), AtMinimum
+	case n > h.maxMembers:
+		return h.recordScaleEvent(now, n, h.maxMembers), AtMaximum
+	case n < h.minMembers:
+		return h.recordScaleEvent(now, n, h.minMembers), AtMinimum
 	}
-	stabilized, lower, upper := h.stabilize(now, n, desired), h.min, h.max
+	stabilized, lower, upper := h.applyStabilizationWindow(now, n, desired), h.minMembers, h.maxMembers
 	if h.behavior == nil {
-		upper = min(upper, max(2*n, 4)) // scaleUpLimitFactor, scaleUpLimitMinimum
+		upper = min(upper, max(2*n, 4)) // Kubernetes's scaleUpLimitFactor is 2 and its scaleUpLimitMinimum is 4
 	} else {
 		lower, upper = max(lower, h.scaleDownLimit(now, n)), min(upper, h.scaleUpLimit(now, n))
 	}
 	to := min(max(stabilized, lower), upper)
 	switch {
-	case to < stabilized && upper == h.max:
+	case to < stabilized && upper == h.maxMembers:
 		return h.recordScaleEvent(now, n, to), AtMaximum
-	case to > stabilized && lower == h.min:
+	case to > stabilized && lower == h.minMembers:
 		return h.recordScaleEvent(now, n, to), AtMinimum
 	case to != stabilized:
 		return h.recordScaleEvent(now, n, to), LimitedByPolicy
 	case stabilized != desired:
-		return h.recordScaleEvent(now, n, to), Stabilizing
+		return h.recordScaleEvent(now, n, to), InStabilizationWindow
 	}
 	return h.recordScaleEvent(now, n, to), NotLimited
 }
 
-// stabilize records the desired size and returns it adjusted by the recommendations in the
-// stabilization window.
-func (h *hpaController) stabilize(now time.Duration, n, desired int) int {
-	h.recommendations = pruneBefore(h.recommendations, now-h.stabilizationWindow())
+// applyStabilizationWindow returns the desired group size, limited by the earlier recommendations
+// that are still in the stabilization window. It also records the desired size as a new
+// recommendation.
+func (h *hpaController) applyStabilizationWindow(now time.Duration, n, desired int) int {
+	h.recentDesiredSizes = pruneBefore(h.recentDesiredSizes, now-h.stabilizationWindow())
 	stabilized := desired
-	if h.behavior == nil { // use the highest recent recommendation, even if it exceeds n
-		for _, a := range h.recommendations {
+	if h.behavior == nil { // use the highest recent recommendation, even if it exceeds the current group size
+		for _, a := range h.recentDesiredSizes {
 			if a.at >= now-DownscaleWindow {
 				stabilized = max(stabilized, a.value)
 			}
 		}
-	} else { // clamp n between the lowest and highest recent recommendations
+	} else { // clamp the current group size between the lowest and highest recent recommendations
 		low, high := desired, desired
-		for _, a := range h.recommendations {
+		for _, a := range h.recentDesiredSizes {
 			if a.at > now-h.behavior.Up.Window {
 				low = min(low, a.value)
 			}
@@ -151,7 +153,7 @@ func (h *hpaController) stabilize(now time.Duration, n, desired int) int {
 		}
 		stabilized = min(max(n, low), high)
 	}
-	h.recommendations = append(h.recommendations, timestamped[int]{now, desired})
+	h.recentDesiredSizes = append(h.recentDesiredSizes, timestamped[int]{now, desired})
 	return stabilized
 }
 
@@ -163,8 +165,8 @@ func (h *hpaController) stabilizationWindow() time.Duration {
 	return max(h.behavior.Up.Window, h.behavior.Down.Window)
 }
 
-// pruneBefore removes the entries older than cutoff, but only once they make up at least half of
-// the slice.
+// pruneBefore removes the entries older than cutoff. To limit copying, it does so only when the
+// expired entries make up at least half of the slice.
 func pruneBefore[T any](entries []timestamped[T], cutoff time.Duration) []timestamped[T] {
 	expired := 0
 	for expired < len(entries) && entries[expired].at < cutoff {

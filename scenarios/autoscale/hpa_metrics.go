@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// hpaKind describes a standalone Kubernetes HorizontalPodAutoscaler.
-func hpaKind() Kind {
+// hpaAutoscalerKind describes a standalone Kubernetes HorizontalPodAutoscaler.
+func hpaAutoscalerKind() Kind {
 	return Kind{
-		Name: "hpa", Metrics: SupportedMetricNames(), TargetKey: "target", UsesHPA: true,
-		Keys: append([]Key{
-			newKey("target", MetricValue, "for one member, with the metric's unit", ""),
-			omitDefault(newKey("metric_type", EnumValue, "value multiplies the members by metric/target, average_value divides the metric among them; average_value, but value for a metric that members do not share", "average_value", "average_value", "value")),
-		}, hpaKeys()...),
+		Name: "hpa", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "target", UsesHPA: true,
+		ConfigKeys: append([]ConfigKey{
+			newConfigKey("target", MetricUnitValue, "for one member, with the metric's unit", ""),
+			withOmitDefault(newConfigKey("metric_type", EnumValue, "value multiplies the members by metric/target, average_value divides the metric among them; average_value, but value for a metric that members do not share", "average_value", "average_value", "value")),
+		}, hpaConfigKeys()...),
 		newScaler: newPodAutoscaler,
 	}
 }
@@ -27,116 +27,116 @@ type podAutoscaler struct {
 
 // hpaMetric is a metric of a HorizontalPodAutoscaler together with its target.
 type hpaMetric struct {
-	gauge  gauge
-	target float64
-	mode   scalingMode
+	gauge       gauge
+	targetValue float64
+	mode        hpaScalingMode
 }
 
-// scalingMode determines how a HorizontalPodAutoscaler converts a metric into a group size.
-type scalingMode uint8
+// hpaScalingMode determines how a HorizontalPodAutoscaler converts a metric into a group size.
+type hpaScalingMode uint8
 
 const (
-	modePerPod       scalingMode = iota + 1 // Pods and Resource metrics: the average over the ready members
-	modeAverageValue                        // External and Object metrics with AverageValue: one value divided among all members
-	modeValue                               // target type Value: ready members times value/target
+	scaleByPodAverage   hpaScalingMode = iota + 1 // Pods and Resource metrics: the average over the ready members
+	scaleByAverageValue                           // External and Object metrics with AverageValue: one value divided among all members
+	scaleByValue                                  // target type Value: the desired size is the ready members times value/target
 )
 
-// newHPAMetric builds an hpaMetric from its configuration. Processing rate and CPU usage are per
-// member, and all other metrics refer to the group. Of the group metrics, only lag in records is
-// divided among the members by default.
+// newHPAMetric builds an hpaMetric from its configuration. Processing rate and CPU usage are
+// measured per member, and all other metrics are measured for the whole group. By default, lag in
+// records is the only group-wide metric that is divided among the members.
 func newHPAMetric(config *Config, target MetricTarget) hpaMetric {
-	m := hpaMetric{gauge: gauge{metric: target.Metric, cpuWhenBusy: config.CPUWhenBusy(), readings: delayBuffer[float64]{delay: config.MetricDelay}}, target: target.Target}
+	m := hpaMetric{gauge: gauge{metricName: target.Metric, cpuWhenBusy: config.CPUWhenBusy(), delayedReadings: delayBuffer[float64]{delay: config.MetricDelay}}, targetValue: target.Target}
 	switch target.Metric {
 	case "lag", metricTotalLag:
-		m.gauge.metric, m.mode = metricTotalLag, modeAverageValue
+		m.gauge.metricName, m.mode = metricTotalLag, scaleByAverageValue
 	case "cpu":
-		m.mode = modePerPod
+		m.mode = scaleByPodAverage
 		return m
 	case "records_per_second":
-		m.mode = modePerPod
+		m.mode = scaleByPodAverage
 	default:
-		m.mode = modeValue
+		m.mode = scaleByValue
 	}
 	switch target.Type {
 	case "value":
-		m.mode = modeValue
+		m.mode = scaleByValue
 		if target.Metric == "records_per_second" {
-			m.gauge.metric = metricTotalRate
+			m.gauge.metricName = metricTotalRate
 		}
 	case "average_value":
-		if m.mode == modeValue {
-			m.mode = modeAverageValue
+		if m.mode == scaleByValue {
+			m.mode = scaleByAverageValue
 		}
 	}
 	return m
 }
 
-func newPodAutoscaler(config *Config, c ticker) Scaler {
-	p := &podAutoscaler{ticker: c, hpa: newHPAController(config)}
+func newPodAutoscaler(config *Config, evaluationTicker ticker) Scaler {
+	p := &podAutoscaler{ticker: evaluationTicker, hpa: newHPAController(config)}
 	for _, f := range append([]MetricTarget{{Metric: config.Metric, Type: config.Words["metric_type"], Target: config.Target}}, config.Also...) {
 		p.metrics = append(p.metrics, newHPAMetric(config, f))
 	}
 	return p
 }
 
-func (p *podAutoscaler) Next() time.Duration { return p.next }
+func (p *podAutoscaler) NextEvaluationAt() time.Duration { return p.nextDueAt }
 
-func (p *podAutoscaler) Evaluate(v *GroupState) Decision {
-	now, n := p.next, v.Members
-	p.next += p.interval
-	best, found := largestProposal(p.metrics, now, v, &p.hpa)
+func (p *podAutoscaler) Evaluate(state *GroupState) Decision {
+	now, n := p.nextDueAt, state.RequestedMembers
+	p.nextDueAt += p.interval
+	best, found := largestSizeProposal(p.metrics, now, state, &p.hpa)
 	if !found {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
 	d := Decision{MetricValue: best.metricValue, MetricIndex: best.metricIndex, DesiredMembers: best.desiredMembers}
-	d.Members, d.LimitedBy = p.hpa.sync(now, n, best.members)
+	d.Members, d.LimitedBy = p.hpa.nextGroupSize(now, n, best.proposedMembers)
 	if best.withinTolerance && d.LimitedBy == NotLimited {
 		d.LimitedBy = WithinTolerance
 	}
 	return d
 }
 
-// A proposal is the group size that one metric recommends.
-type proposal struct {
+// A sizeProposal is the group size that one metric recommends.
+type sizeProposal struct {
 	metricIndex     int // index into the HPA's metrics
 	metricValue     float64
 	desiredMembers  int
-	withinTolerance bool // if set, members is the current group size
-	members         int
+	withinTolerance bool // the metric is close enough to its target, so the current group size is proposed
+	proposedMembers int
 }
 
-// largestProposal returns the proposal with the most members. It returns false if no metric is
-// available, or if one is unavailable and the others would scale down (computeReplicasForMetrics in
-// horizontal.go).
-func largestProposal(metrics []hpaMetric, now time.Duration, v *GroupState, h *hpaController) (best proposal, found bool) {
+// largestSizeProposal returns the largest of the group sizes that the metrics recommend. It returns
+// false if no metric is available, or if one metric is unavailable and the remaining metrics would
+// shrink the group (computeReplicasForMetrics in Kubernetes's horizontal.go).
+func largestSizeProposal(metrics []hpaMetric, now time.Duration, state *GroupState, h *hpaController) (best sizeProposal, found bool) {
 	anyUnavailable := false
 	for i := range metrics {
 		m := &metrics[i]
-		value, ok := m.gauge.read(now, v)
+		value, ok := m.gauge.read(now, state)
 		if !ok {
 			anyUnavailable = true
 			continue
 		}
-		p := proposal{metricIndex: i, metricValue: value}
-		p.desiredMembers, p.withinTolerance = m.desiredMembers(value, v.Members, min(v.ReadyMembers, v.Members), h)
-		if p.members = p.desiredMembers; p.withinTolerance {
-			p.members = v.Members
+		p := sizeProposal{metricIndex: i, metricValue: value}
+		p.desiredMembers, p.withinTolerance = m.desiredMembers(value, state.RequestedMembers, min(state.ReadyMembers, state.RequestedMembers), h)
+		if p.proposedMembers = p.desiredMembers; p.withinTolerance {
+			p.proposedMembers = state.RequestedMembers
 		}
-		if !found || p.members > best.members {
+		if !found || p.proposedMembers > best.proposedMembers {
 			best, found = p, true
 		}
 	}
-	return best, found && !(anyUnavailable && best.members < v.Members)
+	return best, found && !(anyUnavailable && best.proposedMembers < state.RequestedMembers)
 }
 
 // desiredMembers returns the group size that the metric value calls for, and whether the value is
 // within the tolerance of its target.
 func (m *hpaMetric) desiredMembers(value float64, n, ready int, h *hpaController) (int, bool) {
-	ratio := value / m.target
+	ratio := value / m.targetValue
 	switch {
-	case m.mode == modeAverageValue:
+	case m.mode == scaleByAverageValue:
 		return int(math.Ceil(ratio)), n > 0 && h.isWithinTolerance(ratio/float64(n))
-	case m.mode == modeValue:
+	case m.mode == scaleByValue:
 		return int(math.Ceil(ratio * float64(ready))), h.isWithinTolerance(ratio)
 	case ratio > 1 && ready < n: // starting pods are assumed to have zero usage
 		ratio *= float64(ready) / float64(n)

@@ -6,72 +6,72 @@ import (
 	"time"
 )
 
-// kedaKind describes a ScaledObject of KEDA 2.20.
-func kedaKind() Kind {
+// kedaAutoscalerKind describes a ScaledObject of KEDA 2.20.
+func kedaAutoscalerKind() Kind {
 	return Kind{
-		Name: "keda", Metrics: slices.DeleteFunc(SupportedMetricNames(), func(name string) bool { return name == "cpu" }), DefaultMetric: "lag", TargetKey: "lag_threshold",
-		CanScaleToZero: true, DefaultMax: 100, UsesHPA: true,
-		Keys: append([]Key{
-			newKey("lag_threshold", PositiveMetricValue, "lag for one member in records, or another metric with its unit; 10", "10"),
-			newKey("activation_lag_threshold", MetricValue, "lag above which the first member starts; 0", "0"),
-			newKey("polling_interval", IntervalValue, "30 s", "30 s"),
-			newKey("cooldown_period", DurationValue, "before the last member stops; 300 s", "300 s"),
-			newKey("exclude_persistent_lag", BoolValue, "leave out partitions whose committed offset stands still; false", "false"),
-			newKey("ensure_even_distribution_of_partitions", BoolValue, "only divisors of the number of partitions; false", "false"),
-			newKey("allow_idle_consumers", BoolValue, "more members than partitions; false", "false"),
-			newKey("limit_to_partitions_with_lag", BoolValue, "false", "false"),
-			newKey("scale_to_zero_on_invalid_offset", BoolValue, "false", "false"),
-			newKey("offset_reset_policy", EnumValue, "latest", "latest", "latest", "earliest"),
-			omitDefault(newKey("metric_type", EnumValue, "value multiplies the members by lag/threshold, average_value divides the lag among them; average_value", "average_value", "average_value", "value")),
-			omitDefault(newKey("use_cached_metrics", BoolValue, "the HPA gets what was polled last; false", "false")),
-			omitDefault(newKey("idle_replica_count", IntValue, "members without any lag, where min is what the first lag starts", "")),
-			omitDefault(newKey("version", EnumValue, "of KEDA: from 2.21 on the lag of a group that never committed counts from the log's start; 2.20", "2.20", "2.20", "2.21")),
-		}, hpaKeys()...),
+		Name: "keda", SupportedMetrics: slices.DeleteFunc(SupportedMetricNames(), func(name string) bool { return name == "cpu" }), DefaultMetric: "lag", TargetConfigKey: "lag_threshold",
+		CanScaleToZero: true, DefaultMaxMembers: 100, UsesHPA: true,
+		ConfigKeys: append([]ConfigKey{
+			newConfigKey("lag_threshold", PositiveMetricUnitValue, "lag for one member in records, or another metric with its unit; 10", "10"),
+			newConfigKey("activation_lag_threshold", MetricUnitValue, "lag above which the first member starts; 0", "0"),
+			newConfigKey("polling_interval", IntervalValue, "30 s", "30 s"),
+			newConfigKey("cooldown_period", DurationValue, "before the last member stops; 300 s", "300 s"),
+			newConfigKey("exclude_persistent_lag", BoolValue, "leave out partitions whose committed offset stands still; false", "false"),
+			newConfigKey("ensure_even_distribution_of_partitions", BoolValue, "only divisors of the number of partitions; false", "false"),
+			newConfigKey("allow_idle_consumers", BoolValue, "more members than partitions; false", "false"),
+			newConfigKey("limit_to_partitions_with_lag", BoolValue, "false", "false"),
+			newConfigKey("scale_to_zero_on_invalid_offset", BoolValue, "false", "false"),
+			newConfigKey("offset_reset_policy", EnumValue, "latest", "latest", "latest", "earliest"),
+			withOmitDefault(newConfigKey("metric_type", EnumValue, "value multiplies the members by lag/threshold, average_value divides the lag among them; average_value", "average_value", "average_value", "value")),
+			withOmitDefault(newConfigKey("use_cached_metrics", BoolValue, "the HPA gets what was polled last; false", "false")),
+			withOmitDefault(newConfigKey("idle_replica_count", IntValue, "members without any lag, where min is what the first lag starts", "")),
+			withOmitDefault(newConfigKey("version", EnumValue, "of KEDA: from 2.21 on the lag of a group that never committed counts from the log's start; 2.20", "2.20", "2.20", "2.21")),
+		}, hpaConfigKeys()...),
 		newScaler: newKedaScaler,
 	}
 }
 
 // kedaScaler models a KEDA ScaledObject. The KEDA operator polls the trigger and activates or
-// deactivates the group, and a HorizontalPodAutoscaler does all other scaling at its own interval.
-// Both read through one Kafka scaler, which keeps the offsets of the previous read
-// (pkg/scaling/executor/scale_scaledobjects.go).
+// deactivates the group, and a HorizontalPodAutoscaler (HPA) does all other scaling at its own
+// interval. The operator and the HPA read the lag through the same KEDA Kafka scaler, which keeps
+// the offsets of the previous read (pkg/scaling/executor/scale_scaledobjects.go).
 type kedaScaler struct {
-	lag                    kedaLagReader
-	queryMetric            *gauge // if set, a query result that replaces the Kafka scaler's lag
-	readings               delayBuffer[kedaReading]
-	pollTicker, syncTicker ticker
-	hpa                    hpaController
-	isValueMetric          bool // metricType Value: the HPA multiplies the group size by lag/threshold
-	extraMetrics           []hpaMetric
+	lagReader                 kedaLagReader
+	queryMetric               *gauge // if not nil, KEDA scales on this queried metric instead of on consumer lag
+	delayedReadings           delayBuffer[kedaReading]
+	pollTicker, hpaSyncTicker ticker
+	hpa                       hpaController
+	isMetricTypeValue         bool // metricType Value: the HPA multiplies the group size by lag/threshold
+	extraMetrics              []hpaMetric
 
-	min                 int
-	idleMembers         int // idleReplicaCount, or -1 if not set
+	minMembers          int
+	idleMemberCount     int // idleReplicaCount, or -1 if not set
 	activationThreshold float64
 	cooldown            time.Duration
-	useCachedMetrics    bool // useCachedMetrics: the HPA uses the operator's last poll
+	useCachedMetrics    bool // KEDA's useCachedMetrics: the HPA uses the value that the KEDA operator last polled
 
-	lastPoll     kedaReading
-	active       bool          // whether the trigger was active at the last poll
-	lastActiveAt time.Duration // initially the time of the first evaluation
-	lastDecision Decision      // result of the last HPA sync
+	lastPolledReading kedaReading
+	isTriggerActive   bool          // whether the trigger was active at the last poll
+	lastActiveAt      time.Duration // when the trigger was last active; initially the time of the first evaluation
+	lastDecision      Decision      // result of the last HPA sync
 }
 
-func newKedaScaler(config *Config, c ticker) Scaler {
+func newKedaScaler(config *Config, evaluationTicker ticker) Scaler {
 	p, flags := config.Parameters, config.Flags
 	k := &kedaScaler{
-		lag: kedaLagReader{
-			threshold: p["lag_threshold"], resetToEarliest: config.Words["offset_reset_policy"] == "earliest",
-			countFromLogStart: config.Words["version"] == "2.21", zeroOnInvalidOffset: flags["scale_to_zero_on_invalid_offset"],
+		lagReader: kedaLagReader{
+			lagThreshold: p["lag_threshold"], resetToEarliest: config.Words["offset_reset_policy"] == "earliest",
+			countsLagFromLogStart: config.Words["version"] == "2.21", scaleToZeroOnInvalidOffset: flags["scale_to_zero_on_invalid_offset"],
 			excludePersistentLag: flags["exclude_persistent_lag"], allowIdleConsumers: flags["allow_idle_consumers"],
-			limitToLaggingPartitions: flags["limit_to_partitions_with_lag"], evenDistribution: flags["ensure_even_distribution_of_partitions"],
+			limitToLaggingPartitions: flags["limit_to_partitions_with_lag"], ensureEvenDistribution: flags["ensure_even_distribution_of_partitions"],
 		},
-		readings:   delayBuffer[kedaReading]{delay: config.MetricDelay},
-		pollTicker: ticker{c.next, secondsToDuration(p["polling_interval"])}, syncTicker: c,
-		hpa:           newHPAController(config),
-		isValueMetric: config.Words["metric_type"] == "value", useCachedMetrics: flags["use_cached_metrics"],
-		min: config.Min, idleMembers: int(paramOrDefault(p, "idle_replica_count", -1)),
+		delayedReadings: delayBuffer[kedaReading]{delay: config.MetricDelay},
+		pollTicker:      ticker{evaluationTicker.nextDueAt, secondsToDuration(p["polling_interval"])}, hpaSyncTicker: evaluationTicker,
+		hpa:               newHPAController(config),
+		isMetricTypeValue: config.Words["metric_type"] == "value", useCachedMetrics: flags["use_cached_metrics"],
+		minMembers: config.Min, idleMemberCount: int(paramOrDefault(p, "idle_replica_count", -1)),
 		activationThreshold: p["activation_lag_threshold"], cooldown: secondsToDuration(p["cooldown_period"]),
-		lastActiveAt: c.next,
+		lastActiveAt: evaluationTicker.nextDueAt,
 	}
 	for _, f := range config.Also {
 		k.extraMetrics = append(k.extraMetrics, newHPAMetric(config, f))
@@ -83,17 +83,19 @@ func newKedaScaler(config *Config, c ticker) Scaler {
 	return k
 }
 
-func (k *kedaScaler) Next() time.Duration { return min(k.pollTicker.next, k.syncTicker.next) }
+func (k *kedaScaler) NextEvaluationAt() time.Duration {
+	return min(k.pollTicker.nextDueAt, k.hpaSyncTicker.nextDueAt)
+}
 
-func (k *kedaScaler) Evaluate(v *GroupState) Decision {
-	now, n := k.Next(), v.Members
-	isPollDue, isSyncDue := k.pollTicker.tick(now), k.syncTicker.tick(now)
+func (k *kedaScaler) Evaluate(state *GroupState) Decision {
+	now, n := k.NextEvaluationAt(), state.RequestedMembers
+	isPollDue, isSyncDue := k.pollTicker.advanceIfDue(now), k.hpaSyncTicker.advanceIfDue(now)
 	if isPollDue {
-		reading, ok := k.readTrigger(now, v)
+		reading, ok := k.readTrigger(now, state)
 		if !ok {
 			return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 		}
-		k.lastPoll, k.active = reading, reading.activationValue > k.activationThreshold
+		k.lastPolledReading, k.isTriggerActive = reading, reading.activationValue > k.activationThreshold
 		if to := k.applyActivation(now, n); to != n {
 			return Decision{Members: to, MetricValue: reading.activationValue, DesiredMembers: to}
 		}
@@ -102,39 +104,39 @@ func (k *kedaScaler) Evaluate(v *GroupState) Decision {
 		k.lastDecision.Members = n
 		return k.lastDecision
 	}
-	reading := k.lastPoll
-	if !k.useCachedMetrics && (!isPollDue || k.lag.excludePersistentLag) {
+	reading := k.lastPolledReading
+	if !k.useCachedMetrics && (!isPollDue || k.lagReader.excludePersistentLag) {
 		var ok bool
-		if reading, ok = k.readTrigger(now, v); !ok {
+		if reading, ok = k.readTrigger(now, state); !ok {
 			return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 		}
 	}
-	k.lastDecision = k.syncHPA(now, v, reading)
+	k.lastDecision = k.syncHPA(now, state, reading)
 	return k.lastDecision
 }
 
 // readTrigger returns the trigger's current value and whether one is available.
-func (k *kedaScaler) readTrigger(now time.Duration, v *GroupState) (kedaReading, bool) {
+func (k *kedaScaler) readTrigger(now time.Duration, state *GroupState) (kedaReading, bool) {
 	if k.queryMetric == nil {
-		return k.readings.read(now, k.lag.read(v.Partitions))
+		return k.delayedReadings.pushAndReadDelayed(now, k.lagReader.read(state.Partitions))
 	}
-	value, ok := k.queryMetric.read(now, v)
-	return kedaReading{total: value, uncapped: value, activationValue: value}, ok
+	value, ok := k.queryMetric.read(now, state)
+	return kedaReading{reportedValue: value, uncappedValue: value, activationValue: value}, ok
 }
 
 // applyActivation returns the group size after a poll by the KEDA operator, which only activates
 // and deactivates the group.
 func (k *kedaScaler) applyActivation(now time.Duration, n int) int {
-	if k.active {
+	if k.isTriggerActive {
 		k.lastActiveAt = now
-		if n == 0 || k.idleMembers >= 0 && n < k.min {
-			return max(1, k.min)
+		if n == 0 || k.idleMemberCount >= 0 && n < k.minMembers {
+			return max(1, k.minMembers)
 		}
 		return n
 	}
-	idleSize := max(0, k.idleMembers)
-	if k.idleMembers < 0 && k.min > 0 {
-		return max(n, k.min)
+	idleSize := max(0, k.idleMemberCount)
+	if k.idleMemberCount < 0 && k.minMembers > 0 {
+		return max(n, k.minMembers)
 	}
 	if n > idleSize && now > k.lastActiveAt+k.cooldown {
 		return idleSize
@@ -143,12 +145,12 @@ func (k *kedaScaler) applyActivation(now time.Duration, n int) int {
 }
 
 // syncHPA performs one sync of the HorizontalPodAutoscaler.
-func (k *kedaScaler) syncHPA(now time.Duration, v *GroupState, seen kedaReading) Decision {
-	n := v.Members
-	ratio, recommended := seen.total/k.lag.threshold, int(math.Ceil(seen.total/k.lag.threshold))
-	d := Decision{MetricValue: seen.total, DesiredMembers: int(math.Ceil(seen.uncapped / k.lag.threshold))}
-	if k.isValueMetric {
-		recommended = int(math.Ceil(ratio * float64(min(v.ReadyMembers, n))))
+func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaReading) Decision {
+	n := state.RequestedMembers
+	ratio, recommended := reading.reportedValue/k.lagReader.lagThreshold, int(math.Ceil(reading.reportedValue/k.lagReader.lagThreshold))
+	d := Decision{MetricValue: reading.reportedValue, DesiredMembers: int(math.Ceil(reading.uncappedValue / k.lagReader.lagThreshold))}
+	if k.isMetricTypeValue {
+		recommended = int(math.Ceil(ratio * float64(min(state.ReadyMembers, n))))
 		d.DesiredMembers = recommended
 	} else {
 		ratio /= float64(n)
@@ -158,21 +160,21 @@ func (k *kedaScaler) syncHPA(now time.Duration, v *GroupState, seen kedaReading)
 	if withinTolerance {
 		recommended = n
 	}
-	if other, seen := largestProposal(k.extraMetrics, now, v, &k.hpa); seen && other.members > recommended {
-		recommended, isCapped, withinTolerance = other.members, false, other.withinTolerance
+	if other, reading := largestSizeProposal(k.extraMetrics, now, state, &k.hpa); reading && other.proposedMembers > recommended {
+		recommended, isCapped, withinTolerance = other.proposedMembers, false, other.withinTolerance
 		d.MetricValue, d.MetricIndex, d.DesiredMembers = other.metricValue, 1+other.metricIndex, other.desiredMembers
 	}
-	d.Members, d.LimitedBy = k.hpa.sync(now, n, recommended)
+	d.Members, d.LimitedBy = k.hpa.nextGroupSize(now, n, recommended)
 	switch {
-	case n == 0 && k.active:
-		d.LimitedBy = Waiting // the next poll activates the group
+	case n == 0 && k.isTriggerActive:
+		d.LimitedBy = WaitingForDataOrMembers // the next poll activates the group
 	case d.LimitedBy == NotLimited && isCapped && isShortOfTarget:
 		d.LimitedBy = NearPartitionCount
 	case d.LimitedBy == NotLimited && isCapped && d.Members >= recommended:
 		d.LimitedBy = AtPartitionCount
 	case n == 0 || d.LimitedBy == NotLimited && withinTolerance:
 		d.LimitedBy = WithinTolerance
-	case d.LimitedBy == AtMinimum && !k.active && k.min == 0:
+	case d.LimitedBy == AtMinimum && !k.isTriggerActive && k.minMembers == 0:
 		d.LimitedBy = CoolingDown // the operator scales to zero after the cooldown
 	}
 	return d

@@ -5,21 +5,21 @@ import "math"
 // kedaLagReader models KEDA's Kafka scaler, which computes lag from a group's offsets
 // (pkg/scalers/kafka_scaler.go).
 type kedaLagReader struct {
-	threshold                float64 // lagThreshold
-	resetToEarliest          bool    // offsetResetPolicy is earliest
-	countFromLogStart        bool    // KEDA 2.21 and later: without a commit, lag counts from the log start offset
-	zeroOnInvalidOffset      bool    // scaleToZeroOnInvalidOffset
-	excludePersistentLag     bool    // ignore partitions whose committed offset has not moved
-	allowIdleConsumers       bool    // allow more members than partitions
-	limitToLaggingPartitions bool    // limitToPartitionsWithLag
-	evenDistribution         bool    // ensureEvenDistributionOfPartitions
-	previousOffsets          []int64 // committed offsets at the last read by the operator or the HPA
+	lagThreshold               float64 // KEDA's lagThreshold: the target lag per member, in records
+	resetToEarliest            bool    // offsetResetPolicy is earliest
+	countsLagFromLogStart      bool    // KEDA 2.21 and later: without a commit, lag counts from the log start offset
+	scaleToZeroOnInvalidOffset bool    // KEDA's scaleToZeroOnInvalidOffset: a partition without a committed offset has no lag
+	excludePersistentLag       bool    // ignore partitions whose committed offset has not moved
+	allowIdleConsumers         bool    // allow more members than partitions
+	limitToLaggingPartitions   bool    // KEDA's limitToPartitionsWithLag: at most one member per partition with lag
+	ensureEvenDistribution     bool    // KEDA's ensureEvenDistributionOfPartitions: the group size must divide the partition count
+	previousCommittedOffsets   []int64 // committed offsets at the last read by the operator or the HPA
 }
 
 // A kedaReading holds the values that a KEDA trigger reports for a group.
 type kedaReading struct {
-	total           float64 // value reported to the HPA
-	uncapped        float64 // total before it is capped by the partition count
+	reportedValue   float64 // value reported to the HPA
+	uncappedValue   float64 // metric value before it is capped according to the partition count
 	activationValue float64 // value that the operator compares with the activation threshold
 }
 
@@ -27,10 +27,10 @@ type kedaReading struct {
 func (k *kedaLagReader) read(partitions []PartitionOffsets) kedaReading {
 	if !k.excludePersistentLag && !k.limitToLaggingPartitions {
 		total := k.totalLag(partitions)
-		return k.capLag(total, total, partitionCount(partitions), 0)
+		return k.capLagAtPartitionCount(total, total, partitionCount(partitions), 0)
 	}
-	for len(k.previousOffsets) < len(partitions) {
-		k.previousOffsets = append(k.previousOffsets, NotCommitted)
+	for len(k.previousCommittedOffsets) < len(partitions) {
+		k.previousCommittedOffsets = append(k.previousCommittedOffsets, NotCommitted)
 	}
 	var total, activationLag int64
 	lagging := 0
@@ -38,16 +38,16 @@ func (k *kedaLagReader) read(partitions []PartitionOffsets) kedaReading {
 		p := &partitions[i]
 		lag := k.partitionLag(p)
 		countedLag := lag
-		if k.excludePersistentLag && p.Committed != NotCommitted && k.previousOffsets[i] == p.Committed {
+		if k.excludePersistentLag && p.Committed != NotCommitted && k.previousCommittedOffsets[i] == p.Committed {
 			countedLag = 0
 		}
-		k.previousOffsets[i] = p.Committed
+		k.previousCommittedOffsets[i] = p.Committed
 		total, activationLag = total+countedLag, activationLag+lag
 		if countedLag > 0 {
 			lagging++
 		}
 	}
-	return k.capLag(float64(max(0, total)), float64(activationLag), len(partitions), lagging)
+	return k.capLagAtPartitionCount(float64(max(0, total)), float64(activationLag), len(partitions), lagging)
 }
 
 // totalLag returns the sum of the lag of all partitions.
@@ -55,7 +55,7 @@ func (k *kedaLagReader) totalLag(partitions []PartitionOffsets) float64 {
 	var total int64
 	for i := range partitions {
 		if p := &partitions[i]; p.Committed != NotCommitted {
-			total += p.End - p.Committed
+			total += p.LogEnd - p.Committed
 		} else {
 			total += k.partitionLag(p)
 		}
@@ -68,40 +68,42 @@ func (k *kedaLagReader) totalLag(partitions []PartitionOffsets) float64 {
 func (k *kedaLagReader) partitionLag(p *PartitionOffsets) int64 {
 	switch {
 	case p.Committed != NotCommitted:
-		return p.End - p.Committed
-	case k.zeroOnInvalidOffset:
+		return p.LogEnd - p.Committed
+	case k.scaleToZeroOnInvalidOffset:
 		return 0
 	case !k.resetToEarliest:
 		return 1
-	case k.countFromLogStart:
-		return p.End - p.Start
+	case k.countsLagFromLogStart:
+		return p.LogEnd - p.LogStart
 	}
-	return p.End
+	return p.LogEnd
 }
 
-// capLag keeps the HPA from requesting more members than there are partitions. Like KEDA, it caps
-// the lag rather than the group size, so up to one extra threshold of lag gets through.
-func (k *kedaLagReader) capLag(total, activationLag float64, partitions, lagging int) kedaReading {
-	reading := kedaReading{total: total, uncapped: total, activationValue: activationLag}
-	if k.allowIdleConsumers && !k.limitToLaggingPartitions && !k.evenDistribution {
+// capLagAtPartitionCount caps the reported lag so that the HPA does not request more members than
+// there are partitions. Like KEDA, it caps the lag rather than the group size, and it rounds
+// lag/threshold down for the comparison. The HPA rounds up, so it can still request one member too
+// many.
+func (k *kedaLagReader) capLagAtPartitionCount(total, activationLag float64, partitions, lagging int) kedaReading {
+	reading := kedaReading{reportedValue: total, uncappedValue: total, activationValue: activationLag}
+	if k.allowIdleConsumers && !k.limitToLaggingPartitions && !k.ensureEvenDistribution {
 		return reading
 	}
-	if k.evenDistribution {
-		reading.total = k.threshold * float64(evenGroupSize(partitions, total/k.threshold))
+	if k.ensureEvenDistribution {
+		reading.reportedValue = k.lagThreshold * float64(groupSizeForEvenDistribution(partitions, total/k.lagThreshold))
 	}
 	bound := partitions
 	if k.limitToLaggingPartitions {
 		bound = lagging
 	}
-	if math.Floor(reading.total/k.threshold) > float64(bound) {
-		reading.total = float64(bound) * k.threshold
+	if math.Floor(reading.reportedValue/k.lagThreshold) > float64(bound) {
+		reading.reportedValue = float64(bound) * k.lagThreshold
 	}
 	return reading
 }
 
-// evenGroupSize returns the smallest divisor of the partition count that is at least needed, or the
-// partition count if there is none.
-func evenGroupSize(partitions int, needed float64) int {
+// groupSizeForEvenDistribution returns the smallest divisor of the partition count that is not less
+// than the needed number of members. It returns the partition count if there is no such divisor.
+func groupSizeForEvenDistribution(partitions int, needed float64) int {
 	for n := 1; n < partitions; n++ {
 		if partitions%n == 0 && float64(n) >= needed {
 			return n

@@ -20,11 +20,11 @@ func newTestKeda(threshold float64, options ...func(*Config)) Scaler {
 	return New(config, 0)
 }
 
-func withFlag(name string) func(*Config) {
+func withFlagEnabled(name string) func(*Config) {
 	return func(a *Config) { a.Flags[name] = true }
 }
 
-func withEnum(name, value string) func(*Config) {
+func withEnumParameter(name, value string) func(*Config) {
 	return func(a *Config) { a.Words[name] = value }
 }
 
@@ -32,12 +32,12 @@ func withParameter(name string, value float64) func(*Config) {
 	return func(a *Config) { a.Parameters[name] = value }
 }
 
-func withBounds(minMembers, maxMembers int) func(*Config) {
+func withGroupSizeBounds(minMembers, maxMembers int) func(*Config) {
 	return func(a *Config) { a.Min, a.Max = minMembers, maxMembers }
 }
 
-// withDefaultBehavior sets the defaults that the API server fills into an empty behavior block.
-func withDefaultBehavior(a *Config) {
+// withDefaultHPABehavior sets the defaults that the API server fills into an empty behavior block.
+func withDefaultHPABehavior(a *Config) {
 	const sync = 15 * time.Second
 	a.Behavior = &Behavior{
 		Up: ScalingRules{Tolerance: 0.1, Select: SelectMax, Policies: []ScalingPolicy{
@@ -55,7 +55,7 @@ func partitionsWithLag(partitions int, lag int64) []PartitionOffsets {
 	all := make([]PartitionOffsets, partitions)
 	for i := range all {
 		each := lag / int64(partitions-i)
-		all[i], lag = PartitionOffsets{End: 1e9, Committed: 1e9 - each}, lag-each
+		all[i], lag = PartitionOffsets{LogEnd: 1e9, Committed: 1e9 - each}, lag-each
 	}
 	return all
 }
@@ -64,8 +64,8 @@ func partitionsWithLag(partitions int, lag int64) []PartitionOffsets {
 // and returns the sequence of group sizes.
 func collectGroupSizes(s Scaler, n int, until time.Duration, offsetsAt func(at time.Duration) []PartitionOffsets) []int {
 	groupSizes := []int{n}
-	for s.Next() <= until {
-		v := GroupState{Members: n, ReadyMembers: n, Partitions: offsetsAt(s.Next())}
+	for s.NextEvaluationAt() <= until {
+		v := GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: offsetsAt(s.NextEvaluationAt())}
 		if d := s.Evaluate(&v); d.Members != n {
 			n = d.Members
 			groupSizes = append(groupSizes, n)
@@ -78,7 +78,7 @@ func constantOffsets(partitions []PartitionOffsets) func(time.Duration) []Partit
 	return func(time.Duration) []PartitionOffsets { return partitions }
 }
 
-func TestKedaScalingFollowsBehaviorBlock(t *testing.T) {
+func TestKedaScalingFollowsHPABehaviorSettings(t *testing.T) {
 	t.Parallel()
 	overload := func(partitions int) func(time.Duration) []PartitionOffsets {
 		return constantOffsets(partitionsWithLag(partitions, 1e8))
@@ -96,14 +96,14 @@ func TestKedaScalingFollowsBehaviorBlock(t *testing.T) {
 		want      []int
 	}{
 		"without a block the limit is twice the members, or 4 (O1)":     {newTestKeda(1000), 1, overload(100), []int{1, 4, 8, 16, 32, 64, 100}},
-		"with any block it is twice the members, or 4 more (O1)":        {newTestKeda(1000, withDefaultBehavior), 1, overload(100), []int{1, 5, 10, 20, 40, 80, 100}},
-		"a spike that has gone goes on to scale up without one (O2)":    {newTestKeda(1000, withBounds(1, 40)), 2, spike, []int{2, 4, 8, 16, 30, 1}},
-		"with one it does not (O2)":                                     {newTestKeda(1000, withBounds(1, 40), withDefaultBehavior), 2, spike, []int{2, 6, 1}},
-		"with a block the tolerance stops short of the partitions (O3)": {newTestKeda(1000, withDefaultBehavior), 11, overload(24), []int{11, 22}},
+		"with any block it is twice the members, or 4 more (O1)":        {newTestKeda(1000, withDefaultHPABehavior), 1, overload(100), []int{1, 5, 10, 20, 40, 80, 100}},
+		"a spike that has gone goes on to scale up without one (O2)":    {newTestKeda(1000, withGroupSizeBounds(1, 40)), 2, spike, []int{2, 4, 8, 16, 30, 1}},
+		"with one it does not (O2)":                                     {newTestKeda(1000, withGroupSizeBounds(1, 40), withDefaultHPABehavior), 2, spike, []int{2, 6, 1}},
+		"with a block the tolerance stops short of the partitions (O3)": {newTestKeda(1000, withDefaultHPABehavior), 11, overload(24), []int{11, 22}},
 		"without one the memory of 5 minutes gets there (O3)":           {newTestKeda(1000), 11, overload(24), []int{11, 22, 24}},
 		"one partition that lags, of 64 (O3)":                           {newTestKeda(3000), 63, constantOffsets(partitionsWithLag(64, 455_040)), []int{63}},
-		"an average counts for all members together (O5)":               {newTestKeda(100_000, withBounds(1, 12)), 1, constantOffsets(partitionsWithLag(12, 120_000)), []int{1, 2}},
-		"a value multiplies them again and again (O5)":                  {newTestKeda(100_000, withBounds(1, 12), withEnum("metric_type", "value")), 1, constantOffsets(partitionsWithLag(12, 120_000)), []int{1, 2, 3, 4, 5, 6, 8, 10, 12}},
+		"an average counts for all members together (O5)":               {newTestKeda(100_000, withGroupSizeBounds(1, 12)), 1, constantOffsets(partitionsWithLag(12, 120_000)), []int{1, 2}},
+		"a value multiplies them again and again (O5)":                  {newTestKeda(100_000, withGroupSizeBounds(1, 12), withEnumParameter("metric_type", "value")), 1, constantOffsets(partitionsWithLag(12, 120_000)), []int{1, 2, 3, 4, 5, 6, 8, 10, 12}},
 		"a lag within the tolerance (O7)":                               {newTestKeda(100_000), 50, constantOffsets(partitionsWithLag(100, 5_400_000)), []int{50}},
 		"a lag above it (O7)":                                           {newTestKeda(100_000), 50, constantOffsets(partitionsWithLag(100, 5_600_000)), []int{50, 56}},
 		"a lag below it (O7)":                                           {newTestKeda(100_000), 50, constantOffsets(partitionsWithLag(100, 4_400_000)), []int{50, 44}},
@@ -120,23 +120,23 @@ func TestKedaDesiredMembersFromLag(t *testing.T) {
 	uncommitted := func(start int64) []PartitionOffsets { // offsets of a group that has never committed
 		all := make([]PartitionOffsets, 16)
 		for i := range all {
-			all[i] = PartitionOffsets{Start: start, End: 5_000_000, Committed: NotCommitted}
+			all[i] = PartitionOffsets{LogStart: start, LogEnd: 5_000_000, Committed: NotCommitted}
 		}
 		return all
 	}
-	even := withFlag("ensure_even_distribution_of_partitions")
-	earliest := withEnum("offset_reset_policy", "earliest")
+	even := withFlagEnabled("ensure_even_distribution_of_partitions")
+	earliest := withEnumParameter("offset_reset_policy", "earliest")
 	for name, c := range map[string]struct {
 		threshold  float64
 		partitions []PartitionOffsets
 		option     func(*Config)
 		from, want int
 	}{
-		"one more than partitions slips through (O4)":             {5, partitionsWithLag(5, 26), withFlag(""), 4, 6},
-		"and still does just below one threshold more (O4)":       {5, partitionsWithLag(5, 29), withFlag(""), 4, 6},
-		"from there on the lag is cut (O4)":                       {5, partitionsWithLag(5, 30), withFlag(""), 4, 5},
-		"nothing committed, latest: one record a partition (O10)": {10, uncommitted(4_990_000), withFlag(""), 1, 2},
-		"nothing committed, and the flag for it (O10)":            {10, uncommitted(4_990_000), withFlag("scale_to_zero_on_invalid_offset"), 1, 1},
+		"one more than partitions slips through (O4)":             {5, partitionsWithLag(5, 26), withFlagEnabled(""), 4, 6},
+		"and still does just below one threshold more (O4)":       {5, partitionsWithLag(5, 29), withFlagEnabled(""), 4, 6},
+		"from there on the lag is cut (O4)":                       {5, partitionsWithLag(5, 30), withFlagEnabled(""), 4, 5},
+		"nothing committed, latest: one record a partition (O10)": {10, uncommitted(4_990_000), withFlagEnabled(""), 1, 2},
+		"nothing committed, and the flag for it (O10)":            {10, uncommitted(4_990_000), withFlagEnabled("scale_to_zero_on_invalid_offset"), 1, 1},
 		"nothing committed, earliest (O10)":                       {10, uncommitted(4_990_000), earliest, 8, 16},
 		"an empty log counts as a full one (O10)":                 {10, uncommitted(5_000_000), earliest, 8, 16},
 		"from 2.21 on it counts from the log's start (O10)":       {10, uncommitted(4_999_999), func(a *Config) { earliest(a); a.Words["version"] = "2.21" }, 1, 2},
@@ -144,10 +144,10 @@ func TestKedaDesiredMembersFromLag(t *testing.T) {
 		"evenly, of 20 partitions (O12)":                          {10, partitionsWithLag(20, 45), even, 3, 5},
 		"a prime has no middle (O12)":                             {10, partitionsWithLag(13, 15), even, 7, 13},
 		"the most members break the evenness (O12)":               {10, partitionsWithLag(12, 1000), func(a *Config) { even(a); a.Max = 10 }, 5, 10},
-		"more than partitions, where it is allowed":               {10, partitionsWithLag(4, 100), withFlag("allow_idle_consumers"), 5, 10},
-		"no more than partitions with lag":                        {10, append(partitionsWithLag(1, 500), partitionsWithLag(9, 0)...), withFlag("limit_to_partitions_with_lag"), 1, 1},
+		"more than partitions, where it is allowed":               {10, partitionsWithLag(4, 100), withFlagEnabled("allow_idle_consumers"), 5, 10},
+		"no more than partitions with lag":                        {10, append(partitionsWithLag(1, 500), partitionsWithLag(9, 0)...), withFlagEnabled("limit_to_partitions_with_lag"), 1, 1},
 	} {
-		got := newTestKeda(c.threshold, c.option).Evaluate(&GroupState{Members: c.from, ReadyMembers: c.from, Partitions: c.partitions})
+		got := newTestKeda(c.threshold, c.option).Evaluate(&GroupState{RequestedMembers: c.from, ReadyMembers: c.from, Partitions: c.partitions})
 		if got.Members != c.want {
 			t.Errorf("%s: %+v, want %d members", name, got, c.want)
 		}
@@ -157,9 +157,9 @@ func TestKedaDesiredMembersFromLag(t *testing.T) {
 // firstResize returns the time of the autoscaler's first size change and the new size. The time is
 // -1 if the size never changes.
 func firstResize(s Scaler, n int, until time.Duration, offsetsAt func(time.Duration) []PartitionOffsets) (time.Duration, int) {
-	for s.Next() <= until {
-		now := s.Next()
-		if d := s.Evaluate(&GroupState{Members: n, ReadyMembers: n, Partitions: offsetsAt(now)}); d.Members != n {
+	for s.NextEvaluationAt() <= until {
+		now := s.NextEvaluationAt()
+		if d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: offsetsAt(now)}); d.Members != n {
 			return now, d.Members
 		}
 	}
@@ -178,7 +178,7 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 		}
 	}
 	slowScaleDown := func(a *Config) { // after 40 minutes, remove one member every 20 minutes
-		withDefaultBehavior(a)
+		withDefaultHPABehavior(a)
 		a.Min = 0
 		a.Behavior.Down.Window = 40 * time.Minute
 		a.Behavior.Down.Policies = []ScalingPolicy{{Members: 1, Period: 20 * time.Minute}}
@@ -186,7 +186,7 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 	markers := partitionsWithLag(12, 12) // one transaction marker at the end of each partition
 	uncommitted := make([]PartitionOffsets, 16)
 	for i := range uncommitted {
-		uncommitted[i] = PartitionOffsets{End: 5_000_000, Committed: NotCommitted}
+		uncommitted[i] = PartitionOffsets{LogEnd: 5_000_000, Committed: NotCommitted}
 	}
 	withMin := func(n int) func(*Config) { return func(a *Config) { a.Min = n } }
 	for name, c := range map[string]struct {
@@ -203,9 +203,9 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 		},
 		"markers keep one alive at a threshold of 11 (O9)": {[]func(*Config){withMin(0), withParameter("activation_lag_threshold", 11)}, 1, constantOffsets(markers), -1, 1},
 		"and not at 12 (O9)":                              {[]func(*Config){withMin(0), withParameter("activation_lag_threshold", 12)}, 1, constantOffsets(markers), 330 * time.Second, 0},
-		"markers count although they persist (O9)":        {[]func(*Config){withMin(0), withFlag("exclude_persistent_lag")}, 1, constantOffsets(markers), -1, 1},
+		"markers count although they persist (O9)":        {[]func(*Config){withMin(0), withFlagEnabled("exclude_persistent_lag")}, 1, constantOffsets(markers), -1, 1},
 		"a group that never committed wakes (O10)":        {[]func(*Config){withMin(0)}, 0, constantOffsets(uncommitted), 0, 1},
-		"but not if an invalid offset is no lag (O10)":    {[]func(*Config){withMin(0), withFlag("scale_to_zero_on_invalid_offset")}, 0, constantOffsets(uncommitted), -1, 0},
+		"but not if an invalid offset is no lag (O10)":    {[]func(*Config){withMin(0), withFlagEnabled("scale_to_zero_on_invalid_offset")}, 0, constantOffsets(uncommitted), -1, 0},
 		"an idle group with a least number wakes to that": {[]func(*Config){withMin(5), withParameter("idle_replica_count", 0)}, 0, constantOffsets(markers), 0, 5},
 		"and sleeps again, whatever the least number":     {[]func(*Config){withMin(5), withParameter("idle_replica_count", 0)}, 5, lagUntil(0, markers), 330 * time.Second, 0},
 	} {
@@ -215,15 +215,16 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 	}
 }
 
-// If a group commits once a minute, its offset appears stuck at most reads, because the KEDA
-// operator and the HPA share one record of the previous offsets.
-func TestPersistentLagHidesSlowCommits(t *testing.T) {
+// With exclude_persistent_lag, KEDA ignores a partition whose committed offset has not changed
+// since the previous read. The KEDA operator and the HPA share the stored previous offsets, so a
+// group that commits only once a minute appears to have no lag at most reads.
+func TestExcludePersistentLagHidesLagOfRarelyCommittingGroup(t *testing.T) {
 	t.Parallel()
-	for offset, wantWithLag := range map[time.Duration]int{5 * time.Second: 10, 50 * time.Second: 0} { // the key is the commit's time within each minute
-		s, readsWithLag, reads := newTestKeda(1000, withFlag("exclude_persistent_lag")), 0, 0
-		for s.Next() < 10*time.Minute {
-			committed := int64((s.Next()-offset+time.Minute)/time.Minute) * 1000
-			d := s.Evaluate(&GroupState{Members: 1, ReadyMembers: 1, Partitions: []PartitionOffsets{{End: committed + 50_000, Committed: committed}}})
+	for offset, wantWithLag := range map[time.Duration]int{5 * time.Second: 10, 50 * time.Second: 0} { // maps the second of each minute at which the group commits to the number of reads that see lag
+		s, readsWithLag, reads := newTestKeda(1000, withFlagEnabled("exclude_persistent_lag")), 0, 0
+		for s.NextEvaluationAt() < 10*time.Minute {
+			committed := int64((s.NextEvaluationAt()-offset+time.Minute)/time.Minute) * 1000
+			d := s.Evaluate(&GroupState{RequestedMembers: 1, ReadyMembers: 1, Partitions: []PartitionOffsets{{LogEnd: committed + 50_000, Committed: committed}}})
 			if reads++; d.MetricValue > 0 {
 				readsWithLag++
 			}

@@ -12,23 +12,23 @@ import (
 // A Kind describes a type of autoscaler: its configuration keys and its implementation. Each kind
 // has its own source file and is listed in Kinds.
 type Kind struct {
-	Name           string
-	Metrics        []string // metrics that the kind can track; nil if it uses none
-	DefaultMetric  string   // "" if the scenario must name a metric
-	TargetKey      string   // key that holds the per-member target; "" if there is none
-	CanScaleToZero bool     // can stop the last member and start the first
-	DefaultMax     int      // default maximum group size; 0 if the scenario must set one
-	UsesHPA        bool     // scales through an HPA, which has a behavior block and additional metrics
-	UsesOffsets    bool     // reads partition offsets regardless of the metric
-	Keys           []Key    // keys in addition to those common to all kinds
-	newScaler      func(config *Config, c ticker) Scaler
+	Name              string
+	SupportedMetrics  []string    // names of the metrics that this kind of autoscaler can track; nil if it uses none
+	DefaultMetric     string      // metric tracked by default; "" if the scenario must name a metric
+	TargetConfigKey   string      // configuration key that holds the per-member target value; "" if there is none
+	CanScaleToZero    bool        // can stop the last member and start the first
+	DefaultMaxMembers int         // default maximum group size; 0 if the scenario must set one
+	UsesHPA           bool        // scales through an HPA, which has a behavior block and additional metrics
+	UsesOffsets       bool        // reads partition offsets regardless of the metric
+	ConfigKeys        []ConfigKey // configuration keys in addition to those that every autoscaler accepts
+	newScaler         func(config *Config, c ticker) Scaler
 }
 
 // Kinds returns all kinds of autoscaler, in the order in which they are presented to users.
 func Kinds() []Kind {
 	return []Kind{
-		fixedKind(), thresholdKind(), kedaKind(), targetTrackingKind(), clutchKind(), clutchRPSKind(), flinkKind(), managedFlinkKind(), pidKind(), hpaKind(),
-		scheduleKind(),
+		fixedAutoscalerKind(), thresholdAutoscalerKind(), kedaAutoscalerKind(), targetTrackingAutoscalerKind(), clutchAutoscalerKind(), clutchRPSAutoscalerKind(), flinkAutoscalerKind(), managedFlinkAutoscalerKind(), pidAutoscalerKind(), hpaAutoscalerKind(),
+		scheduleAutoscalerKind(),
 	}
 }
 
@@ -42,8 +42,8 @@ func FindKind(name string) (Kind, bool) {
 	return all[i], true
 }
 
-// kind returns the Kind of the autoscaler. It panics on an unknown kind, which must not silently
-// run as a no-op.
+// kind returns the Kind of the configured autoscaler. It panics if the kind is unknown, so that a
+// misconfigured autoscaler does not silently do nothing.
 func (c *Config) kind() Kind {
 	kind, known := FindKind(c.Kind)
 	if !known {
@@ -52,21 +52,22 @@ func (c *Config) kind() Kind {
 	return kind
 }
 
-// TargetSetting returns the key that holds the per-member target and its value, which is 0 if there
-// is no target.
-func (c *Config) TargetSetting() (key string, value float64) {
-	if key = c.kind().TargetKey; key == "target" {
+// TargetKeyAndValue returns the name and the value of the configuration key that holds the
+// autoscaler's per-member target. The value is 0 if the autoscaler has no target.
+func (c *Config) TargetKeyAndValue() (key string, value float64) {
+	if key = c.kind().TargetConfigKey; key == "target" {
 		return key, c.Target
 	}
 	return key, c.Parameters[key]
 }
 
-// IsImplemented reports whether the kind can be simulated, rather than only parsed.
+// IsImplemented reports whether this kind of autoscaler can be simulated. A kind that is not
+// implemented can only be parsed.
 func (k *Kind) IsImplemented() bool { return k.newScaler != nil }
 
-// NewForGroup returns the autoscaler of a group. Its start time is unknown, so the first evaluation
-// falls at a random point in the interval. That point depends on the seed and the group name, and
-// is the same in every model.
+// NewForGroup returns the autoscaler of a consumer group. When the autoscaler started is unknown,
+// so its first evaluation is at a random time within the first evaluation interval. That time
+// depends only on the seed and the group name, so it is the same in every simulation model.
 func NewForGroup(group string, config *Config, seed uint64) Scaler {
 	phase := rng.New(seed, "group/"+group, "autoscaler")
 	return New(config, phase.UniformDuration(0, config.Interval))
@@ -93,9 +94,10 @@ func NeedsPerPartitionOffsets(config *Config) bool {
 	return config.Flags["exclude_persistent_lag"] || config.Flags["limit_to_partitions_with_lag"] || slices.Contains(config.Metrics(), "max_lag")
 }
 
-// IsPerMember reports whether the autoscaler observes a metric per member rather than for the whole
-// group. An HPA observes the total lag, and the age of the oldest record always refers to the
-// group.
-func (c *Config) IsPerMember(metric string) bool {
+// IsPerMemberMetric reports whether the autoscaler observes a metric per member rather than for the
+// whole group. Processing rate and CPU usage are per member. Lag in records is per member too,
+// except with an HPA, which observes the total lag. The age of the oldest record always refers to
+// the whole group.
+func (c *Config) IsPerMemberMetric(metric string) bool {
 	return metric == "records_per_second" || metric == "cpu" || metric == "lag" && !c.kind().UsesHPA
 }

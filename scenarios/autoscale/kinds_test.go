@@ -15,18 +15,19 @@ func newThroughputScaler(kind string, parameters map[string]float64) Scaler {
 	}, 0)
 }
 
-// simulateLoad runs an autoscaler on a group that receives rate records per second and whose
-// members can each process 1190. It returns each new group size and the time of the change.
+// simulateLoad runs an autoscaler on a consumer group that receives rate records per second. Each
+// member can process 1190 records per second. It returns each new group size and the time of the
+// change.
 func simulateLoad(s Scaler, n int, until time.Duration, rate func(time.Duration) float64) (groupSizes []int, at []time.Duration) {
 	const memberCapacity = 1190
 	backlog, previous := 0.0, time.Duration(0)
-	for s.Next() <= until {
-		now := s.Next()
+	for s.NextEvaluationAt() <= until {
+		now := s.NextEvaluationAt()
 		step := (now - previous).Seconds()
 		backlog += rate(now) * step
 		processed := min(backlog, memberCapacity*float64(n)*step)
 		backlog, previous = backlog-processed, now
-		v := GroupState{Members: n, ReadyMembers: n, ProcessedPerSecond: processed / max(step, 1)}
+		v := GroupState{RequestedMembers: n, ReadyMembers: n, ProcessedRecordsPerSecond: processed / max(step, 1)}
 		if d := s.Evaluate(&v); d.Members != n {
 			n = d.Members
 			groupSizes, at = append(groupSizes, n), append(at, now)
@@ -35,16 +36,16 @@ func simulateLoad(s Scaler, n int, until time.Duration, rate func(time.Duration)
 	return groupSizes, at
 }
 
-func awsDefaults() map[string]float64 {
+func defaultTargetTrackingParameters() map[string]float64 {
 	return map[string]float64{"scale_out_cooldown": 300, "scale_in_cooldown": 300, "high_points": 3, "low_points": 15, "low_at": 0.9}
 }
 
-// The throughput of saturated members does not reveal how much more load there is. During a
-// cooldown, only the part of a step that exceeds the previous step is applied: 13 times 1.19 calls
-// for 3 more members, of which 2 were already added.
+// Saturated members process only 1.19 times the target rate, however high the load is, so the group
+// grows slowly. During a cooldown, the previous scale-out counts toward the next one. For example,
+// 13 members times 1.19 calls for 3 more, but 2 were already added, so only 1 is added.
 func TestTargetTrackingScaleOutIsLimitedBySaturatedMetric(t *testing.T) {
 	t.Parallel()
-	got, at := simulateLoad(newThroughputScaler("target_tracking", awsDefaults()), 10, 20*time.Minute, func(time.Duration) float64 { return 49_800 })
+	got, at := simulateLoad(newThroughputScaler("target_tracking", defaultTargetTrackingParameters()), 10, 20*time.Minute, func(time.Duration) float64 { return 49_800 })
 	if want := []int{12, 13, 16, 17, 21, 25}; !slices.Equal(got, want) {
 		t.Fatalf("%v at %v, want %v", got, at, want)
 	}
@@ -55,11 +56,11 @@ func TestTargetTrackingScaleOutIsLimitedBySaturatedMetric(t *testing.T) {
 	}
 }
 
-// An alarm acts once per one-minute data point, regardless of the evaluation interval and the
-// cooldown.
-func TestTargetTrackingCountsEachPointOnce(t *testing.T) {
+// A target tracking alarm scales the group at most once per one-minute data point, even with a
+// shorter evaluation interval and no cooldown.
+func TestTargetTrackingScalesAtMostOncePerDataPoint(t *testing.T) {
 	t.Parallel()
-	p := awsDefaults()
+	p := defaultTargetTrackingParameters()
 	p["scale_out_cooldown"] = 0
 	got, at := simulateLoad(newThroughputScaler("target_tracking", p), 10, 5*time.Minute, func(time.Duration) float64 { return 49_800 })
 	if want := []int{12, 15, 18}; !slices.Equal(got, want) {
@@ -76,7 +77,7 @@ func TestTargetTrackingScalesInSlowlyAndRoundsUp(t *testing.T) {
 	t.Parallel()
 	// 8,500 records/s need 8.5 members at 1000 records/s each, which rounds up to 9. The first data
 	// point is at time 0, so the 15th is at 14 minutes.
-	got, at := simulateLoad(newThroughputScaler("target_tracking", awsDefaults()), 10, time.Hour, func(time.Duration) float64 { return 8500 })
+	got, at := simulateLoad(newThroughputScaler("target_tracking", defaultTargetTrackingParameters()), 10, time.Hour, func(time.Duration) float64 { return 8500 })
 	if !slices.Equal(got, []int{9}) || at[0] != 14*time.Minute {
 		t.Errorf("%v at %v, want 9 at 14 min", got, at)
 	}
@@ -84,11 +85,11 @@ func TestTargetTrackingScalesInSlowlyAndRoundsUp(t *testing.T) {
 
 func TestTargetTrackingWaitsForStartingMembers(t *testing.T) {
 	t.Parallel()
-	s := newThroughputScaler("target_tracking", awsDefaults())
+	s := newThroughputScaler("target_tracking", defaultTargetTrackingParameters())
 	for range 13 {
-		s.Evaluate(&GroupState{Members: 12, ReadyMembers: 10, ProcessedPerSecond: 11_500})
+		s.Evaluate(&GroupState{RequestedMembers: 12, ReadyMembers: 10, ProcessedRecordsPerSecond: 11_500})
 	}
-	if d := s.Evaluate(&GroupState{Members: 12, ReadyMembers: 10, ProcessedPerSecond: 11_500}); d.Members != 12 || d.LimitedBy != Waiting {
+	if d := s.Evaluate(&GroupState{RequestedMembers: 12, ReadyMembers: 10, ProcessedRecordsPerSecond: 11_500}); d.Members != 12 || d.LimitedBy != WaitingForDataOrMembers {
 		t.Errorf("%+v, want to wait for the two that have been asked for", d)
 	}
 }
@@ -97,10 +98,10 @@ func TestTargetTrackingWaitsForStartingMembers(t *testing.T) {
 // number of members.
 func TestTargetTrackingOnTotalLagNeverConverges(t *testing.T) {
 	t.Parallel()
-	s, n := New(&Config{Kind: "target_tracking", Min: 2, Max: 100, Interval: time.Minute, Metric: "total_lag", Target: 100_000, Parameters: awsDefaults()}, 0), 4
+	s, n := New(&Config{Kind: "target_tracking", Min: 2, Max: 100, Interval: time.Minute, Metric: "total_lag", Target: 100_000, Parameters: defaultTargetTrackingParameters()}, 0), 4
 	var groupSizes []int
-	for s.Next() < 20*time.Minute {
-		if d := s.Evaluate(&GroupState{Members: n, ReadyMembers: n, Partitions: partitionsWithLag(48, 150_000)}); d.Members != n {
+	for s.NextEvaluationAt() < 20*time.Minute {
+		if d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: partitionsWithLag(48, 150_000)}); d.Members != n {
 			n = d.Members
 			groupSizes = append(groupSizes, n)
 		}
@@ -116,8 +117,9 @@ func TestThresholdUsesSeparateStepsAndCooldownsPerDirection(t *testing.T) {
 		"scale_up_above": 1000, "scale_down_below": 500, "increment": 5, "decrement": 1, "points": 2, "of_points": 3,
 		"cooldown": 300, "cooldown_up": 60,
 	}
-	// The group scales up when two samples agree, and then once a minute until the backlog is gone.
-	// After an hour it scales down, once every five minutes.
+	// The group scales up when two metric samples exceed the threshold, and then once a minute
+	// until the backlog is gone. After an hour the load drops, and the group scales down once every
+	// five minutes.
 	got, at := simulateLoad(newThroughputScaler("threshold", p), 10, 70*time.Minute, func(now time.Duration) float64 {
 		if now < time.Hour {
 			return 19_800
@@ -140,7 +142,7 @@ func TestScheduleRepeatsDaily(t *testing.T) {
 		at      time.Duration
 		members int
 	}{{-10 * time.Second, 50}, {6 * time.Hour, 200}, {22 * time.Hour, 50}, {30 * time.Hour, 200}} {
-		if at, d := s.Next(), s.Evaluate(&GroupState{}); at != want.at || d.Members != want.members {
+		if at, d := s.NextEvaluationAt(), s.Evaluate(&GroupState{}); at != want.at || d.Members != want.members {
 			t.Errorf("%d members at %v, want %d at %v", d.Members, at, want.members, want.at)
 		}
 	}
@@ -155,7 +157,7 @@ func TestMetricDelayYieldsOlderValues(t *testing.T) {
 	}, 0)
 	var observed []float64
 	for i := range 6 {
-		d := s.Evaluate(&GroupState{Members: 1, ReadyMembers: 1, Utilization: float64(i+1) / 10})
+		d := s.Evaluate(&GroupState{RequestedMembers: 1, ReadyMembers: 1, Utilization: float64(i+1) / 10})
 		if (d.LimitedBy == MetricUnavailable) != (i < 3) {
 			t.Errorf("look %d: %+v", i, d)
 		}
@@ -168,14 +170,14 @@ func TestMetricDelayYieldsOlderValues(t *testing.T) {
 
 // A simulated day has thousands of evaluations, so they must not allocate.
 func TestEvaluateDoesNotAllocate(t *testing.T) {
-	v := GroupState{Members: 40, ReadyMembers: 40, Partitions: partitionsWithLag(1000, 45_000), ProcessedPerSecond: 38_000, Utilization: 0.5}
+	v := GroupState{RequestedMembers: 40, ReadyMembers: 40, Partitions: partitionsWithLag(1000, 45_000), ProcessedRecordsPerSecond: 38_000, Utilization: 0.5}
 	for name, s := range map[string]Scaler{
-		"flink":           New(flinkDefaults(), 0),
+		"flink":           New(defaultFlinkConfig(), 0),
 		"clutch":          New(&Config{Kind: "clutch", Min: 1, Max: 99, Interval: time.Second}, 0),
 		"clutch_rps":      New(&Config{Kind: "clutch_rps", Min: 1, Max: 99, Interval: time.Second}, 0),
 		"keda":            newTestKeda(1000),
-		"keda with block": newTestKeda(1000, withDefaultBehavior, withFlag("exclude_persistent_lag")),
-		"target_tracking": newThroughputScaler("target_tracking", awsDefaults()),
+		"keda with block": newTestKeda(1000, withDefaultHPABehavior, withFlagEnabled("exclude_persistent_lag")),
+		"target_tracking": newThroughputScaler("target_tracking", defaultTargetTrackingParameters()),
 		"threshold":       newThroughputScaler("threshold", map[string]float64{"of_points": 5}),
 	} {
 		for range 1000 {
@@ -188,7 +190,7 @@ func TestEvaluateDoesNotAllocate(t *testing.T) {
 }
 
 func BenchmarkEvaluate(b *testing.B) {
-	v := GroupState{Members: 40, ReadyMembers: 40, Partitions: partitionsWithLag(1000, 45_000), ProcessedPerSecond: 38_000}
+	v := GroupState{RequestedMembers: 40, ReadyMembers: 40, Partitions: partitionsWithLag(1000, 45_000), ProcessedRecordsPerSecond: 38_000}
 	s := newTestKeda(1000)
 	for b.Loop() {
 		s.Evaluate(&v)
@@ -204,15 +206,15 @@ func TestHPAScalesOnEachMetric(t *testing.T) {
 		want      int
 		limitedBy LimitReason
 	}{
-		"cpu within the tolerance: 71 % of 65 % (O7)": {"cpu", 0.65, GroupState{Members: 10, ReadyMembers: 10, Utilization: 0.71}, 10, WithinTolerance},
-		"cpu above it (O7)":                           {"cpu", 0.65, GroupState{Members: 10, ReadyMembers: 10, Utilization: 0.72}, 12, NotLimited},
-		"pods that start are taken to be idle":        {"cpu", 0.5, GroupState{Members: 20, ReadyMembers: 10, Utilization: 0.99}, 20, WithinTolerance},
-		"a lag divided among them":                    {"lag", 1000, GroupState{Members: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000)}, 6, NotLimited},
-		"the age of a lag against its target":         {"lag_time", 60, GroupState{Members: 4, ReadyMembers: 4, LagTime: 90 * time.Second}, 6, NotLimited},
-		"records a second, beyond the limit":          {"records_per_second", 100, GroupState{Members: 5, ReadyMembers: 5, ProcessedPerSecond: 2000}, 10, LimitedByPolicy},
-		"the worst partition against its target":      {"max_lag", 1000, GroupState{Members: 4, ReadyMembers: 4, Partitions: []PartitionOffsets{{End: 1500}, {End: 100}}}, 6, NotLimited},
-		"a partition on average":                      {"average_lag", 1000, GroupState{Members: 4, ReadyMembers: 4, Partitions: []PartitionOffsets{{End: 1500, MergedPartitions: 1}, {End: 4500, MergedPartitions: 1}}}, 6, NotLimited},
-		"nobody to ask":                               {"cpu", 0.65, GroupState{Members: 3}, 3, MetricUnavailable},
+		"cpu within the tolerance: 71 % of 65 % (O7)": {"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, Utilization: 0.71}, 10, WithinTolerance},
+		"cpu above it (O7)":                           {"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, Utilization: 0.72}, 12, NotLimited},
+		"pods that start are taken to be idle":        {"cpu", 0.5, GroupState{RequestedMembers: 20, ReadyMembers: 10, Utilization: 0.99}, 20, WithinTolerance},
+		"a lag divided among them":                    {"lag", 1000, GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000)}, 6, NotLimited},
+		"the age of a lag against its target":         {"lag_time", 60, GroupState{RequestedMembers: 4, ReadyMembers: 4, OldestRecordAge: 90 * time.Second}, 6, NotLimited},
+		"records a second, beyond the limit":          {"records_per_second", 100, GroupState{RequestedMembers: 5, ReadyMembers: 5, ProcessedRecordsPerSecond: 2000}, 10, LimitedByPolicy},
+		"the worst partition against its target":      {"max_lag", 1000, GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: []PartitionOffsets{{LogEnd: 1500}, {LogEnd: 100}}}, 6, NotLimited},
+		"a partition on average":                      {"average_lag", 1000, GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: []PartitionOffsets{{LogEnd: 1500, MergedPartitionCount: 1}, {LogEnd: 4500, MergedPartitionCount: 1}}}, 6, NotLimited},
+		"nobody to ask":                               {"cpu", 0.65, GroupState{RequestedMembers: 3}, 3, MetricUnavailable},
 	} {
 		s := New(&Config{
 			Kind: "hpa", Min: 1, Max: 40, Interval: 15 * time.Second, Metric: c.metric, Target: c.target,
@@ -227,10 +229,10 @@ func TestHPAScalesOnEachMetric(t *testing.T) {
 // An external metric is either divided among the members or compared directly with its target. Of
 // several metrics, the one that calls for the most members wins. The HPA does not scale down while
 // a metric is unavailable.
-func TestHPAHonorsMetricTypesAndUsesLargestProposal(t *testing.T) {
+func TestHPAHonorsMetricTypesAndPicksLargestDesiredSize(t *testing.T) {
 	t.Parallel()
-	v := GroupState{Members: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000), LagTime: 90 * time.Second, ProcessedPerSecond: 4000, Utilization: 0.9}
-	idle := GroupState{Members: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 600)}
+	v := GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000), OldestRecordAge: 90 * time.Second, ProcessedRecordsPerSecond: 4000, Utilization: 0.9}
+	idle := GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 600)}
 	for name, c := range map[string]struct {
 		metrics     []MetricTarget
 		state       GroupState
@@ -245,13 +247,13 @@ func TestHPAHonorsMetricTypesAndUsesLargestProposal(t *testing.T) {
 		"cpu asks for more than the lag":    {[]MetricTarget{{Metric: "lag", Target: 2000}, {Metric: "cpu", Target: 0.6}}, v, 6, 1},
 		"the lag asks for more than cpu":    {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, v, 6, 0},
 		"both for fewer":                    {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, idle, 1, 0},
-		"cpu cannot be seen":                {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, GroupState{Members: 4, Partitions: partitionsWithLag(3, 600)}, 4, 0},
+		"cpu cannot be seen":                {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, GroupState{RequestedMembers: 4, Partitions: partitionsWithLag(3, 600)}, 4, 0},
 	} {
 		config := &Config{
 			Kind: "hpa", Min: 1, Max: 40, Interval: 15 * time.Second, Metric: c.metrics[0].Metric, Target: c.metrics[0].Target, Also: c.metrics[1:],
 			Words: map[string]string{"metric_type": c.metrics[0].Type}, Parameters: map[string]float64{"tolerance": 0.1}, Behavior: &Behavior{},
 		}
-		withDefaultBehavior(config)
+		withDefaultHPABehavior(config)
 		config.Behavior.Down.Window = 0
 		if d := New(config, 0).Evaluate(&c.state); d.Members != c.want || d.MetricIndex != c.metricIndex {
 			t.Errorf("%s: %+v, want %d members for metric %d", name, d, c.want, c.metricIndex)
@@ -261,16 +263,16 @@ func TestHPAHonorsMetricTypesAndUsesLargestProposal(t *testing.T) {
 
 // High CPU usage doubles the group size after 15 minutes, and very low usage halves it after six
 // hours, but never below the minimum.
-func TestManagedFlinkDoublesAndHalves(t *testing.T) {
+func TestManagedFlinkDoublesAndHalvesGroupSize(t *testing.T) {
 	t.Parallel()
 	s, n := New(&Config{Kind: "managed_flink", Min: 3, Max: 10, Interval: 15 * time.Second, Metric: "cpu"}, 0), 4
 	groupSizes := map[time.Duration]int{}
-	for s.Next() < 20*time.Hour {
-		now, busy := s.Next(), 0.8
+	for s.NextEvaluationAt() < 20*time.Hour {
+		now, busy := s.NextEvaluationAt(), 0.8
 		if now >= time.Hour {
 			busy = 0.05
 		}
-		if d := s.Evaluate(&GroupState{Members: n, ReadyMembers: n, Utilization: busy}); d.Members != n {
+		if d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Utilization: busy}); d.Members != n {
 			n, groupSizes[now] = d.Members, d.Members
 		}
 	}
@@ -280,7 +282,7 @@ func TestManagedFlinkDoublesAndHalves(t *testing.T) {
 }
 
 // An unknown or unimplemented kind must not silently run as an autoscaler that never scales.
-func TestUnknownKindPanics(t *testing.T) {
+func TestUnknownAutoscalerKindPanics(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"", "vpa", "pid"} {
 		func() {

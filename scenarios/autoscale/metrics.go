@@ -6,21 +6,22 @@ import (
 )
 
 // A ticker holds the period and the next due time of a recurring action.
-type ticker struct{ next, interval time.Duration }
+type ticker struct{ nextDueAt, interval time.Duration }
 
-// tick reports whether the ticker is due and, if it is, advances it by one interval.
-func (c *ticker) tick(now time.Duration) bool {
-	if now < c.next {
+// advanceIfDue reports whether the ticker is due and, if it is, advances it by one interval.
+func (t *ticker) advanceIfDue(now time.Duration) bool {
+	if now < t.nextDueAt {
 		return false
 	}
-	c.next += c.interval
+	t.nextDueAt += t.interval
 	return true
 }
 
-// A delayBuffer makes each value visible a fixed time after it was read.
+// A delayBuffer models metric collection delay: it returns each value only a fixed time after the
+// value was stored.
 type delayBuffer[T any] struct {
 	delay   time.Duration
-	history []timestamped[T] // oldest first; the first entry is the visible one
+	history []timestamped[T] // stored values, oldest first; the first entry is the one that is currently returned
 }
 
 type timestamped[T any] struct {
@@ -28,9 +29,9 @@ type timestamped[T any] struct {
 	value T
 }
 
-// read stores the current value and returns the newest value that is at least d.delay old. It
-// returns false if no value is old enough yet.
-func (d *delayBuffer[T]) read(now time.Duration, value T) (T, bool) {
+// pushAndReadDelayed stores the current value and returns the newest value that is at least d.delay
+// old. It returns false if no value is old enough yet.
+func (d *delayBuffer[T]) pushAndReadDelayed(now time.Duration, value T) (T, bool) {
 	if d.delay == 0 {
 		return value, true
 	}
@@ -43,8 +44,8 @@ func (d *delayBuffer[T]) read(now time.Duration, value T) (T, bool) {
 	return d.history[0].value, d.history[0].at <= now-d.delay
 }
 
-// Gauge metrics that are totals for the whole group. The corresponding metrics in a scenario are
-// per member.
+// Names of the gauge metrics that are totals for the whole consumer group. They correspond to the
+// per-member metrics lag and records_per_second.
 const (
 	metricTotalLag  = "total_lag"
 	metricTotalRate = "total_rate"
@@ -53,39 +54,39 @@ const (
 // A gauge reads the metric that an autoscaler tracks. The metrics lag, records_per_second and cpu
 // are per member; all others refer to the whole group.
 type gauge struct {
-	metric      string
-	cpuWhenBusy float64 // value of the cpu metric for a fully busy member
-	readings    delayBuffer[float64]
+	metricName      string
+	cpuWhenBusy     float64 // value of the cpu metric for a fully busy member
+	delayedReadings delayBuffer[float64]
 }
 
 // read returns the delayed value of the metric, or false if none is available.
-func (g *gauge) read(now time.Duration, v *GroupState) (float64, bool) {
-	ready := float64(v.ReadyMembers)
-	if v.ReadyMembers == 0 && (g.metric == "lag" || g.metric == "records_per_second" || g.metric == "cpu") { // per-member metrics need a ready member
+func (g *gauge) read(now time.Duration, state *GroupState) (float64, bool) {
+	ready := float64(state.ReadyMembers)
+	if state.ReadyMembers == 0 && (g.metricName == "lag" || g.metricName == "records_per_second" || g.metricName == "cpu") { // per-member metrics need a ready member
 		return 0, false
 	}
 	var value float64
-	switch g.metric {
+	switch g.metricName {
 	case metricTotalLag:
-		value = committedLag(v.Partitions)
+		value = committedLag(state.Partitions)
 	case "lag":
-		value = committedLag(v.Partitions) / ready
+		value = committedLag(state.Partitions) / ready
 	case "max_lag":
-		for i := range v.Partitions {
-			value = max(value, committedLag(v.Partitions[i:i+1]))
+		for i := range state.Partitions {
+			value = max(value, committedLag(state.Partitions[i:i+1]))
 		}
 	case "average_lag":
-		value = committedLag(v.Partitions) / float64(max(1, partitionCount(v.Partitions)))
+		value = committedLag(state.Partitions) / float64(max(1, partitionCount(state.Partitions)))
 	case "lag_time":
-		value = v.LagTime.Seconds()
+		value = state.OldestRecordAge.Seconds()
 	case "records_per_second":
-		value = v.ProcessedPerSecond / ready
+		value = state.ProcessedRecordsPerSecond / ready
 	case metricTotalRate:
-		value = v.ProcessedPerSecond
+		value = state.ProcessedRecordsPerSecond
 	case "cpu":
-		value = v.Utilization * g.cpuWhenBusy
+		value = state.Utilization * g.cpuWhenBusy
 	}
-	return g.readings.read(now, value)
+	return g.delayedReadings.pushAndReadDelayed(now, value)
 }
 
 // committedLag returns the total lag, in records, of the partitions that have a committed offset.
@@ -93,14 +94,14 @@ func committedLag(partitions []PartitionOffsets) float64 {
 	sum := int64(0)
 	for i := range partitions {
 		if p := &partitions[i]; p.Committed != NotCommitted {
-			sum += max(0, p.End-p.Committed)
+			sum += max(0, p.LogEnd-p.Committed)
 		}
 	}
 	return float64(sum)
 }
 
 func newGauge(config *Config) gauge {
-	return gauge{metric: config.Metric, cpuWhenBusy: 1, readings: delayBuffer[float64]{delay: config.MetricDelay}}
+	return gauge{metricName: config.Metric, cpuWhenBusy: 1, delayedReadings: delayBuffer[float64]{delay: config.MetricDelay}}
 }
 
 // distantPast serves as the time of the last scaling action for a group that was never scaled.
@@ -108,8 +109,8 @@ const distantPast time.Duration = -1 << 62
 
 // paramOrDefault returns the named parameter, or fallback if the scenario omits it.
 func paramOrDefault(p map[string]float64, name string, fallback float64) float64 {
-	if v, ok := p[name]; ok {
-		return v
+	if value, ok := p[name]; ok {
+		return value
 	}
 	return fallback
 }

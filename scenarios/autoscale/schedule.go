@@ -6,34 +6,36 @@ import (
 
 const day = 24 * time.Hour
 
-// scheduleKind describes an autoscaler that sets the group size by time of day, according to
+// scheduleAutoscalerKind describes an autoscaler that sets the group size by time of day, according to
 // Config.Steps.
-func scheduleKind() Kind {
+func scheduleAutoscalerKind() Kind {
 	return Kind{
-		Name:      "schedule",
-		newScaler: func(config *Config, c ticker) Scaler { return &scheduleScaler{next: c.next, steps: config.Steps} },
+		Name: "schedule",
+		newScaler: func(config *Config, evaluationTicker ticker) Scaler {
+			return &scheduleScaler{nextEvaluationAt: evaluationTicker.nextDueAt, steps: config.Steps}
+		},
 	}
 }
 
 // scheduleScaler sets the group size according to the time of day.
 type scheduleScaler struct {
-	next  time.Duration
-	steps []ScheduleStep // sorted by time of day
+	nextEvaluationAt time.Duration
+	steps            []ScheduleStep // sorted by time of day
 }
 
-func (s *scheduleScaler) Next() time.Duration { return s.next }
+func (s *scheduleScaler) NextEvaluationAt() time.Duration { return s.nextEvaluationAt }
 
 func (s *scheduleScaler) Evaluate(*GroupState) Decision {
-	timeOfDay := (s.next%day + day) % day
-	nextStep := 0 // index of the first step still to come today
+	timeOfDay := (s.nextEvaluationAt%day + day) % day
+	nextStep := 0 // index of the first schedule step that is still to come today
 	for nextStep < len(s.steps) && s.steps[nextStep].At <= timeOfDay {
 		nextStep++
 	}
-	current := s.steps[(nextStep+len(s.steps)-1)%len(s.steps)] // before today's first step, yesterday's last one applies
+	current := s.steps[(nextStep+len(s.steps)-1)%len(s.steps)] // before today's first schedule step, yesterday's last step applies
 	if nextStep < len(s.steps) {
-		s.next += s.steps[nextStep].At - timeOfDay
+		s.nextEvaluationAt += s.steps[nextStep].At - timeOfDay
 	} else {
-		s.next += day + s.steps[0].At - timeOfDay
+		s.nextEvaluationAt += day + s.steps[0].At - timeOfDay
 	}
 	return Decision{Members: current.Members, DesiredMembers: current.Members}
 }

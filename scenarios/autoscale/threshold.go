@@ -2,20 +2,20 @@ package autoscale
 
 import "time"
 
-// thresholdKind describes the rule-based scaling of Mantis (docs/operate/autoscalingstrategies.md).
-func thresholdKind() Kind {
+// thresholdAutoscalerKind describes the rule-based scaling of Mantis (docs/operate/autoscalingstrategies.md).
+func thresholdAutoscalerKind() Kind {
 	return Kind{
-		Name: "threshold", Metrics: SupportedMetricNames(), TargetKey: "scale_up_above",
-		Keys: []Key{
-			newKey("scale_up_above", MetricValue, "add members above this, of one member and with the metric's unit", ""),
-			newKey("scale_down_below", MetricValue, "remove members below this, of one member and with the metric's unit", ""),
-			newKey("increment", IntValue, "how many to add; 1", "1"),
-			newKey("decrement", IntValue, "how many to remove; 1", "1"),
-			newKey("points", PositiveIntValue, "how many of the last of_points must agree; 1", "1"),
-			newKey("of_points", PositiveIntValue, "of how many; 1", "1"),
-			newKey("cooldown", DurationValue, "after any change; 300 s", "300 s"),
-			omitDefault(newKey("cooldown_up", DurationValue, "from any change until members are added; cooldown", "")),
-			omitDefault(newKey("cooldown_down", DurationValue, "from any change until members are removed; cooldown", "")),
+		Name: "threshold", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "scale_up_above",
+		ConfigKeys: []ConfigKey{
+			newConfigKey("scale_up_above", MetricUnitValue, "add members above this, of one member and with the metric's unit", ""),
+			newConfigKey("scale_down_below", MetricUnitValue, "remove members below this, of one member and with the metric's unit", ""),
+			newConfigKey("increment", IntValue, "how many to add; 1", "1"),
+			newConfigKey("decrement", IntValue, "how many to remove; 1", "1"),
+			newConfigKey("points", PositiveIntValue, "how many of the last of_points must agree; 1", "1"),
+			newConfigKey("of_points", PositiveIntValue, "of how many; 1", "1"),
+			newConfigKey("cooldown", DurationValue, "after any change; 300 s", "300 s"),
+			withOmitDefault(newConfigKey("cooldown_up", DurationValue, "from any change until members are added; cooldown", "")),
+			withOmitDefault(newConfigKey("cooldown_down", DurationValue, "from any change until members are removed; cooldown", "")),
 		},
 		newScaler: newThresholdScaler,
 	}
@@ -26,55 +26,55 @@ func thresholdKind() Kind {
 // docs/operate/autoscalingstrategies.md).
 type thresholdScaler struct {
 	ticker
-	metric                       gauge
-	scaleUpAbove, scaleDownBelow float64
-	min, max                     int
-	increment, decrement         int
-	requiredPoints               int    // how many recent samples must cross a threshold
-	wasAbove, wasBelow           []bool // ring buffers of the recent samples
-	evaluations                  int
-	cooldownUp, cooldownDown     time.Duration // measured from the last scaling action in either direction
-	lastScaledAt                 time.Duration // time of the last scaling action
+	metric                                 gauge
+	scaleUpAbove, scaleDownBelow           float64
+	minMembers, maxMembers                 int
+	membersPerScaleUp, membersPerScaleDown int
+	requiredThresholdCrossings             int    // how many recent samples must cross a threshold
+	wasAboveThreshold, wasBelowThreshold   []bool // ring buffers: whether each recent metric sample crossed the scale-up or scale-down threshold
+	evaluationCount                        int
+	scaleUpCooldown, scaleDownCooldown     time.Duration // measured from the last scaling action in either direction
+	lastScaledAt                           time.Duration // time of the last scaling action
 }
 
-func newThresholdScaler(config *Config, c ticker) Scaler {
+func newThresholdScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
 	windowSize := max(1, int(p["points"]), int(p["of_points"]))
 	return &thresholdScaler{
-		ticker: c, metric: newGauge(config), min: config.Min, max: config.Max,
+		ticker: evaluationTicker, metric: newGauge(config), minMembers: config.Min, maxMembers: config.Max,
 		scaleUpAbove: p["scale_up_above"], scaleDownBelow: p["scale_down_below"],
-		increment: int(p["increment"]), decrement: int(p["decrement"]),
-		requiredPoints: int(p["points"]), wasAbove: make([]bool, windowSize), wasBelow: make([]bool, windowSize),
-		cooldownUp: secondsToDuration(paramOrDefault(p, "cooldown_up", p["cooldown"])), cooldownDown: secondsToDuration(paramOrDefault(p, "cooldown_down", p["cooldown"])),
+		membersPerScaleUp: int(p["increment"]), membersPerScaleDown: int(p["decrement"]),
+		requiredThresholdCrossings: int(p["points"]), wasAboveThreshold: make([]bool, windowSize), wasBelowThreshold: make([]bool, windowSize),
+		scaleUpCooldown: secondsToDuration(paramOrDefault(p, "cooldown_up", p["cooldown"])), scaleDownCooldown: secondsToDuration(paramOrDefault(p, "cooldown_down", p["cooldown"])),
 		lastScaledAt: distantPast,
 	}
 }
 
-func (t *thresholdScaler) Next() time.Duration { return t.next }
+func (t *thresholdScaler) NextEvaluationAt() time.Duration { return t.nextDueAt }
 
-func (t *thresholdScaler) Evaluate(v *GroupState) Decision {
-	now, n := t.next, v.Members
-	t.next += t.interval
-	value, ok := t.metric.read(now, v)
+func (t *thresholdScaler) Evaluate(state *GroupState) Decision {
+	now, n := t.nextDueAt, state.RequestedMembers
+	t.nextDueAt += t.interval
+	value, ok := t.metric.read(now, state)
 	if !ok {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	high, low := t.recordSample(value)
+	high, low := t.addMetricSample(value)
 	d := Decision{Members: n, MetricValue: value, DesiredMembers: n, LimitedBy: WithinTolerance}
-	cooldown, hasEnoughPoints := t.cooldownUp, high >= t.requiredPoints
+	cooldown, hasEnoughPoints := t.scaleUpCooldown, high >= t.requiredThresholdCrossings
 	switch {
 	case value > t.scaleUpAbove:
-		d.DesiredMembers = n + t.increment
+		d.DesiredMembers = n + t.membersPerScaleUp
 	case value < t.scaleDownBelow:
-		d.DesiredMembers = max(0, n-t.decrement)
-		cooldown, hasEnoughPoints = t.cooldownDown, low >= t.requiredPoints
+		d.DesiredMembers = max(0, n-t.membersPerScaleDown)
+		cooldown, hasEnoughPoints = t.scaleDownCooldown, low >= t.requiredThresholdCrossings
 	default:
 		return d
 	}
-	allowed := min(max(d.DesiredMembers, t.min), t.max)
+	allowed := min(max(d.DesiredMembers, t.minMembers), t.maxMembers)
 	switch {
 	case !hasEnoughPoints:
-		d.LimitedBy = Waiting
+		d.LimitedBy = WaitingForDataOrMembers
 	case allowed == n && d.DesiredMembers > n:
 		d.LimitedBy = AtMaximum
 	case allowed == n:
@@ -83,30 +83,31 @@ func (t *thresholdScaler) Evaluate(v *GroupState) Decision {
 		d.LimitedBy = CoolingDown
 	default:
 		d.Members, d.LimitedBy, t.lastScaledAt = allowed, clampReason(d.DesiredMembers, allowed), now
-		clear(t.wasAbove) // the samples refer to the old group size
-		clear(t.wasBelow)
+		clear(t.wasAboveThreshold) // the metric samples were taken at the old group size
+		clear(t.wasBelowThreshold)
 	}
 	return d
 }
 
-// recordSample records whether a value crosses a threshold, and returns how many recent samples
+// addMetricSample records whether a value crosses a threshold, and returns how many recent samples
 // were above and below the thresholds.
-func (t *thresholdScaler) recordSample(value float64) (high, low int) {
-	i := t.evaluations % len(t.wasAbove)
-	t.evaluations++
-	t.wasAbove[i], t.wasBelow[i] = value > t.scaleUpAbove, value < t.scaleDownBelow
-	for i := range t.wasAbove {
-		if t.wasAbove[i] {
+func (t *thresholdScaler) addMetricSample(value float64) (high, low int) {
+	i := t.evaluationCount % len(t.wasAboveThreshold)
+	t.evaluationCount++
+	t.wasAboveThreshold[i], t.wasBelowThreshold[i] = value > t.scaleUpAbove, value < t.scaleDownBelow
+	for i := range t.wasAboveThreshold {
+		if t.wasAboveThreshold[i] {
 			high++
 		}
-		if t.wasBelow[i] {
+		if t.wasBelowThreshold[i] {
 			low++
 		}
 	}
 	return high, low
 }
 
-// clampReason returns the bound, if any, that changed the desired size into the allowed size.
+// clampReason returns AtMaximum if the desired group size was lowered to the allowed size,
+// AtMinimum if it was raised, and NotLimited if the two are equal.
 func clampReason(desired, allowed int) LimitReason {
 	switch {
 	case allowed < desired:

@@ -1,4 +1,4 @@
-// Package diag holds what the messages about a scenario file have in common: the Problem type,
+// Package diag provides the building blocks of diagnostics for scenario files: the Problem type,
 // suggestions for misspelled names, and the redaction of secrets.
 package diag
 
@@ -8,9 +8,9 @@ import "fmt"
 type Problem struct {
 	File         string
 	Line, Column int      // position in the file, starting at 1
-	Message      string   // states what is wrong and how to correct it
-	Planes       ModelSet // in Spec.Unsupported, the models that do not support the feature
-	Doubt        bool     // in Spec.Warnings, the input may mean something other than what is simulated; reported first
+	Message      string   // describes the problem and how to correct it
+	Planes       ModelSet // models that do not support the feature; set only in Spec.Unsupported
+	Doubt        bool     // marks a warning about ambiguous input, which reports show first
 }
 
 // Error formats the problem as one line: FILE:LINE:COL: MESSAGE.
@@ -30,8 +30,8 @@ type ModelSet uint8
 
 // Simulation models.
 const (
-	BatchModel ModelSet = 1 << iota // simulates every batch and request as an event
-	FlowModel                       // simulates hours or days as rates, backlogs and member counts
+	BatchModel ModelSet = 1 << iota // the batch model simulates every record batch and request as an event
+	FlowModel                       // the flow model simulates hours or days as rates, backlogs and consumer counts
 
 	AllModels = BatchModel | FlowModel
 )

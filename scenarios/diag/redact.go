@@ -12,12 +12,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// Redacted is the placeholder for a secret. Secrets in a scenario, its imported files or its
+// RedactedPlaceholder is the placeholder for a secret. Secrets in a scenario, its imported files or its
 // overrides do not affect the results and never appear in a message, report or output file.
-const Redacted = "********"
+const RedactedPlaceholder = "********"
 
-// secretKeywords returns substrings that cover the names of all settings of Kafka's type PASSWORD
-// (ConfigDef), their librdkafka equivalents, and the credentials of serializers.
+// secretKeywords returns the substrings that identify the name of a secret setting. They match all
+// settings of Kafka's type PASSWORD (ConfigDef), their librdkafka equivalents, and serializer
+// credentials.
 func secretKeywords() []string {
 	return []string{
 		"passw", "passphrase", "secret", "jaas", "keystore.key", "private.key", "private_key", "key.pem", "credential", "user.info", "api.key", "api_key",
@@ -30,8 +31,8 @@ func IsSecret(text string) bool {
 	return slices.ContainsFunc(secretKeywords(), func(word string) bool { return strings.Contains(lower, word) })
 }
 
-// RedactLines redacts each line from the first secret value that is not yet redacted to the end of
-// the line.
+// RedactLines hides secrets in plain text. On each line, it finds the first secret setting whose
+// value is not yet redacted, and replaces that value and the rest of the line with the placeholder.
 func RedactLines(text string) string {
 	if !IsSecret(text) {
 		return text
@@ -41,8 +42,8 @@ func RedactLines(text string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
 		for _, at := range name.FindAllStringIndex(line, -1) {
-			if value := strings.Trim(line[at[1]:], "\r\" "); value != "" && !strings.HasPrefix(value, Redacted) {
-				lines[i] = line[:at[1]] + Redacted
+			if value := strings.Trim(line[at[1]:], "\r\" "); value != "" && !strings.HasPrefix(value, RedactedPlaceholder) {
+				lines[i] = line[:at[1]] + RedactedPlaceholder
 				break
 			}
 		}
@@ -72,7 +73,7 @@ func RedactYAML(text string) (redacted string) {
 		switch {
 		case tk.Type == token.CommentType && IsSecret(tk.Value):
 			r.advanceTo(tk.Position.Line-1, tk.Position.Column-1, true)
-			r.out.WriteString(RedactLines(string(r.rest)))
+			r.out.WriteString(RedactLines(string(r.restOfLine)))
 			r.advanceTo(tk.Position.Line-1, math.MaxInt, false)
 		case tk.Type == token.MappingValueType && tk.Prev != nil && tk.Next != nil && IsSecret(tk.Prev.Value):
 			r.redactValue(tk.Next)
@@ -82,42 +83,42 @@ func RedactYAML(text string) (redacted string) {
 	return r.out.String()
 }
 
-// A redactor copies a text from start to end and can skip parts of it.
+// A redactor copies YAML text to out from start to end, skipping the secret values.
 type redactor struct {
-	lines  []string
-	out    strings.Builder
-	line   int    // index of the current line, from 0
-	rest   []rune // unread remainder of the current line
-	column int    // column at which rest begins
+	lines      []string
+	out        strings.Builder
+	lineIndex  int    // index of the current line, from 0
+	restOfLine []rune // unread remainder of the current line
+	column     int    // column at which the unread remainder of the line begins
 }
 
 // advanceTo moves to the given position. It copies the text before that position if keep is true
 // and skips it otherwise. Line numbers and the column of the following text are preserved.
 func (r *redactor) advanceTo(line, column int, keep bool) {
 	for {
-		if r.rest == nil && r.line < len(r.lines) {
-			r.rest = []rune(r.lines[r.line])
+		if r.restOfLine == nil && r.lineIndex < len(r.lines) {
+			r.restOfLine = []rune(r.lines[r.lineIndex])
 		}
-		n := len(r.rest)
-		if r.line == line {
+		n := len(r.restOfLine)
+		if r.lineIndex == line {
 			n = max(0, min(n, column-r.column))
 		}
 		switch {
 		case keep:
-			r.out.WriteString(string(r.rest[:n]))
-		case r.line == line && r.column == 0:
+			r.out.WriteString(string(r.restOfLine[:n]))
+		case r.lineIndex == line && r.column == 0:
 			r.out.WriteString(strings.Repeat(" ", n))
 		}
-		r.rest, r.column = r.rest[n:], r.column+n
-		if r.line >= line || r.line >= len(r.lines)-1 {
+		r.restOfLine, r.column = r.restOfLine[n:], r.column+n
+		if r.lineIndex >= line || r.lineIndex >= len(r.lines)-1 {
 			return
 		}
 		r.out.WriteByte('\n')
-		r.line, r.rest, r.column = r.line+1, nil, 0
+		r.lineIndex, r.restOfLine, r.column = r.lineIndex+1, nil, 0
 	}
 }
 
-// redactValue replaces a scalar value, which may span several lines, with the Redacted placeholder.
+// redactValue replaces a scalar value, which may span several lines, with RedactedPlaceholder.
 func (r *redactor) redactValue(value *token.Token) {
 	for value.Type == token.CommentType && value.Next != nil {
 		value = value.Next
@@ -140,7 +141,7 @@ func (r *redactor) redactValue(value *token.Token) {
 	}
 	at := value.Position
 	r.advanceTo(at.Line-1, at.Column-1, true)
-	r.out.WriteString(`"` + Redacted + `"`)
+	r.out.WriteString(`"` + RedactedPlaceholder + `"`)
 	switch {
 	case next == nil:
 		r.advanceTo(len(r.lines), 0, false)

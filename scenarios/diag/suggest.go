@@ -2,9 +2,10 @@ package diag
 
 import "strings"
 
-// Suggest returns the candidate that name is most likely a typo of. Up to a third of the letters
-// may differ, and at least one. Failing that, it returns the first candidate that has name as a
-// prefix or is a prefix of name. It returns "" if no candidate is close.
+// Suggest returns the candidate that the misspelled name most likely refers to, or "" if none is
+// close. It picks the nearest candidate if the edit distance is at most 1, or at most a third of
+// the shorter string's length. Otherwise it picks the first candidate that starts with name or is a
+// prefix of name, if the common part has at least 4 bytes.
 func Suggest(name string, candidates []string) string {
 	nearest := nearestCandidate(name, candidates)
 	if EditDistance(name, nearest) <= max(1, min(len(name), len(nearest))/3) {
@@ -33,22 +34,22 @@ func nearestCandidate(name string, candidates []string) string {
 	return best
 }
 
-// maxComparedLength limits how many bytes of a name are compared. Kafka's longest setting name has
+// maxEditDistanceInputBytes limits how many bytes of a name are compared. Kafka's longest setting name has
 // 62 bytes, so a much longer name is not a typo.
-const maxComparedLength = 100
+const maxEditDistanceInputBytes = 100
 
 // EditDistance returns the optimal string alignment distance: the minimum number of insertions,
 // deletions, substitutions and transpositions of adjacent bytes that turn a into b, with no
 // substring edited twice.
 func EditDistance(a, b string) int {
-	a, b = a[:min(len(a), maxComparedLength)], b[:min(len(b), maxComparedLength)]
+	a, b = a[:min(len(a), maxEditDistanceInputBytes)], b[:min(len(b), maxEditDistanceInputBytes)]
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] { // a common prefix does not change the distance
 		a, b = a[1:], b[1:]
 	}
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
 		a, b = a[:len(a)-1], b[:len(b)-1]
 	}
-	var rows [3][maxComparedLength + 1]int // the last three rows of the distance matrix
+	var rows [3][maxEditDistanceInputBytes + 1]int // the last three rows of the distance matrix
 	prevPrev, prev, current := &rows[0], &rows[1], &rows[2]
 	for j := range len(b) + 1 {
 		current[j] = j

@@ -16,7 +16,7 @@ func TestEditDistance(t *testing.T) {
 		}
 	}
 	long := strings.Repeat("x", math.MaxUint16)
-	if got := EditDistance(long, "x"); got != maxComparedLength-1 {
-		t.Errorf("long names are cut to %d bytes: distance %d", maxComparedLength, got)
+	if got := EditDistance(long, "x"); got != maxEditDistanceInputBytes-1 {
+		t.Errorf("long names are cut to %d bytes: distance %d", maxEditDistanceInputBytes, got)
 	}
 }

@@ -18,17 +18,17 @@ import (
 // A clusterFile holds what was inferred from a cluster's configuration file, in order to generate a
 // scenario that refers to the file.
 type clusterFile struct {
-	path              string   // relative to the generated scenario
-	isManifest        bool     // a Strimzi manifest rather than server.properties
-	brokers           int      // 0 if the file specifies the broker count
-	racks             int      // 0 if the scenario need not specify racks
-	controllers       int      // 0 if the brokers are also controllers
-	brokerOverrides   []string // replacement values for broker settings that are not modeled
-	replicationFactor int      // for the placeholder topic, used if the file has no topics
-	hasTopics         bool     // the manifest also defines topics
-	topics            []string // names of the manifest's topics, once parsed
-	// topicOverrides holds replacement values for topic settings that are not modeled.
-	topicOverrides []string
+	path                  string   // path of the configuration file, relative to the generated scenario
+	isManifest            bool     // a Strimzi manifest rather than server.properties
+	brokerCount           int      // broker count to write into the scenario; 0 if the configuration file already specifies it
+	rackCount             int      // rack count to write into the scenario; 0 if none is needed
+	controllerCount       int      // number of dedicated controllers; 0 if the brokers are also controllers
+	brokerConfigOverrides []string // replacement values for broker settings that are not modeled
+	replicationFactor     int      // replication factor of the placeholder topic, which is generated if the file defines no topics
+	hasTopics             bool     // the manifest also defines topics
+	topicNames            []string // names of the manifest's topics, once parsed
+	// topicConfigOverrides holds replacement values for topic settings that are not modeled.
+	topicConfigOverrides []string
 }
 
 // Generate returns a scenario for the cluster that source describes, and any problems that prevent
@@ -48,12 +48,12 @@ func Generate(path, target string, source []byte, read parse.ReadFile) ([]byte, 
 		case len(problems) > 0 && !f.applySuggestedFixes(problems, text):
 			return text, problems
 		case len(problems) > 0:
-		case f.hasTopics && f.topics == nil: // with the topic names known, clients can be added
+		case f.hasTopics && f.topicNames == nil: // collect the topic names, so that the next draft can add a producer and a consumer
 			for i := range spec.Topics {
-				f.topics = append(f.topics, spec.Topics[i].Name)
+				f.topicNames = append(f.topicNames, spec.Topics[i].Name)
 			}
-		case f.racks == 0 && slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "write racks: 3") }):
-			f.racks = min(3, len(spec.Clusters[0].Brokers))
+		case f.rackCount == 0 && slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "write racks: 3") }):
+			f.rackCount = min(3, len(spec.Clusters[0].Brokers))
 		default:
 			return text, nil
 		}
@@ -65,16 +65,16 @@ func Generate(path, target string, source []byte, read parse.ReadFile) ([]byte, 
 func (f *clusterFile) applySuggestedFixes(problems []scenario.Problem, text []byte) (changed bool) {
 	topicsLine := bytes.Count(text[:max(0, bytes.Index(text, []byte("\ntopics:")))], []byte("\n")) + 2 // line number of the topics key
 	for _, p := range problems {
-		overrides := &f.brokerOverrides
+		overrides := &f.brokerConfigOverrides
 		if f.hasTopics && p.Line >= topicsLine {
-			overrides = &f.topicOverrides
+			overrides = &f.topicConfigOverrides
 		}
 		suggestion := regexp.MustCompile(`; write (\S+: \S+) to go on without`).FindStringSubmatch(p.Message)
 		switch {
 		case suggestion != nil && !slices.Contains(*overrides, suggestion[1]):
 			*overrides = append(*overrides, suggestion[1])
-		case f.brokers == 0 && strings.Contains(p.Message, "write brokers: 3"):
-			f.brokers = 3 // the node pools are defined in another file
+		case f.brokerCount == 0 && strings.Contains(p.Message, "write brokers: 3"):
+			f.brokerCount = 3 // the manifest has no broker count, because its node pools are defined in another file
 		case f.replicationFactor > 1 && !f.hasTopics && strings.HasPrefix(p.Message, "replication_factor: "):
 			f.replicationFactor-- // the cluster has too few brokers
 		case f.hasTopics && strings.HasPrefix(p.Message, "topics has no entry"):
@@ -87,11 +87,11 @@ func (f *clusterFile) applySuggestedFixes(problems []scenario.Problem, text []by
 	return changed
 }
 
-// manifestTopicsLine returns the scenario line that imports the topics of the manifest.
-func (f *clusterFile) manifestTopicsLine() string {
+// formatTopicsImportLine returns the scenario line that imports the topics of the manifest.
+func (f *clusterFile) formatTopicsImportLine() string {
 	config := ""
-	if len(f.topicOverrides) > 0 {
-		config = ", config: {" + strings.Join(f.topicOverrides, ", ") + "}"
+	if len(f.topicConfigOverrides) > 0 {
+		config = ", config: {" + strings.Join(f.topicConfigOverrides, ", ") + "}"
 	}
 	return fmt.Sprintf("topics: [{from: %s%s}]", strconv.Quote(f.path), config)
 }
@@ -118,17 +118,17 @@ func (f *clusterFile) inferNodeCounts(settings string) {
 	const defaultCount = 3
 	replicationFactor, _ := strconv.Atoi(setting("default.replication.factor")) // 0 if the setting is absent
 	servers := listLength("controller.quorum.bootstrap.servers")
-	f.brokers, f.controllers = max(defaultCount, replicationFactor), max(defaultCount, servers) // a single bootstrap address may front all controllers
+	f.brokerCount, f.controllerCount = max(defaultCount, replicationFactor), max(defaultCount, servers) // assume at least three controllers, because one bootstrap address may serve all of them
 	if voters := max(listLength("controller.quorum.voters"), listLength("zookeeper.connect")); voters > 0 {
-		f.controllers, servers = voters, voters
+		f.controllerCount, servers = voters, voters
 	}
 	if roles := setting("process.roles"); strings.Contains(roles, "broker") && strings.Contains(roles, "controller") {
-		f.controllers = 0
-		if servers > 0 { // otherwise the controllers are listed in another file
-			f.brokers = max(servers, replicationFactor)
+		f.controllerCount = 0
+		if servers > 0 { // if no controller addresses are set, they are in another file, so keep the default broker count
+			f.brokerCount = max(servers, replicationFactor)
 		}
 	}
-	f.racks, f.replicationFactor = min(defaultCount, f.brokers), min(defaultCount, f.brokers)
+	f.rackCount, f.replicationFactor = min(defaultCount, f.brokerCount), min(defaultCount, f.brokerCount)
 }
 
 // renderScenario returns the scenario as YAML. Lines with values that the file cannot provide are
@@ -146,27 +146,27 @@ func (f *clusterFile) renderScenario() []byte {
 	if f.isManifest {
 		line("  from: %s", strconv.Quote(f.path))
 	}
-	if f.brokers > 0 {
-		line("  brokers: %d        # < how many there are", f.brokers)
+	if f.brokerCount > 0 {
+		line("  brokers: %d        # < how many there are", f.brokerCount)
 	}
 	if !f.isManifest {
-		line("  controllers: %d    # 0: brokers are controllers too", f.controllers)
+		line("  controllers: %d    # 0: brokers are controllers too", f.controllerCount)
 	}
-	if f.racks > 0 {
-		line("  racks: %d          # < zones that they are spread over", f.racks)
+	if f.rackCount > 0 {
+		line("  racks: %d          # < zones that they are spread over", f.rackCount)
 	}
-	if settings := f.brokerOverrides; !f.isManifest {
+	if settings := f.brokerConfigOverrides; !f.isManifest {
 		line("  config: {%s}", strings.Join(append([]string{"file: " + strconv.Quote(f.path)}, settings...), ", "))
 	} else if len(settings) > 0 {
 		line("  config: {%s}", strings.Join(settings, ", "))
 	}
 	topic := "events"
 	if f.hasTopics {
-		line("%s", f.manifestTopicsLine())
-		if len(f.topics) == 0 {
+		line("%s", f.formatTopicsImportLine())
+		if len(f.topicNames) == 0 {
 			return out.Bytes()
 		}
-		topic = f.topics[0]
+		topic = f.topicNames[0]
 	} else {
 		line("topics: [{name: events, partitions: 12, replication_factor: %d}]    # <", f.replicationFactor)
 	}

@@ -8,14 +8,14 @@ import (
 )
 
 //go:embed *.yaml
-var profiles embed.FS
+var profileFiles embed.FS
 
 //go:embed catalogue/aws.yaml
-var aws []byte
+var awsCatalogYAML []byte
 
 // ProfileNames lists the shipped machine profiles in alphabetical order.
 func ProfileNames() []string {
-	entries, err := profiles.ReadDir(".")
+	entries, err := profileFiles.ReadDir(".")
 	if err != nil {
 		panic("hardware: embedded hardware profiles: " + err.Error())
 	}
@@ -26,9 +26,10 @@ func ProfileNames() []string {
 	return names
 }
 
-// Profile returns the YAML file of a shipped machine profile, or an error if there is no such profile.
-func Profile(name string) ([]byte, error) { return profiles.ReadFile(name + ".yaml") }
+// ProfileYAML returns the YAML file of a shipped machine profile, or an error if there is no such profile.
+func ProfileYAML(name string) ([]byte, error) { return profileFiles.ReadFile(name + ".yaml") }
 
-// AWS returns the catalogue of instances, volumes and prices that `plan` uses by default. The comments
-// in the file give the meaning and the source of each figure. Callers must not modify the result.
-func AWS() []byte { return aws }
+// AWSCatalogYAML returns the catalogue of AWS instance types, volumes and prices that `kafkasim
+// plan` uses by default. The comments in the file give the meaning and the source of each value.
+// Callers must not modify the result.
+func AWSCatalogYAML() []byte { return awsCatalogYAML }

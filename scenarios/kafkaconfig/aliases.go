@@ -7,14 +7,14 @@ import (
 
 // A settingAlias is another client library's name for a Kafka setting.
 type settingAlias struct {
-	client, name string
-	kafkaName    string // "" if Kafka's Java client has no equivalent
-	remark       string
+	clientLibrary, name string
+	kafkaName           string // "" if Kafka's Java client has no equivalent
+	conversionNote      string
 }
 
 // settingAliases returns the settings that affect results and that have a different name in
 // librdkafka (CONFIGURATION.md) or Sarama (Config).
-func settingAliases(scope Scope) []settingAlias {
+func settingAliases(scope SettingScope) []settingAlias {
 	const rd, sarama = "librdkafka", "Sarama"
 	const inBytes, inMillis = "in bytes", "in milliseconds"
 	switch scope {
@@ -69,19 +69,19 @@ func settingAliases(scope Scope) []settingAlias {
 
 // ExplainAlias returns a message that names the Kafka equivalent of another client library's
 // setting, or "" if the name is not a known alias.
-func ExplainAlias(scope Scope, name string) string {
+func ExplainAlias(scope SettingScope, name string) string {
 	for _, a := range settingAliases(scope) {
 		switch {
 		case a.name != name:
 		case a.kafkaName == "":
-			return fmt.Sprintf("%s's %s has no equal in Kafka's own client, %s", a.client, name, a.remark)
-		case a.remark == "":
-			return fmt.Sprintf("%s's %s is Kafka's %s", a.client, name, a.kafkaName)
+			return fmt.Sprintf("%s's %s has no equal in Kafka's own client, %s", a.clientLibrary, name, a.conversionNote)
+		case a.conversionNote == "":
+			return fmt.Sprintf("%s's %s is Kafka's %s", a.clientLibrary, name, a.kafkaName)
 		default:
-			return fmt.Sprintf("%s's %s is Kafka's %s, %s", a.client, name, a.kafkaName, a.remark)
+			return fmt.Sprintf("%s's %s is Kafka's %s, %s", a.clientLibrary, name, a.kafkaName, a.conversionNote)
 		}
 	}
-	if dotted := strings.ReplaceAll(name, "_", "."); dotted != name && scope.Defines(dotted) {
+	if dotted := strings.ReplaceAll(name, "_", "."); dotted != name && scope.DefinesSetting(dotted) {
 		return fmt.Sprintf("kafka-python's %s is Kafka's %s", name, dotted)
 	}
 	return ""

@@ -15,11 +15,11 @@ type SettingStatus uint8
 
 // The statuses, in the order in which `kafkasim settings` lists them.
 const (
-	Modelled     SettingStatus = iota // the models use the value
-	InvalidValue                      // Kafka would reject the value; a warning precedes the result
-	NotModelled                       // the value can change the results; a warning precedes them
-	AssumedValue                      // not modelled, but the value is one that the models assume
-	Harmless                          // no value affects the results
+	Modelled             SettingStatus = iota // the simulation uses the setting's value
+	InvalidValue                              // Kafka would reject the value; the report shows a warning
+	NotModelled                               // the simulation ignores a value that matters in real Kafka; the report shows a warning
+	ValueAssumedByModels                      // the setting is ignored, but its value matches the simulated behaviour
+	NoEffectOnResults                         // the setting does not affect the results, whatever its value
 )
 
 // String returns the name of the status in JSON.
@@ -27,38 +27,46 @@ func (s SettingStatus) String() string {
 	return [...]string{"modelled", "invalid", "not_modelled", "assumed", "harmless"}[s]
 }
 
-// A CatalogGroup lists settings that the models do not use and that share a reason. Each list holds entries of the
-// form NAME[:TYPE][=VALUE|VALUE...], separated by white space.
+// An UnusedSettingGroup lists Kafka settings that the models do not use, with one explanation for
+// all of them. Each list holds entries of the form NAME[:TYPE][=VALUE|VALUE...], separated by white
+// space.
 //
-// TYPE is bool; short, int, long or double, optionally with a range such as (1,) or (0,9); oneof(WORDS);
-// anycase(WORDS), which ignores case; or listof(WORDS). Any text is valid for a setting without a type.
-// The VALUEs are those that the models assume, and 10+ means 10 or more. Without VALUEs they assume an empty one.
-type CatalogGroup struct {
-	Reason        string // why the settings are harmless, or what they would change; sentences without the last full stop
-	CompactedOnly bool   // the settings are harmless unless a topic is compacted
+// TYPE is one of:
+//   - bool
+//   - short, int, long or double, optionally with a range such as (1,) or (0,9)
+//   - oneof(WORDS), or anycase(WORDS) to ignore case
+//   - listof(WORDS)
+//
+// Any text is valid for a setting without a type. The VALUEs are the values that match the
+// simulated behaviour, and 10+ means 10 or more. If there are no VALUEs, only the empty value
+// matches.
+type UnusedSettingGroup struct {
+	Reason                 string // why the settings do not matter, or what they would change in real Kafka; no final period
+	MattersOnlyIfCompacted bool   // the settings affect results only for compacted topics
 
-	broker, topic, producer, consumer string
-	client                            string // settings of both producers and consumers
-	common                            string // settings of brokers, producers and consumers
+	brokerSettings, topicSettings, producerSettings, consumerSettings string
+	clientSettings                                                    string // settings of both producers and consumers
+	commonSettings                                                    string // settings of brokers, producers and consumers
 }
 
-// A CatalogEntry is one setting of a CatalogGroup.
-type CatalogEntry struct {
+// An UnusedSetting is a Kafka setting that the models do not use, with its type and the values that
+// match the simulated behaviour.
+type UnusedSetting struct {
 	Name, ValueType, AssumedValues string
 }
 
-// Entries yields the group's settings for a scope.
-func (g *CatalogGroup) Entries(scope Scope) iter.Seq[CatalogEntry] {
+// Entries yields the listed settings that apply to a scope: broker, topic, producer or consumer.
+func (g *UnusedSettingGroup) Entries(scope SettingScope) iter.Seq[UnusedSetting] {
 	lists := [...][3]string{
-		BrokerScope:   {g.common, g.broker},
-		TopicScope:    {g.topic},
-		ProducerScope: {g.common, g.client, g.producer},
-		ConsumerScope: {g.common, g.client, g.consumer},
+		BrokerScope:   {g.commonSettings, g.brokerSettings},
+		TopicScope:    {g.topicSettings},
+		ProducerScope: {g.commonSettings, g.clientSettings, g.producerSettings},
+		ConsumerScope: {g.commonSettings, g.clientSettings, g.consumerSettings},
 	}[scope]
-	return func(yield func(CatalogEntry) bool) {
+	return func(yield func(UnusedSetting) bool) {
 		for _, list := range lists {
 			for text := range strings.FieldsSeq(list) {
-				var e CatalogEntry
+				var e UnusedSetting
 				text, e.AssumedValues, _ = strings.Cut(text, "=")
 				if e.Name, e.ValueType, _ = strings.Cut(text, ":"); !yield(e) {
 					return
@@ -68,8 +76,9 @@ func (g *CatalogGroup) Entries(scope Scope) iter.Seq[CatalogEntry] {
 	}
 }
 
-// findInGroups returns the group that lists a setting, or nil.
-func findInGroups(groups []CatalogGroup, scope Scope, name string) (*CatalogGroup, CatalogEntry) {
+// findUnusedSetting looks up a setting by scope and name. It returns the setting's entry and the
+// group that lists it, or a nil group if it is not listed.
+func findUnusedSetting(groups []UnusedSettingGroup, scope SettingScope, name string) (*UnusedSettingGroup, UnusedSetting) {
 	for i := range groups {
 		for e := range groups[i].Entries(scope) {
 			if e.Name == name {
@@ -77,12 +86,13 @@ func findInGroups(groups []CatalogGroup, scope Scope, name string) (*CatalogGrou
 			}
 		}
 	}
-	return nil, CatalogEntry{}
+	return nil, UnusedSetting{}
 }
 
-// UnmetRequirement returns what a value must be, as in "true or false", or "" if the value is valid (ConfigDef.parseType).
-// A placeholder counts as valid, because its value is not known.
-func UnmetRequirement(valueType, value string) string {
+// UnmetValueRequirement validates a value against a Kafka setting type (ConfigDef.parseType). It
+// returns "" if the value is valid, and otherwise describes the valid values, as in "true or
+// false". A ${...} placeholder counts as valid, because its value is unknown.
+func UnmetValueRequirement(valueType, value string) string {
 	if strings.Contains(value, "${") {
 		return ""
 	}
@@ -97,10 +107,10 @@ func UnmetRequirement(valueType, value string) string {
 	case "anycase":
 		valid = slices.ContainsFunc(words, func(word string) bool { return strings.EqualFold(word, value) })
 	case "listof":
-		valid = !slices.ContainsFunc(listValue(value), func(item string) bool { return !slices.Contains(words, item) })
+		valid = !slices.ContainsFunc(splitListValue(value), func(item string) bool { return !slices.Contains(words, item) })
 		want = "a list of " + JoinWords(words, "and")
 	case "short", "int", "long", "double":
-		return numberRequirement(kind, arguments, value)
+		return unmetNumberRequirement(kind, arguments, value)
 	}
 	if valid {
 		return ""
@@ -108,55 +118,56 @@ func UnmetRequirement(valueType, value string) string {
 	return want
 }
 
-// numberRequirement implements UnmetRequirement for a numeric type. bounds has the form "LOW,HIGH",
+// unmetNumberRequirement implements UnmetValueRequirement for a numeric type. bounds has the form "LOW,HIGH",
 // and either bound may be missing.
-func numberRequirement(kind, bounds, value string) string {
+func unmetNumberRequirement(kind, bounds, value string) string {
 	lowText, highText, _ := strings.Cut(bounds, ",")
 	want := "a number"
 	v, err := strconv.ParseFloat(value, 64)
 	if bits := map[string]int{"short": 16, "int": 32, "long": 64}[kind]; bits > 0 {
 		want = "a whole number"
-		if _, wide := strconv.ParseInt(value, 10, 64); wide == nil && bits < 64 && math.Abs(v) >= math.Ldexp(1, bits-1) {
+		if _, int64Err := strconv.ParseInt(value, 10, 64); int64Err == nil && bits < 64 && math.Abs(v) >= math.Ldexp(1, bits-1) {
 			highText = cmp.Or(highText, strconv.Itoa(1<<(bits-1)-1))
 		}
 		_, err = strconv.ParseInt(value, 10, bits)
 	}
-	low, noLow := strconv.ParseFloat(lowText, 64)
-	high, noHigh := strconv.ParseFloat(highText, 64)
+	low, lowErr := strconv.ParseFloat(lowText, 64)
+	high, highErr := strconv.ParseFloat(highText, 64)
 	switch {
-	case err == nil && (noLow != nil || v >= low) && (noHigh != nil || v <= high):
+	case err == nil && (lowErr != nil || v >= low) && (highErr != nil || v <= high):
 		return ""
-	case noLow == nil && noHigh == nil:
+	case lowErr == nil && highErr == nil:
 		return fmt.Sprintf("%s from %s to %s", want, lowText, highText)
-	case noLow == nil:
+	case lowErr == nil:
 		return want + " of at least " + lowText
-	case noHigh == nil:
+	case highErr == nil:
 		return want + " of at most " + highText
 	}
 	return want
 }
 
-// IsAssumed reports whether the models behave as Kafka does with this value.
-func (e CatalogEntry) IsAssumed(value string) bool {
+// MatchesAssumedValue reports whether the given value of the setting matches the behaviour that the
+// models simulate.
+func (e UnusedSetting) MatchesAssumedValue(value string) bool {
 	switch e.Name {
 	case "log.dir", "log.dirs":
-		return len(listValue(value)) <= 1
+		return len(splitListValue(value)) <= 1
 	case "group.coordinator.rebalance.protocols":
-		return slices.Contains(listValue(value), "classic") && slices.Contains(listValue(value), "consumer")
+		return slices.Contains(splitListValue(value), "classic") && slices.Contains(splitListValue(value), "consumer")
 	}
-	v, notNumber := strconv.ParseFloat(value, 64)
+	v, parseErr := strconv.ParseFloat(value, 64)
 	for assumed := range strings.SplitSeq(e.AssumedValues, "|") {
 		assumed, orMore := strings.CutSuffix(assumed, "+")
 		limit, err := strconv.ParseFloat(assumed, 64)
-		if strings.EqualFold(value, assumed) || notNumber == nil && err == nil && (v == limit || orMore && v > limit) {
+		if strings.EqualFold(value, assumed) || parseErr == nil && err == nil && (v == limit || orMore && v > limit) {
 			return true
 		}
 	}
 	return false
 }
 
-// listValue splits a value of Kafka's type LIST into its items.
-func listValue(value string) []string {
+// splitListValue splits a value of Kafka's type LIST into its items.
+func splitListValue(value string) []string {
 	var items []string
 	for item := range strings.SplitSeq(strings.Trim(value, "[]"), ",") {
 		if item = strings.TrimSpace(item); item != "" {
@@ -174,56 +185,58 @@ func JoinWords(words []string, conjunction string) string {
 	return strings.Join(words[:len(words)-1], ", ") + " " + conjunction + " " + words[len(words)-1]
 }
 
-// A Classification is the status of one value of a setting, with the reason that users see.
-type Classification struct {
-	Status        SettingStatus
-	Reason        string
-	CompactedOnly bool
+// A SettingClassification states how the simulation treats a setting's value, with an explanation
+// for the user.
+type SettingClassification struct {
+	Status                 SettingStatus
+	Reason                 string
+	MattersOnlyIfCompacted bool
 }
 
-// ClassifyInvalid classifies a value that Kafka would reject; want is what it must be instead.
-func ClassifyInvalid(want string) Classification {
-	return Classification{Status: InvalidValue, Reason: "The value must be " + want + ". Kafka would reject it, and the simulation ignores it"}
+// ClassifyInvalid returns the classification of a value that Kafka would reject. want describes the
+// valid values.
+func ClassifyInvalid(want string) SettingClassification {
+	return SettingClassification{Status: InvalidValue, Reason: "The value must be " + want + ". Kafka would reject it, and the simulation ignores it"}
 }
 
-// Classify returns the status of a setting that the models do not use and that is not an error. A name that no table
-// or rule covers counts as not modelled, never as harmless.
-func (s Scope) Classify(name, value string) Classification {
+// Classify returns the status of a setting that the parser accepts but the models do not use. An
+// unknown name is classified as NotModelled, because it might affect the results.
+func (s SettingScope) Classify(name, value string) SettingClassification {
 	value = strings.TrimSpace(value)
 	if s == BrokerScope && enablesTLS(name, value) {
-		return Classification{Status: NotModelled, Reason: tlsNotModelledReason}
+		return SettingClassification{Status: NotModelled, Reason: tlsNotModelledReason}
 	}
-	if c, listed := s.classifyListed(name, value); listed {
+	if c, listed := s.classifyDefinedSetting(name, value); listed {
 		return c
 	}
-	if c, known := s.classifyForeign(name, value); known {
+	if c, known := s.classifyNonKafkaSetting(name, value); known {
 		return c
 	}
-	return Classification{Status: NotModelled, Reason: "Apache Kafka 4.3 has no such setting, so its effect is unknown"}
+	return SettingClassification{Status: NotModelled, Reason: "Apache Kafka 4.3 has no such setting, so its effect is unknown"}
 }
 
-// classifyListed classifies a setting that Kafka defines for the scope, and reports whether a table
-// lists it.
-func (s Scope) classifyListed(name, value string) (c Classification, listed bool) {
+// classifyDefinedSetting classifies a setting that Kafka defines for the scope but the models do
+// not use. It reports whether the setting is in the rejected, harmless or unmodelled table.
+func (s SettingScope) classifyDefinedSetting(name, value string) (c SettingClassification, listed bool) {
 	for _, u := range s.RejectedSettings() {
 		if u.Name == name { // any value other than the default has already been rejected
-			return Classification{Status: AssumedValue, Reason: "With another value, " + u.Effect}, true
+			return SettingClassification{Status: ValueAssumedByModels, Reason: "With another value, " + u.Effect}, true
 		}
 	}
-	c.Status = Harmless
-	group, e := findInGroups(HarmlessGroups(), s, name)
+	c.Status = NoEffectOnResults
+	group, e := findUnusedSetting(HarmlessSettingGroups(), s, name)
 	if group == nil {
 		c.Status = NotModelled
-		if group, e = findInGroups(UnmodelledGroups(), s, name); group == nil {
+		if group, e = findUnusedSetting(UnmodelledSettingGroups(), s, name); group == nil {
 			return c, false
 		}
 	}
-	if want := UnmetRequirement(e.ValueType, value); want != "" {
+	if want := UnmetValueRequirement(e.ValueType, value); want != "" {
 		return ClassifyInvalid(want), true
 	}
-	if c.Status == NotModelled && e.IsAssumed(value) {
-		c.Status = AssumedValue
+	if c.Status == NotModelled && e.MatchesAssumedValue(value) {
+		c.Status = ValueAssumedByModels
 	}
-	c.Reason, c.CompactedOnly = group.Reason, group.CompactedOnly
+	c.Reason, c.MattersOnlyIfCompacted = group.Reason, group.MattersOnlyIfCompacted
 	return c, true
 }

@@ -1,11 +1,11 @@
 package kafkaconfig
 
-// Client identifies a Kafka client library, which determines a client's defaults and behaviour.
-type Client uint8
+// ClientLibrary identifies a Kafka client library, which determines a client's defaults and behaviour.
+type ClientLibrary uint8
 
 // Modelled client libraries (docs/kafka.md B.3).
 const (
-	Java Client = iota + 1
+	Java ClientLibrary = iota + 1
 	FranzGo
 )
 
@@ -19,14 +19,14 @@ const (
 	AcksAll
 )
 
-// Protocol is a consumer group's rebalance protocol.
-type Protocol uint8
+// RebalanceProtocol is a consumer group's rebalance protocol.
+type RebalanceProtocol uint8
 
 // Rebalance protocols.
 const (
-	Eager Protocol = iota + 1
+	Eager RebalanceProtocol = iota + 1
 	Cooperative
-	ConsumerProtocol // KIP-848
+	ConsumerProtocol // the consumer rebalance protocol of KIP-848
 )
 
 // Assignor is a classic group's partition assignor.

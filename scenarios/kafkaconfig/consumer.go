@@ -14,14 +14,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// ConsumerConfig holds the consumer settings that the models use. ConsumerRules maps each setting
+// ConsumerConfig holds the consumer settings that the models use. ConsumerSettingRules maps each setting
 // to its field.
 type ConsumerConfig struct {
 	SessionTimeout      time.Duration
 	HeartbeatInterval   time.Duration
-	MaxPollInterval     time.Duration // Forever for franz-go
+	MaxPollInterval     time.Duration // max.poll.interval.ms; Forever for franz-go, which has no such limit
 	RebalanceTimeout    time.Duration // sent in JoinGroup; max.poll.interval.ms for Java, 60 s for franz-go
-	MaxPollRecords      int64         // Unbounded for franz-go unless set
+	MaxPollRecords      int64         // max.poll.records; unlimited by default in franz-go
 	AutoCommitInterval  time.Duration
 	FetchMinBytes       unit.Bytes
 	FetchMaxWait        time.Duration
@@ -30,7 +30,7 @@ type ConsumerConfig struct {
 	ResetEarliest       bool          // true if auto.offset.reset is earliest
 	ResetNone           bool          // true if auto.offset.reset is none
 	ResetDuration       time.Duration `json:",omitempty"` // the duration of auto.offset.reset=by_duration; 0 for other strategies
-	ResetRewind         time.Duration `json:",omitempty"` // franz-go's RewindOffset after data loss; 0 follows auto.offset.reset
+	ResetRewind         time.Duration `json:",omitempty"` // how far back in time franz-go rewinds after data loss (RewindOffset); 0 uses auto.offset.reset
 	Assignor            Assignor
 	StaticMembership    bool // each member has a group.instance.id
 	RequestTimeout      time.Duration
@@ -38,8 +38,8 @@ type ConsumerConfig struct {
 	RetryBackoffMax     time.Duration
 	MetadataMinAge      time.Duration // franz-go's metadata_min_age
 	MetadataMaxAge      time.Duration `json:",omitempty"`
-	ConnectTimeout      time.Duration `json:",omitempty"` // DialTimeout in franz-go
-	ConnectTimeoutMax   time.Duration `json:",omitempty"` // DialTimeout in franz-go
+	ConnectTimeout      time.Duration `json:",omitempty"` // initial connection setup timeout; DialTimeout in franz-go
+	ConnectTimeoutMax   time.Duration `json:",omitempty"` // maximum connection setup timeout; DialTimeout in franz-go
 	ReadCommitted       bool          `json:",omitempty"`
 	StaysOnClose        bool          `json:",omitempty"`
 	TaskDelay           time.Duration `json:",omitempty"` // Kafka Connect's scheduled.rebalance.max.delay.ms; 0 if not set
@@ -49,47 +49,47 @@ type ConsumerConfig struct {
 	Streams             StreamsConfig `json:",omitzero"`
 }
 
-// ConsumerRules returns the rules for the consumer settings that the models use
+// ConsumerSettingRules returns the rules for the consumer settings that the models use
 // (ConsumerConfig.java of 4.3; the defaults are unchanged since 4.0). Kafka defines no range for
 // the session timeout and the heartbeat interval.
-func ConsumerRules(protocol Protocol, c *ConsumerConfig) []Rule {
-	return append([]Rule{
-		{"auto.commit.interval.ms", "5000", "how often offsets are committed", bindMillis(intAtLeast(0), &c.AutoCommitInterval)},
+func ConsumerSettingRules(protocol RebalanceProtocol, c *ConsumerConfig) []SettingRule {
+	return append([]SettingRule{
+		{"auto.commit.interval.ms", "5000", "how often offsets are committed", bindMillis(intRangeAtLeast(0), &c.AutoCommitInterval)},
 		{"auto.offset.reset", "latest", "where a group begins that has no committed offset", Binding{Set: func(text string) error { return setOffsetReset(c, text) }}},
-		{"fetch.max.bytes", "52428800", "how much a member takes at once", BindInt(intAtLeast(0), &c.FetchMaxBytes)},
-		{"fetch.max.wait.ms", "500", "how long a broker lets it wait for fetch.min.bytes", bindMillis(intAtLeast(0), &c.FetchMaxWait)},
-		{"fetch.min.bytes", "1", "how much there must be before it answers", BindInt(intAtLeast(0), &c.FetchMinBytes)},
-		{"group.instance.id", "", "makes members static: one that returns in time causes no rebalance", bindNameAsFlag(&c.StaticMembership, "dynamic members")},
+		{"fetch.max.bytes", "52428800", "how much a member takes at once", BindInt(intRangeAtLeast(0), &c.FetchMaxBytes)},
+		{"fetch.max.wait.ms", "500", "how long a broker lets it wait for fetch.min.bytes", bindMillis(intRangeAtLeast(0), &c.FetchMaxWait)},
+		{"fetch.min.bytes", "1", "how much there must be before it answers", BindInt(intRangeAtLeast(0), &c.FetchMinBytes)},
+		{"group.instance.id", "", "makes members static: one that returns in time causes no rebalance", bindNonEmptyStringToBool(&c.StaticMembership, "dynamic members")},
 		{"group.remote.assignor", "", "how brokers spread partitions in the consumer protocol: uniform or range", Binding{Set: func(text string) error {
 			return setRemoteAssignor(&c.Assignor, protocol, text)
 		}}},
-		{"heartbeat.interval.ms", "3000", "how often a member tells its group that it lives", bindMillis(intAtLeast(1), &c.HeartbeatInterval)},
+		{"heartbeat.interval.ms", "3000", "how often a member tells its group that it lives", bindMillis(intRangeAtLeast(1), &c.HeartbeatInterval)},
 		{"internal.leave.group.on.close", "true", "whether a member that closes says so; Kafka Streams does not, and is waited for", bindEnum([]string{"true", "false"}, func(i int) { c.StaysOnClose = i == 1 })},
 		{"isolation.level", "read_uncommitted", "whether it reads open transactions", bindEnum([]string{"read_uncommitted", "read_committed"}, func(i int) { c.ReadCommitted = i == 1 })},
-		{"max.partition.fetch.bytes", "1048576", "how much it takes of a partition at once", BindInt(intAtLeast(0), &c.PartitionFetchMax)},
-		{"max.poll.interval.ms", "300000", "how long it may work on a poll before it leaves the group", bindMillis(intAtLeast(1), &c.MaxPollInterval)},
-		{"max.poll.records", "500", "how many records a poll hands out", BindInt(intAtLeast(1), &c.MaxPollRecords)},
-		{"metadata.max.age.ms", "300000", "how often it asks for leaders and new partitions though nothing fails", bindMillis(longAtLeast(0), &c.MetadataMaxAge)},
+		{"max.partition.fetch.bytes", "1048576", "how much it takes of a partition at once", BindInt(intRangeAtLeast(0), &c.PartitionFetchMax)},
+		{"max.poll.interval.ms", "300000", "how long it may work on a poll before it leaves the group", bindMillis(intRangeAtLeast(1), &c.MaxPollInterval)},
+		{"max.poll.records", "500", "how many records a poll hands out", BindInt(intRangeAtLeast(1), &c.MaxPollRecords)},
+		{"metadata.max.age.ms", "300000", "how often it asks for leaders and new partitions though nothing fails", bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge)},
 		{"partition.assignment.strategy", "", "how partitions are spread; stands for protocol", Binding{Set: func(text string) error {
 			return setAssignor(&c.Assignor, protocol, text)
 		}}},
-		{"reconnect.backoff.max.ms", "1000", "the longest wait before a broker is dialled again", bindMillis(longAtLeast(0), &c.ReconnectBackoffMax)},
-		{"reconnect.backoff.ms", "50", "the first", bindMillis(longAtLeast(0), &c.ReconnectBackoff)},
-		{"request.timeout.ms", "30000", "how long an answer is waited for", bindMillis(intAtLeast(0), &c.RequestTimeout)},
-		{"retry.backoff.max.ms", "1000", "the longest wait before a failed request is sent again", bindMillis(longAtLeast(0), &c.RetryBackoffMax)},
-		{"retry.backoff.ms", "100", "the first", bindMillis(longAtLeast(0), &c.RetryBackoff)},
-		{"scheduled.rebalance.max.delay.ms", "", "for how long Kafka Connect waits before it starts a lost task again", bindMillis(intAtLeast(0), &c.TaskDelay)},
-		{"session.timeout.ms", "45000", "for how long a member may send no heartbeat before its partitions go to others", bindMillis(intAtLeast(1), &c.SessionTimeout)},
-		{"socket.connection.setup.timeout.max.ms", "30000", "the longest time that a connection may take", bindMillis(longAtLeast(0), &c.ConnectTimeoutMax)},
-		{"socket.connection.setup.timeout.ms", "10000", "the first", bindMillis(longAtLeast(0), &c.ConnectTimeout)},
-	}, append(StreamsRules(&c.Streams), QuotaRules(&c.Quota)...)...)
+		{"reconnect.backoff.max.ms", "1000", "the longest wait before a broker is dialled again", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax)},
+		{"reconnect.backoff.ms", "50", "the first", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff)},
+		{"request.timeout.ms", "30000", "how long an answer is waited for", bindMillis(intRangeAtLeast(0), &c.RequestTimeout)},
+		{"retry.backoff.max.ms", "1000", "the longest wait before a failed request is sent again", bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax)},
+		{"retry.backoff.ms", "100", "the first", bindMillis(longRangeAtLeast(0), &c.RetryBackoff)},
+		{"scheduled.rebalance.max.delay.ms", "", "for how long Kafka Connect waits before it starts a lost task again", bindMillis(intRangeAtLeast(0), &c.TaskDelay)},
+		{"session.timeout.ms", "45000", "for how long a member may send no heartbeat before its partitions go to others", bindMillis(intRangeAtLeast(1), &c.SessionTimeout)},
+		{"socket.connection.setup.timeout.max.ms", "30000", "the longest time that a connection may take", bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax)},
+		{"socket.connection.setup.timeout.ms", "10000", "the first", bindMillis(longRangeAtLeast(0), &c.ConnectTimeout)},
+	}, append(StreamsSettingRules(&c.Streams), QuotaSettingRules(&c.Quota)...)...)
 }
 
 // DefaultConsumerConfig returns the config of a consumer without explicit settings. In the KIP-848
 // consumer protocol the broker sets the heartbeat interval (group.consumer.heartbeat.interval.ms,
 // GroupCoordinatorConfig.java).
-func DefaultConsumerConfig(client Client, protocol Protocol) ConsumerConfig {
-	config := defaultConfig(func(c *ConsumerConfig) []Rule { return ConsumerRules(protocol, c) })
+func DefaultConsumerConfig(client ClientLibrary, protocol RebalanceProtocol) ConsumerConfig {
+	config := defaultConfig(func(c *ConsumerConfig) []SettingRule { return ConsumerSettingRules(protocol, c) })
 	config.RebalanceTimeout = config.MaxPollInterval
 	config.MetadataMinAge = config.RetryBackoff // a metadata refresh waits for the retry backoff (Metadata.java)
 	if client == FranzGo {
@@ -97,7 +97,7 @@ func DefaultConsumerConfig(client Client, protocol Protocol) ConsumerConfig {
 	}
 	config.Assignor = RangeAssignor
 	if protocol != Eager {
-		config.Assignor = StickyAssignor // the broker's uniform assignor also balances totals and is sticky
+		config.Assignor = StickyAssignor // KIP-848's uniform assignor is also balanced and sticky, so it is modelled as StickyAssignor
 	}
 	if protocol == ConsumerProtocol {
 		config.HeartbeatInterval = 5 * time.Second
@@ -107,24 +107,24 @@ func DefaultConsumerConfig(client Client, protocol Protocol) ConsumerConfig {
 
 // DecodeConsumerConfig decodes a group's config and, for franz-go, its client_options.
 // CheckSessionTimeout separately checks the cluster's limits on the session timeout.
-func DecodeConsumerConfig(client Client, protocol Protocol, settings, options []Setting) (ConsumerConfig, []diag.Problem) {
+func DecodeConsumerConfig(client ClientLibrary, protocol RebalanceProtocol, settings, options []Setting) (ConsumerConfig, []diag.Problem) {
 	config := DefaultConsumerConfig(client, protocol)
-	rules := ConsumerRules(protocol, &config)
+	rules := ConsumerSettingRules(protocol, &config)
 	if client == FranzGo {
-		rules = ConsumerScope.franzGoRules(rules)
+		rules = ConsumerScope.adaptRulesToFranzGo(rules)
 	}
 	problems := applySettings(ConsumerScope, settings, rules)
-	problems = append(problems, applyOptions(client, options, FranzGoConsumerOptions(&config))...)
+	problems = append(problems, applyClientOptions(client, options, FranzGoConsumerOptionRules(&config))...)
 	if len(problems) > 0 {
 		return config, problems
 	}
 	if protocol == ConsumerProtocol {
-		problems = CheckBrokerControlled(settings)
+		problems = CheckBrokerControlledSettings(settings)
 	}
 	if client == FranzGo {
-		return config, append(problems, finalizeFranzGoConsumer(&config, settings, options)...)
+		return config, append(problems, finalizeFranzGoConsumerConfig(&config, settings, options)...)
 	}
-	return config, append(problems, finalizeJavaConsumer(&config, protocol, settings)...)
+	return config, append(problems, finalizeJavaConsumerConfig(&config, protocol, settings)...)
 }
 
 // setOffsetReset parses auto.offset.reset, whose values must be lower case
@@ -171,10 +171,10 @@ func ParseISODuration(text string) (time.Duration, error) {
 	return time.Duration(total), nil
 }
 
-// ParseAssignors parses partition.assignment.strategy: a list of class names, with or without their
-// package, or of protocol names. It returns the first assignor, which members prefer, and whether
-// the group is eager. A group is eager unless all its assignors are cooperative, because it uses
-// the highest protocol that all of them support (ConsumerCoordinator's constructor).
+// ParseAssignors parses partition.assignment.strategy, a list of assignor class names (with or
+// without their package) or protocol names. It returns the first assignor, which is the preferred
+// one, and whether the group uses eager rebalancing. A group rebalances cooperatively only if all
+// its assignors support that (ConsumerCoordinator's constructor).
 func ParseAssignors(text string) (first Assignor, eager bool, err error) {
 	for word := range strings.SplitSeq(strings.Trim(text, "[]"), ",") {
 		word = strings.TrimSpace(word)
@@ -199,9 +199,9 @@ func ParseAssignors(text string) (first Assignor, eager bool, err error) {
 }
 
 // setAssignor parses partition.assignment.strategy and checks it against the group's protocol.
-func setAssignor(field *Assignor, protocol Protocol, text string) error {
+func setAssignor(field *Assignor, protocol RebalanceProtocol, text string) error {
 	if protocol == ConsumerProtocol {
-		return nil // CheckBrokerControlled reports this setting as invalid
+		return nil // CheckBrokerControlledSettings reports this setting as invalid
 	}
 	first, eager, err := ParseAssignors(text)
 	switch {
@@ -220,7 +220,7 @@ func setAssignor(field *Assignor, protocol Protocol, text string) error {
 
 // setRemoteAssignor parses group.remote.assignor, which clients reject in the classic protocol
 // (ConsumerConfig.CLASSIC_PROTOCOL_UNSUPPORTED_CONFIGS).
-func setRemoteAssignor(field *Assignor, protocol Protocol, text string) error {
+func setRemoteAssignor(field *Assignor, protocol RebalanceProtocol, text string) error {
 	switch {
 	case text == "":
 	case protocol != ConsumerProtocol:
@@ -237,35 +237,35 @@ func setRemoteAssignor(field *Assignor, protocol Protocol, text string) error {
 
 // ApplyBrokerConfig takes the heartbeat interval and session timeout from the broker's config if
 // the group uses the KIP-848 consumer protocol.
-func (c *ConsumerConfig) ApplyBrokerConfig(protocol Protocol, broker *BrokerConfig) {
+func (c *ConsumerConfig) ApplyBrokerConfig(protocol RebalanceProtocol, broker *BrokerConfig) {
 	if protocol == ConsumerProtocol {
 		c.HeartbeatInterval, c.SessionTimeout = broker.ConsumerHeartbeat, broker.ConsumerSession
 	}
 }
 
-// IsBrokerControlled reports whether the broker controls a setting in the KIP-848 consumer
+// IsBrokerControlledSetting reports whether the broker controls a setting in the KIP-848 consumer
 // protocol, so that clients reject it (ConsumerConfig.CONSUMER_PROTOCOL_UNSUPPORTED_CONFIGS).
-func IsBrokerControlled(name string) bool {
+func IsBrokerControlledSetting(name string) bool {
 	return name == "session.timeout.ms" || name == "heartbeat.interval.ms" || name == "partition.assignment.strategy"
 }
 
-// CheckBrokerControlled returns a problem for each setting that clients may not set in the KIP-848
+// CheckBrokerControlledSettings returns a problem for each setting that clients may not set in the KIP-848
 // consumer protocol.
-func CheckBrokerControlled(settings []Setting) []diag.Problem {
+func CheckBrokerControlledSettings(settings []Setting) []diag.Problem {
 	var problems []diag.Problem
 	for _, s := range settings {
-		if IsBrokerControlled(s.Name) {
-			problems = append(problems, NameProblem(s,
+		if IsBrokerControlledSetting(s.Name) {
+			problems = append(problems, ProblemAtName(s,
 				"%s cannot be set in the consumer protocol, where the broker decides it; remove it", s.Name))
 		}
 	}
 	return problems
 }
 
-// finalizeJavaConsumer applies the adjustments that the Java consumer makes on construction, and
+// finalizeJavaConsumerConfig applies the adjustments that the Java consumer makes on construction, and
 // returns the conflicts that it would reject.
-func finalizeJavaConsumer(c *ConsumerConfig, protocol Protocol, settings []Setting) []diag.Problem {
-	c.RebalanceTimeout = c.MaxPollInterval // sent in JoinGroup (GroupRebalanceConfig.java)
+func finalizeJavaConsumerConfig(c *ConsumerConfig, protocol RebalanceProtocol, settings []Setting) []diag.Problem {
+	c.RebalanceTimeout = c.MaxPollInterval // the Java consumer sends max.poll.interval.ms as its rebalance timeout (GroupRebalanceConfig.java)
 	// Enforce a backoff of at least 1 ms: even without a backoff, a retry has to wait for one
 	// request and its response.
 	c.RetryBackoffMax = max(c.RetryBackoffMax, time.Millisecond)
@@ -285,7 +285,7 @@ func finalizeJavaConsumer(c *ConsumerConfig, protocol Protocol, settings []Setti
 // CheckSessionTimeout returns a problem if the session timeout is outside
 // group.min.session.timeout.ms … group.max.session.timeout.ms. The cluster would respond with
 // INVALID_SESSION_TIMEOUT (GroupMetadataManager.classicGroupJoin).
-func CheckSessionTimeout(broker BrokerConfig, protocol Protocol, config ConsumerConfig, settings []Setting) []diag.Problem {
+func CheckSessionTimeout(broker BrokerConfig, protocol RebalanceProtocol, config ConsumerConfig, settings []Setting) []diag.Problem {
 	least, most := broker.GroupMinSessionTimeout, broker.GroupMaxSessionTimeout
 	s, ok := FindSetting(settings, "session.timeout.ms")
 	if protocol == ConsumerProtocol || config.SessionTimeout >= least && config.SessionTimeout <= most {
@@ -293,8 +293,8 @@ func CheckSessionTimeout(broker BrokerConfig, protocol Protocol, config Consumer
 	}
 	const bounds = "session.timeout.ms (%v) is outside the cluster's group.min.session.timeout.ms (%v) … " +
 		"group.max.session.timeout.ms (%v)"
-	if !ok { // the default is out of bounds, so there is no setting to point to
+	if !ok { // session.timeout.ms is not set, so the error has no position in the file
 		return []diag.Problem{{Message: fmt.Sprintf(bounds, config.SessionTimeout, least, most)}}
 	}
-	return []diag.Problem{ValueProblem(s, bounds, config.SessionTimeout, least, most)}
+	return []diag.Problem{ProblemAtValue(s, bounds, config.SessionTimeout, least, most)}
 }

@@ -27,9 +27,9 @@ func FranzGoDefault(name string) string {
 // refreshes and reconnects.
 const franzGoBackoffMax = 5 * time.Second
 
-// franzGoRequestOverhead is franz-go's RequestTimeoutOverhead: how long the client waits for a
+// franzGoRequestTimeoutOverhead is franz-go's RequestTimeoutOverhead: how long the client waits for a
 // response beyond the timeout in the request itself.
-const franzGoRequestOverhead = 10 * time.Second
+const franzGoRequestTimeoutOverhead = 10 * time.Second
 
 // franzGoDialTimeout is franz-go's DialTimeout, which is the same for every attempt.
 const franzGoDialTimeout = 10 * time.Second
@@ -39,11 +39,11 @@ func (c *ProducerConfig) applyFranzGoDefaults() {
 	c.Linger, c.BatchSize, c.MaxRequestSize = 10*time.Millisecond, 1000012, 100*unit.MiB
 	c.BufferMemory, c.BufferRecords, c.MaxBlock = quantity.Unbounded, 50000, quantity.Forever
 	c.DeliveryTimeout, c.Retries = quantity.Forever, quantity.Unbounded
-	c.RequestTimeout, c.RequestOverhead = 10*time.Second, franzGoRequestOverhead
+	c.RequestTimeout, c.RequestOverhead = 10*time.Second, franzGoRequestTimeoutOverhead
 	c.RetryBackoff, c.RetryBackoffMax = 250*time.Millisecond, franzGoBackoffMax
 	c.ReconnectBackoff, c.ReconnectBackoffMax = c.RetryBackoff, c.RetryBackoffMax
 	c.MetadataMinAge = 5 * time.Second
-	c.CompressionRatio = compressionRatio(FranzGoDefault("compression.type"))
+	c.CompressionRatio = assumedCompressionRatio(FranzGoDefault("compression.type"))
 	c.ConnectTimeout, c.ConnectTimeoutMax = franzGoDialTimeout, franzGoDialTimeout
 	c.TransactionTimeout = 40 * time.Second
 }
@@ -51,19 +51,19 @@ func (c *ProducerConfig) applyFranzGoDefaults() {
 // applyFranzGoDefaults sets the consumer defaults in which franz-go differs from the Java client.
 func (c *ConsumerConfig) applyFranzGoDefaults() {
 	c.MaxPollInterval, c.RebalanceTimeout, c.MaxPollRecords = quantity.Forever, time.Minute, quantity.Unbounded
-	c.FetchMaxWait, c.RequestTimeout = 5*time.Second, franzGoRequestOverhead
+	c.FetchMaxWait, c.RequestTimeout = 5*time.Second, franzGoRequestTimeoutOverhead
 	c.ResetEarliest, c.ResetRewind = true, time.Minute
 	c.RetryBackoff, c.RetryBackoffMax = 250*time.Millisecond, franzGoBackoffMax
 	c.MetadataMinAge = 5 * time.Second
 	c.ConnectTimeout, c.ConnectTimeoutMax = franzGoDialTimeout, franzGoDialTimeout
 }
 
-// franzGoRules adapts a scope's rules to franz-go. It rejects the settings that franz-go lacks and
+// adaptRulesToFranzGo adapts a scope's rules to franz-go. It rejects the settings that franz-go lacks and
 // applies franz-go's narrower ranges.
-func (s Scope) franzGoRules(rules []Rule) []Rule {
+func (s SettingScope) adaptRulesToFranzGo(rules []SettingRule) []SettingRule {
 	for i, rule := range rules {
 		r, narrower := franzGoRanges()[rule.Name]
-		if alternative := s.FranzGoAlternative(rule.Name); alternative != "" {
+		if alternative := s.FranzGoReplacementHint(rule.Name); alternative != "" {
 			rules[i].Set = func(string) error { return errors.New(alternative) }
 		} else if narrower {
 			rules[i].Set = func(text string) error {
@@ -81,18 +81,18 @@ func (s Scope) franzGoRules(rules []Rule) []Rule {
 // Java client.
 func franzGoRanges() map[string]IntRange {
 	return map[string]IntRange{
-		"auto.commit.interval.ms": intAtLeast(100),
+		"auto.commit.interval.ms": intRangeAtLeast(100),
 		"batch.size":              {512, 1 << 30},
-		"fetch.max.wait.ms":       intAtLeast(10),
+		"fetch.max.wait.ms":       intRangeAtLeast(10),
 		"linger.ms":               {0, time.Minute.Milliseconds()},
 		"metadata.max.age.ms":     {10, time.Hour.Milliseconds()},
-		"session.timeout.ms":      intAtLeast(100),
+		"session.timeout.ms":      intRangeAtLeast(100),
 	}
 }
 
-// FranzGoAlternative returns advice on what to use instead of a setting that franz-go lacks, or ""
+// FranzGoReplacementHint returns advice on what to use instead of a setting that franz-go lacks, or ""
 // if franz-go supports the setting.
-func (s Scope) FranzGoAlternative(name string) string {
+func (s SettingScope) FranzGoReplacementHint(name string) string {
 	switch name {
 	case "buffer.memory":
 		return "franz-go bounds its buffer by records first; use client_options: {max_buffered_records: ..., max_buffered_bytes: ...}"
@@ -121,38 +121,38 @@ func (s Scope) FranzGoAlternative(name string) string {
 	return ""
 }
 
-// applyOptions applies each entry of client_options through its rule and returns the problems
+// applyClientOptions applies each entry of client_options through its rule and returns the problems
 // found.
-func applyOptions(client Client, options []Setting, rules []Rule) []diag.Problem {
+func applyClientOptions(client ClientLibrary, options []Setting, rules []SettingRule) []diag.Problem {
 	var problems []diag.Problem
 	for i, s := range options {
 		if client != FranzGo {
-			problems = append(problems, NameProblem(s,
+			problems = append(problems, ProblemAtName(s,
 				"client_options are settings of franz-go, and the client is java; use config: with Kafka's names"))
 			return problems
 		}
 		if first, isDuplicate := FindSetting(options[:i], s.Name); isDuplicate {
-			problems = append(problems, DuplicateProblem(first, s))
+			problems = append(problems, DuplicateSettingProblem(first, s))
 			continue
 		}
 		rule, ok := FindRule(rules, s.Name)
 		if !ok {
-			problems = append(problems, NameProblem(s, "%s", unknownOptionMessage(s.Name, rules)))
+			problems = append(problems, ProblemAtName(s, "%s", unknownOptionMessage(s.Name, rules)))
 			continue
 		}
 		if err := rule.Set(s.Value); err != nil {
-			problems = append(problems, ValueProblem(s, "%s: %v", s.Name, err))
+			problems = append(problems, ProblemAtValue(s, "%s: %v", s.Name, err))
 		}
 	}
 	return problems
 }
 
-func unknownOptionMessage(name string, rules []Rule) string {
+func unknownOptionMessage(name string, rules []SettingRule) string {
 	var ignored ProducerConfig
-	if _, ok := FindRule(FranzGoProducerOptions(&ignored), name); ok {
+	if _, ok := FindRule(FranzGoProducerOptionRules(&ignored), name); ok {
 		return name + " is an option of producers, not of consumers; remove it"
 	}
-	if ProducerScope.Defines(name) || ConsumerScope.Defines(name) {
+	if ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name) {
 		return name + " is a Kafka setting; it belongs in config:"
 	}
 	names := make([]string, len(rules))
@@ -162,16 +162,16 @@ func unknownOptionMessage(name string, rules []Rule) string {
 	return UnknownKeyMessage(fmt.Sprintf("option %q", name), name, names)
 }
 
-// FranzGoProducerOptions returns the rules for the client_options of a franz-go producer.
+// FranzGoProducerOptionRules returns the rules for the client_options of a franz-go producer.
 // retry_backoff is the initial backoff, which doubles with each consecutive failure up to 5 s, with
 // 20 % jitter.
-func FranzGoProducerOptions(c *ProducerConfig) []Rule {
-	return []Rule{
-		durationOption("metadata_min_age", 10*time.Millisecond, &c.MetadataMinAge),
-		durationOption("produce_request_timeout", 100*time.Millisecond, &c.RequestTimeout),
-		durationOption("record_delivery_timeout", time.Second, &c.DeliveryTimeout),
-		durationOption("retry_backoff", time.Millisecond, &c.RetryBackoff),
-		{Name: "max_buffered_records", Binding: BindInt(longAtLeast(1), &c.BufferRecords)},
+func FranzGoProducerOptionRules(c *ProducerConfig) []SettingRule {
+	return []SettingRule{
+		durationOptionRule("metadata_min_age", 10*time.Millisecond, &c.MetadataMinAge),
+		durationOptionRule("produce_request_timeout", 100*time.Millisecond, &c.RequestTimeout),
+		durationOptionRule("record_delivery_timeout", time.Second, &c.DeliveryTimeout),
+		durationOptionRule("retry_backoff", time.Millisecond, &c.RetryBackoff),
+		{Name: "max_buffered_records", Binding: BindInt(longRangeAtLeast(1), &c.BufferRecords)},
 		{Name: "max_buffered_bytes", Binding: Binding{Get: func() string { return strconv.FormatInt(c.BufferMemory, 10) }, Set: func(text string) error {
 			v, err := quantity.ParseSize(text)
 			if err == nil && v < 1 {
@@ -185,11 +185,11 @@ func FranzGoProducerOptions(c *ProducerConfig) []Rule {
 	}
 }
 
-// FranzGoConsumerOptions returns the rules for the client_options of a franz-go consumer.
-func FranzGoConsumerOptions(c *ConsumerConfig) []Rule {
-	return []Rule{
-		durationOption("metadata_min_age", 10*time.Millisecond, &c.MetadataMinAge),
-		durationOption("retry_backoff", time.Millisecond, &c.RetryBackoff),
+// FranzGoConsumerOptionRules returns the rules for the client_options of a franz-go consumer.
+func FranzGoConsumerOptionRules(c *ConsumerConfig) []SettingRule {
+	return []SettingRule{
+		durationOptionRule("metadata_min_age", 10*time.Millisecond, &c.MetadataMinAge),
+		durationOptionRule("retry_backoff", time.Millisecond, &c.RetryBackoff),
 	}
 }
 
@@ -199,13 +199,13 @@ const maxOptionDuration = time.Duration(math.MaxInt32) * time.Millisecond
 
 func formatOptionDuration(d time.Duration) string {
 	if d == quantity.Forever {
-		return MaxLong
+		return JavaLongMaxText
 	}
 	return quantity.FormatDuration(d)
 }
 
-func durationOption(name string, least time.Duration, field *time.Duration) Rule {
-	return Rule{Name: name, Binding: Binding{Get: func() string { return formatOptionDuration(*field) }, Set: func(text string) error {
+func durationOptionRule(name string, least time.Duration, field *time.Duration) SettingRule {
+	return SettingRule{Name: name, Binding: Binding{Get: func() string { return formatOptionDuration(*field) }, Set: func(text string) error {
 		v, err := quantity.ParseDuration(text)
 		if err != nil {
 			return err
@@ -218,9 +218,9 @@ func durationOption(name string, least time.Duration, field *time.Duration) Rule
 	}}}
 }
 
-// finalizeFranzGoProducer derives the values that franz-go computes from a producer's settings, and
+// finalizeFranzGoProducerConfig derives the values that franz-go computes from a producer's settings, and
 // returns the conflicts that franz-go would reject.
-func finalizeFranzGoProducer(c *ProducerConfig, settings, options []Setting) []diag.Problem {
+func finalizeFranzGoProducerConfig(c *ProducerConfig, settings, options []Setting) []diag.Problem {
 	var problems []diag.Problem
 	isExplicit := HasSetting(settings, "enable.idempotence")
 	if c.Acks != AcksAll && isExplicit && c.Idempotence {
@@ -241,12 +241,12 @@ func finalizeFranzGoProducer(c *ProducerConfig, settings, options []Setting) []d
 	c.ConnectTimeoutMax = c.ConnectTimeout
 	c.RetryBackoffMax = max(franzGoBackoffMax, c.RetryBackoff)
 	c.ReconnectBackoff, c.ReconnectBackoffMax = c.RetryBackoff, c.RetryBackoffMax
-	return append(problems, metadataConflict(c.MetadataMinAge, c.MetadataMaxAge, settings, options)...)
+	return append(problems, checkMetadataAgeConflict(c.MetadataMinAge, c.MetadataMaxAge, settings, options)...)
 }
 
-// finalizeFranzGoConsumer derives the values that franz-go computes from a consumer's settings, and
+// finalizeFranzGoConsumerConfig derives the values that franz-go computes from a consumer's settings, and
 // returns the conflicts that franz-go would reject.
-func finalizeFranzGoConsumer(c *ConsumerConfig, settings, options []Setting) []diag.Problem {
+func finalizeFranzGoConsumerConfig(c *ConsumerConfig, settings, options []Setting) []diag.Problem {
 	var problems []diag.Problem
 	if c.HeartbeatInterval > c.SessionTimeout {
 		problems = append(problems, conflictProblem(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
@@ -256,10 +256,10 @@ func finalizeFranzGoConsumer(c *ConsumerConfig, settings, options []Setting) []d
 	c.ConnectTimeout = max(c.ConnectTimeout, time.Millisecond)
 	c.ConnectTimeoutMax = c.ConnectTimeout
 	c.RetryBackoffMax = max(franzGoBackoffMax, c.RetryBackoff)
-	return append(problems, metadataConflict(c.MetadataMinAge, c.MetadataMaxAge, settings, options)...)
+	return append(problems, checkMetadataAgeConflict(c.MetadataMinAge, c.MetadataMaxAge, settings, options)...)
 }
 
-func metadataConflict(minAge, maxAge time.Duration, settings, options []Setting) []diag.Problem {
+func checkMetadataAgeConflict(minAge, maxAge time.Duration, settings, options []Setting) []diag.Problem {
 	if minAge <= maxAge {
 		return nil
 	}
@@ -271,8 +271,8 @@ func metadataConflict(minAge, maxAge time.Duration, settings, options []Setting)
 }
 
 // FilterFranzGoRules removes the rules for settings that franz-go lacks.
-func (s Scope) FilterFranzGoRules(rules []Rule) []Rule {
-	return slices.DeleteFunc(rules, func(r Rule) bool {
-		return s.FranzGoAlternative(r.Name) != "" || strings.HasPrefix(r.Name, "internal.")
+func (s SettingScope) FilterFranzGoRules(rules []SettingRule) []SettingRule {
+	return slices.DeleteFunc(rules, func(r SettingRule) bool {
+		return s.FranzGoReplacementHint(r.Name) != "" || strings.HasPrefix(r.Name, "internal.")
 	})
 }

@@ -2,20 +2,20 @@ package kafkaconfig
 
 import "slices"
 
-// HarmlessGroups returns the settings that do not affect the results, grouped by reason. Their
+// HarmlessSettingGroups returns the settings that do not affect the results, grouped by reason. Their
 // values are still checked against the types and ranges in the ConfigDefs of Kafka 4.3.1.
-// CatalogGroup explains the notation.
-func HarmlessGroups() []CatalogGroup {
-	return slices.Concat(harmlessSecurity(), harmlessEnvironment(), harmlessUnusedFeatures(), harmlessHousekeeping())
+// UnusedSettingGroup explains the notation.
+func HarmlessSettingGroups() []UnusedSettingGroup {
+	return slices.Concat(harmlessSecuritySettings(), harmlessEnvironmentSettings(), harmlessOptionalFeatureSettings(), harmlessHousekeepingSettings())
 }
 
-// harmlessSecurity returns the harmless settings for authentication and authorization.
-func harmlessSecurity() []CatalogGroup {
-	return []CatalogGroup{
+// harmlessSecuritySettings returns the harmless settings for authentication and authorization.
+func harmlessSecuritySettings() []UnusedSettingGroup {
+	return []UnusedSettingGroup{
 		{
 			Reason: "Simulated clients are authenticated and authorized. Credentials and certificates matter only when a " +
 				"connection opens",
-			common: `sasl.client.callback.handler.class sasl.jaas.config sasl.kerberos.kinit.cmd
+			commonSettings: `sasl.client.callback.handler.class sasl.jaas.config sasl.kerberos.kinit.cmd
 				sasl.kerberos.min.time.before.relogin:long sasl.kerberos.service.name sasl.kerberos.ticket.renew.jitter:double
 				sasl.kerberos.ticket.renew.window.factor:double sasl.login.callback.handler.class sasl.login.class
 				sasl.login.connect.timeout.ms:int sasl.login.read.timeout.ms:int sasl.login.retry.backoff.max.ms:long
@@ -36,7 +36,7 @@ func harmlessSecurity() []CatalogGroup {
 				ssl.keystore.key ssl.keystore.location ssl.keystore.password ssl.keystore.type ssl.protocol ssl.provider
 				ssl.secure.random.implementation ssl.trustmanager.algorithm ssl.truststore.certificates ssl.truststore.location
 				ssl.truststore.password ssl.truststore.type`,
-			broker: `authorizer.class.name connection.failed.authentication.delay.ms:int(0,)
+			brokerSettings: `authorizer.class.name connection.failed.authentication.delay.ms:int(0,)
 				delegation.token.expiry.check.interval.ms:long(1,) delegation.token.expiry.time.ms:long(1,)
 				delegation.token.max.lifetime.ms:long(1,) delegation.token.secret.key principal.builder.class
 				sasl.enabled.mechanisms sasl.kerberos.principal.to.local.rules sasl.login.refresh.buffer.seconds:short
@@ -44,70 +44,71 @@ func harmlessSecurity() []CatalogGroup {
 				sasl.login.refresh.window.jitter:double sasl.mechanism.controller.protocol sasl.mechanism.inter.broker.protocol
 				sasl.server.callback.handler.class sasl.server.max.receive.size:int ssl.allow.dn.changes:bool
 				ssl.allow.san.changes:bool ssl.client.auth:anycase(required,requested,none) ssl.principal.mapping.rules`,
-			client: `sasl.login.refresh.buffer.seconds:short(0,3600) sasl.login.refresh.min.period.seconds:short(0,900)
+			clientSettings: `sasl.login.refresh.buffer.seconds:short(0,3600) sasl.login.refresh.min.period.seconds:short(0,900)
 				sasl.login.refresh.window.factor:double(0.5,1.0) sasl.login.refresh.window.jitter:double(0.0,0.25)
 				sasl.mechanism sasl.oauthbearer.header.urlencode:bool`,
 		},
 	}
 }
 
-// harmlessEnvironment returns the harmless settings for names, monitoring, administration and
-// whatever the scenario defines itself.
-func harmlessEnvironment() []CatalogGroup {
-	return []CatalogGroup{
+// harmlessEnvironmentSettings returns the settings for names, addresses, monitoring and
+// administration, none of which affect the results. It also has the settings that scenario keys
+// supersede, such as broker.rack.
+func harmlessEnvironmentSettings() []UnusedSettingGroup {
+	return []UnusedSettingGroup{
 		{
-			Reason: "Names, addresses and paths do not change timing or durability",
-			common: `config.providers`,
-			broker: `advertised.listeners broker.id:int controller.listener.names early.start.listeners inter.broker.listener.name
+			Reason:         "Names, addresses and paths do not change timing or durability",
+			commonSettings: `config.providers`,
+			brokerSettings: `advertised.listeners broker.id:int controller.listener.names early.start.listeners inter.broker.listener.name
 				listener.security.protocol.map listeners metadata.log.dir node.id:int(0,)`,
-			client:   `bootstrap.servers client.dns.lookup:oneof(use_all_dns_ips,resolve_canonical_bootstrap_servers_only) client.id`,
-			consumer: `group.id`,
+			clientSettings:   `bootstrap.servers client.dns.lookup:oneof(use_all_dns_ips,resolve_canonical_bootstrap_servers_only) client.id`,
+			consumerSettings: `group.id`,
 		},
 		{
-			Reason: "The scenario's racks and controllers keys define the layout of the cluster",
-			broker: `broker.rack controller.quorum.auto.join.enable:bool`,
+			Reason:         "The scenario's racks and controllers keys define the layout of the cluster",
+			brokerSettings: `broker.rack controller.quorum.auto.join.enable:bool`,
 		},
 		{
-			Reason: "Monitoring does not take part in producing, replicating or consuming",
-			common: `metric.reporters metrics.num.samples:int(1,)`,
-			broker: `controller.performance.always.log.threshold.ms:long(0,) controller.performance.sample.period.ms:long(100,)
+			Reason:         "Monitoring does not take part in producing, replicating or consuming",
+			commonSettings: `metric.reporters metrics.num.samples:int(1,)`,
+			brokerSettings: `controller.performance.always.log.threshold.ms:long(0,) controller.performance.sample.period.ms:long(100,)
 				kafka.metrics.polling.interval.secs:int(1,) kafka.metrics.reporters metrics.recording.level
 				metrics.sample.window.ms:long(1,) telemetry.max.bytes:int(1,)`,
-			client: `enable.metrics.push:bool metrics.recording.level:oneof(INFO,DEBUG,TRACE) metrics.sample.window.ms:long(0,)`,
+			clientSettings: `enable.metrics.push:bool metrics.recording.level:oneof(INFO,DEBUG,TRACE) metrics.sample.window.ms:long(0,)`,
 		},
 		{
-			Reason:   "The scenario gives the serialized record size and the processing time, which include this work",
-			client:   `interceptor.classes`,
-			producer: `key.serializer value.serializer`,
-			consumer: `check.crcs:bool key.deserializer value.deserializer`,
+			Reason:           "The scenario gives the serialized record size and the processing time, which include this work",
+			clientSettings:   `interceptor.classes`,
+			producerSettings: `key.serializer value.serializer`,
+			consumerSettings: `check.crcs:bool key.deserializer value.deserializer`,
 		},
 		{
-			Reason:   "The scenario lists all topics and subscriptions, so none is created, deleted or matched by a pattern",
-			broker:   `auto.create.topics.enable:bool delete.topic.enable:bool group.consumer.regex.refresh.interval.ms:int(10000,)`,
-			consumer: `allow.auto.create.topics:bool exclude.internal.topics:bool`,
+			Reason:           "The scenario lists all topics and subscriptions, so none is created, deleted or matched by a pattern",
+			brokerSettings:   `auto.create.topics.enable:bool delete.topic.enable:bool group.consumer.regex.refresh.interval.ms:int(10000,)`,
+			consumerSettings: `allow.auto.create.topics:bool exclude.internal.topics:bool`,
 		},
 		{
 			Reason: "It applies only to requests of administration tools",
-			broker: `alter.config.policy.class.name controller.quota.window.num:int(1,) controller.quota.window.size.seconds:int(1,)
+			brokerSettings: `alter.config.policy.class.name controller.quota.window.num:int(1,) controller.quota.window.size.seconds:int(1,)
 				create.topic.policy.class.name log.flush.start.offset.checkpoint.interval.ms:int(0,)
 				max.request.partition.size.limit:int(1,)`,
 		},
 	}
 }
 
-// harmlessUnusedFeatures returns the settings that are harmless because they apply only to features
-// that another setting enables.
-func harmlessUnusedFeatures() []CatalogGroup {
-	return []CatalogGroup{
+// harmlessOptionalFeatureSettings returns the settings of optional features, such as tiered
+// storage. They have no effect unless another setting enables the feature.
+func harmlessOptionalFeatureSettings() []UnusedSettingGroup {
+	return []UnusedSettingGroup{
 		{
 			Reason: "It applies only to brokers with several log directories, which are reported separately",
-			broker: `alter.log.dirs.replication.quota.window.num:int(1,) alter.log.dirs.replication.quota.window.size.seconds:int(1,)
+			brokerSettings: `alter.log.dirs.replication.quota.window.num:int(1,) alter.log.dirs.replication.quota.window.size.seconds:int(1,)
 				log.dir.failure.timeout.ms:long(1,) num.replica.alter.log.dirs.threads:int
 				replica.alter.log.dirs.io.max.bytes.per.second:long(0,)`,
 		},
 		{
 			Reason: "It applies only to topics with remote.storage.enable=true, which is reported separately",
-			broker: `follower.fetch.last.tiered.offset.enable:bool log.local.retention.bytes:long(-2,)
+			brokerSettings: `follower.fetch.last.tiered.offset.enable:bool log.local.retention.bytes:long(-2,)
 				log.local.retention.ms:long(-2,) remote.fetch.max.wait.ms:int(1,)
 				remote.list.offsets.request.timeout.ms:long(1,) remote.log.index.file.cache.total.size.bytes:long(1,)
 				remote.log.index.file.cache.ttl.ms:long(-1,) remote.log.manager.copier.thread.pool.size:int(1,)
@@ -123,19 +124,19 @@ func harmlessUnusedFeatures() []CatalogGroup {
 				remote.log.reader.max.pending.tasks:int(1,) remote.log.reader.threads:int(1,)
 				remote.log.storage.manager.class.name remote.log.storage.manager.class.path
 				remote.log.storage.manager.impl.prefix remote.log.storage.system.enable:bool`,
-			topic: `local.retention.bytes:long(-2,) local.retention.ms:long(-2,) remote.log.copy.disable:bool
+			topicSettings: `local.retention.bytes:long(-2,) local.retention.ms:long(-2,) remote.log.copy.disable:bool
 				remote.log.delete.on.disable:bool`,
 		},
 		{
 			Reason: "It applies only when brokers recompress batches (compression.type), which is reported separately",
-			broker: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9) compression.lz4.level:int(1,17)
+			brokerSettings: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9) compression.lz4.level:int(1,17)
 				compression.zstd.level:int(-131072,22)`,
-			topic: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9) compression.lz4.level:int(1,17)
+			topicSettings: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9) compression.lz4.level:int(1,17)
 				compression.zstd.level:int(-131072,22)`,
 		},
 		{
 			Reason: "It applies only to groups with group.protocol=share or streams, which are reported separately",
-			broker: `group.share.assignment.interval.ms:int(0,) group.share.assignors group.share.delivery.count.limit:int(2,10)
+			brokerSettings: `group.share.assignment.interval.ms:int(0,) group.share.assignors group.share.delivery.count.limit:int(2,10)
 				group.share.heartbeat.interval.ms:int(1,) group.share.initialize.retry.interval.ms:int(1,)
 				group.share.max.assignment.interval.ms:int(0,) group.share.max.delivery.count.limit:int(5,25)
 				group.share.max.heartbeat.interval.ms:int(1,) group.share.max.partition.max.record.locks:int(2000,10000)
@@ -161,22 +162,22 @@ func harmlessUnusedFeatures() []CatalogGroup {
 				share.coordinator.state.topic.replication.factor:short(1,) share.coordinator.state.topic.segment.bytes:int(1,)
 				share.coordinator.threads:int(1,) share.coordinator.write.timeout.ms:int(1,)
 				share.fetch.purgatory.purge.interval.requests:int`,
-			consumer: `share.acknowledgement.mode:anycase(implicit,explicit) share.acquire.mode:anycase(batch_optimized,record_limit)`,
+			consumerSettings: `share.acknowledgement.mode:anycase(implicit,explicit) share.acquire.mode:anycase(batch_optimized,record_limit)`,
 		},
 		{
-			Reason: "It applies only to producers that use two-phase commit, which are reported separately",
-			broker: `transaction.two.phase.commit.enable:bool`,
+			Reason:         "It applies only to producers that use two-phase commit, which are reported separately",
+			brokerSettings: `transaction.two.phase.commit.enable:bool`,
 		},
 	}
 }
 
-// harmlessHousekeeping returns the harmless settings for housekeeping and for limits that no
+// harmlessHousekeepingSettings returns the harmless settings for housekeeping and for limits that no
 // simulated client reaches.
-func harmlessHousekeeping() []CatalogGroup {
-	return []CatalogGroup{
+func harmlessHousekeepingSettings() []UnusedSettingGroup {
+	return []UnusedSettingGroup{
 		{
 			Reason: "It changes only when a broker frees memory that it no longer needs",
-			broker: `delete.records.purgatory.purge.interval.requests:int fetch.purgatory.purge.interval.requests:int
+			brokerSettings: `delete.records.purgatory.purge.interval.requests:int fetch.purgatory.purge.interval.requests:int
 				group.coordinator.cached.buffer.max.bytes:int(524288,) producer.id.expiration.check.interval.ms:int(1,)
 				producer.purgatory.purge.interval.requests:int
 				transaction.remove.expired.transaction.cleanup.interval.ms:int(1,)`,
@@ -184,16 +185,16 @@ func harmlessHousekeeping() []CatalogGroup {
 		{
 			Reason: "Simulated clocks agree, so no timestamp lies in the future, and a record's two timestamps differ only by " +
 				"its produce latency",
-			broker: `log.message.timestamp.after.max.ms:long(0,) log.message.timestamp.type:oneof(CreateTime,LogAppendTime)`,
-			topic:  `message.timestamp.after.max.ms:long(0,) message.timestamp.type:oneof(CreateTime,LogAppendTime)`,
+			brokerSettings: `log.message.timestamp.after.max.ms:long(0,) log.message.timestamp.type:oneof(CreateTime,LogAppendTime)`,
+			topicSettings:  `message.timestamp.after.max.ms:long(0,) message.timestamp.type:oneof(CreateTime,LogAppendTime)`,
 		},
 		{
-			Reason: "Simulated consumers commit offsets without metadata",
-			broker: `offset.metadata.max.bytes:int`,
+			Reason:         "Simulated consumers commit offsets without metadata",
+			brokerSettings: `offset.metadata.max.bytes:int`,
 		},
 		{
-			Reason:   "It applies only to brokers older than Kafka 2.5",
-			consumer: `internal.throw.on.fetch.stable.offset.unsupported:bool`,
+			Reason:           "It applies only to brokers older than Kafka 2.5",
+			consumerSettings: `internal.throw.on.fetch.stable.offset.unsupported:bool`,
 		},
 	}
 }

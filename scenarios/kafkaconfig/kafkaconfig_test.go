@@ -40,10 +40,10 @@ func checkOnlyProblem(t *testing.T, problems []diag.Problem, want string) {
 // Every modelled setting must exist in Kafka, and setting it to its documented default must change
 // nothing.
 func TestExplicitDefaultsEqualImplicitDefaults(t *testing.T) {
-	for _, scope := range []Scope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
+	for _, scope := range []SettingScope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
 		var written []Setting
-		for _, rule := range scope.Table().Rules() {
-			if !scope.Defines(rule.Name) && !isQuotaSetting(rule.Name) {
+		for _, rule := range scope.Settings().Rules() {
+			if !scope.DefinesSetting(rule.Name) && !isQuotaSetting(rule.Name) {
 				t.Errorf("%s is not among Kafka's %s settings", rule.Name, scope)
 			}
 			if rule.Default != "" {
@@ -58,7 +58,7 @@ func TestExplicitDefaultsEqualImplicitDefaults(t *testing.T) {
 				"log.roll.hours: 168", "message.max.bytes: 1048588")...)
 			got, problems = DecodeBrokerConfig(written)
 			want = DefaultBrokerConfig()
-			if topics := TopicDefaults(written); topics != DefaultTopicConfig() {
+			if topics := ClusterTopicDefaults(written); topics != DefaultTopicConfig() {
 				t.Errorf("topic defaults written out: %+v, want %+v", topics, DefaultTopicConfig())
 			}
 		case TopicScope:
@@ -78,9 +78,9 @@ func TestExplicitDefaultsEqualImplicitDefaults(t *testing.T) {
 	}
 }
 
-// A config field that no default sets is probably never decoded. The listed exceptions are zero by
-// default in Kafka.
-func TestEveryFieldHasADefault(t *testing.T) {
+// If a config field is zero in the default config, it probably lacks a setting rule and is never
+// decoded. The test exempts the fields whose default in Kafka really is zero.
+func TestEveryConfigFieldHasADefault(t *testing.T) {
 	zero := map[string]bool{
 		"BrokerConfig.OffsetsUncleanElection": true, "TopicConfig.UncleanElection": true, "ProducerConfig.RequestOverhead": true,
 		"ConsumerConfig.ResetEarliest": true, "ConsumerConfig.ResetNone": true, "ConsumerConfig.StaticMembership": true,
@@ -100,9 +100,9 @@ func TestEveryFieldHasADefault(t *testing.T) {
 	}
 }
 
-func TestUnusedSettingsAreExplained(t *testing.T) {
+func TestUnmodelledAndUnknownSettingsHaveHelpfulErrors(t *testing.T) {
 	for _, c := range []struct {
-		scope   Scope
+		scope   SettingScope
 		setting string
 		want    string
 	}{
@@ -129,19 +129,19 @@ func TestUnusedSettingsAreExplained(t *testing.T) {
 		{ConsumerScope, "check.crcs: false", "check.crcs is a Kafka setting that is not modelled; remove it"},
 		{ConsumerScope, "acks: all", "acks is a producer setting; it belongs in a producer's config"},
 	} {
-		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.Table().Rules())
+		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.Settings().Rules())
 		checkOnlyProblem(t, problems, c.want)
 		if len(problems) == 1 && (problems[0].Line != 1 || problems[0].Column != 3) {
 			t.Errorf("%s: at %d:%d, want its name at 1:3", c.setting, problems[0].Line, problems[0].Column)
 		}
 	}
-	checkOnlyProblem(t, applySettings(ProducerScope, makeSettings("linger.ms: 5", "acks: 1", "linger.ms: 6"), ProducerScope.Table().Rules()),
+	checkOnlyProblem(t, applySettings(ProducerScope, makeSettings("linger.ms: 5", "acks: 1", "linger.ms: 6"), ProducerScope.Settings().Rules()),
 		"linger.ms is given twice, first in line 1; keep one")
 }
 
-func TestValuesAreValidatedAsInKafka(t *testing.T) {
+func TestSettingValuesAreValidatedAsInKafka(t *testing.T) {
 	for _, c := range []struct {
-		scope   Scope
+		scope   SettingScope
 		setting string
 		want    string // expected message; "" for a valid value
 	}{
@@ -178,7 +178,7 @@ func TestValuesAreValidatedAsInKafka(t *testing.T) {
 		{ConsumerScope, "auto.offset.reset: first", `auto.offset.reset: "first" is not a value of it; it must be one of earliest, latest, none, or by_duration: with a time, as in by_duration:PT1H`},
 		{ConsumerScope, "group.instance.id: ", "group.instance.id: it must not be empty; leave it out for dynamic members"},
 	} {
-		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.Table().Rules())
+		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.Settings().Rules())
 		checkOnlyProblem(t, problems, c.want)
 		if name, _, _ := strings.Cut(c.setting, ":"); len(problems) == 1 && problems[0].Column != 5+len(name) {
 			t.Errorf("%s: at column %d, want its value", c.setting, problems[0].Column)
@@ -186,7 +186,7 @@ func TestValuesAreValidatedAsInKafka(t *testing.T) {
 	}
 }
 
-func TestValuesAreDecodedIntoConfigFields(t *testing.T) {
+func TestSettingValuesAreDecodedIntoConfigFields(t *testing.T) {
 	broker, problems := DecodeBrokerConfig(makeSettings("min.insync.replicas: 2", "unclean.leader.election.enable: true", "log.flush.interval.messages: 7"))
 	checkOnlyProblem(t, problems, "")
 	if broker.OffsetsMinInsyncReplicas != 2 || !broker.OffsetsUncleanElection || broker.OffsetsFlushMessages != 7 {
@@ -194,7 +194,7 @@ func TestValuesAreDecodedIntoConfigFields(t *testing.T) {
 	}
 	broker, problems = DecodeBrokerConfig(makeSettings("log.flush.scheduler.interval.ms: 1000"))
 	checkOnlyProblem(t, problems, "")
-	if c := TopicDefaults(makeSettings("log.flush.scheduler.interval.ms: 1000")); c.FlushTime != time.Second || broker.OffsetsFlushTime != time.Second || broker.FlushCheckInterval != time.Second {
+	if c := ClusterTopicDefaults(makeSettings("log.flush.scheduler.interval.ms: 1000")); c.FlushTime != time.Second || broker.OffsetsFlushTime != time.Second || broker.FlushCheckInterval != time.Second {
 		t.Errorf("logs are not synced as often as the scheduler looks, where nothing else is said: %v, %v", c.FlushTime, broker.OffsetsFlushTime)
 	}
 	consumer, problems := DecodeConsumerConfig(Java, Eager, makeSettings("auto.offset.reset: by_duration:P1DT1M0.25S"), nil)
@@ -224,8 +224,8 @@ func TestValuesAreDecodedIntoConfigFields(t *testing.T) {
 	}
 }
 
-// If a time is set in several units, the finest unit takes precedence regardless of order
-// (KafkaConfig.scala).
+// If a duration is set in several units, such as log.retention.ms and log.retention.hours, the
+// smallest unit takes precedence regardless of order (KafkaConfig.scala).
 func TestTopicDefaultsFollowSynonymPrecedence(t *testing.T) {
 	const day = 24 * time.Hour
 	for _, c := range []struct {
@@ -244,7 +244,7 @@ func TestTopicDefaultsFollowSynonymPrecedence(t *testing.T) {
 	} {
 		want := DefaultTopicConfig()
 		c.want(&want)
-		if got := TopicDefaults(c.settings); got != want {
+		if got := ClusterTopicDefaults(c.settings); got != want {
 			t.Errorf("%v: %+v\nwant %+v", c.settings, got, want)
 		}
 	}
@@ -346,8 +346,8 @@ func TestDecodeFranzGoProducerConfig(t *testing.T) {
 
 func TestDecodeConsumerConfig(t *testing.T) {
 	for _, c := range []struct {
-		client            Client
-		protocol          Protocol
+		client            ClientLibrary
+		protocol          RebalanceProtocol
 		settings, options []Setting
 		want              string
 	}{
@@ -392,7 +392,7 @@ func TestDecodeConsumerConfig(t *testing.T) {
 func TestSessionTimeoutMustBeWithinBrokerLimits(t *testing.T) {
 	broker := DefaultBrokerConfig()
 	for _, c := range []struct {
-		protocol       Protocol
+		protocol       RebalanceProtocol
 		sessionTimeout time.Duration
 		settings       []Setting
 		want           string
@@ -431,26 +431,26 @@ func TestDecodingNeverPanics(t *testing.T) {
 	optionValues := []string{"0", "1 s", "1 h", "20 ms", "1 MiB", "7", ""}
 	pick := func(from []string) string { return from[random.IntN(len(from))] }
 	for range effort.ByTestMode(400, 4000, 100_000) {
-		scope := Scope(1 + random.IntN(4))
-		rules := scope.Table().Rules()
+		scope := SettingScope(1 + random.IntN(4))
+		rules := scope.Settings().Rules()
 		var settings, extra []Setting
 		for range random.IntN(6) {
 			settings = append(settings, Setting{Name: rules[random.IntN(len(rules))].Name, Value: pick(values)})
 			extra = append(extra, Setting{Name: pick(options), Value: pick(optionValues)})
 		}
-		client, protocol := Client(1+random.IntN(2)), Protocol(1+random.IntN(3))
+		client, protocol := ClientLibrary(1+random.IntN(2)), RebalanceProtocol(1+random.IntN(3))
 		DecodeBrokerConfig(settings)
-		TopicDefaults(settings)
+		ClusterTopicDefaults(settings)
 		DecodeTopicConfig(DefaultTopicConfig(), settings)
 		DecodeProducerConfig(client, settings, extra)
 		DecodeConsumerConfig(client, protocol, settings, extra)
 	}
 }
 
-func TestOtherClientsSettingsPointToKafkaEquivalents(t *testing.T) {
+func TestNonJavaClientSettingErrorsNameTheKafkaEquivalent(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		scope      Scope
+		scope      SettingScope
 		name, want string
 	}{
 		{ProducerScope, "request.required.acks", "librdkafka's request.required.acks is Kafka's acks"},
@@ -459,10 +459,10 @@ func TestOtherClientsSettingsPointToKafkaEquivalents(t *testing.T) {
 		{ProducerScope, "max_block_ms", "kafka-python's max_block_ms is Kafka's max.block.ms"},
 		{ConsumerScope, "Consumer.Fetch.Min", "Sarama's Consumer.Fetch.Min is Kafka's fetch.min.bytes"},
 	} {
-		checkOnlyProblem(t, applySettings(c.scope, makeSettings(c.name+": 1"), c.scope.Table().Rules()), c.want)
+		checkOnlyProblem(t, applySettings(c.scope, makeSettings(c.name+": 1"), c.scope.Settings().Rules()), c.want)
 		for _, a := range settingAliases(c.scope) {
-			if a.kafkaName != "" && !c.scope.Defines(a.kafkaName) {
-				t.Errorf("%s of %s is said to be %s, which Kafka does not have", a.name, a.client, a.kafkaName)
+			if a.kafkaName != "" && !c.scope.DefinesSetting(a.kafkaName) {
+				t.Errorf("%s of %s is said to be %s, which Kafka does not have", a.name, a.clientLibrary, a.kafkaName)
 			}
 		}
 	}

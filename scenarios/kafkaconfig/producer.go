@@ -9,75 +9,75 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// ProducerConfig holds the producer settings that the models use. ProducerRules maps each setting
+// ProducerConfig holds the producer settings that the models use. ProducerSettingRules maps each setting
 // to its field. The field comments name the franz-go equivalents.
 type ProducerConfig struct {
 	Acks                Acks
 	Idempotence         bool // in franz-go, true unless DisableIdempotentWrite is set
 	Linger              time.Duration
 	BatchSize           unit.Bytes    // ProducerBatchMaxBytes in franz-go
-	BufferMemory        int64         // in bytes, may be Unbounded; max_buffered_bytes in franz-go
+	BufferMemory        int64         // buffer.memory in bytes, or franz-go's max_buffered_bytes; may be Unbounded
 	BufferRecords       int64         // franz-go's max_buffered_records; Unbounded for Java
-	MaxBlock            time.Duration // Forever for franz-go
-	DeliveryTimeout     time.Duration // may be Forever; record_delivery_timeout in franz-go
-	RequestTimeout      time.Duration // produce_request_timeout in franz-go, which is sent in the request
+	MaxBlock            time.Duration // max.block.ms; Forever for franz-go, which blocks without a limit
+	DeliveryTimeout     time.Duration // delivery.timeout.ms, or franz-go's record_delivery_timeout; may be Forever
+	RequestTimeout      time.Duration // request.timeout.ms, or franz-go's produce_request_timeout
 	RequestOverhead     time.Duration // extra wait beyond RequestTimeout for an unresponsive broker: 0 for Java, 10 s for franz-go
-	Retries             int64         // may be Unbounded
-	RetryBackoff        time.Duration // retry_backoff in franz-go
-	RetryBackoffMax     time.Duration // 5 s in franz-go
+	Retries             int64         // maximum number of retries; may be Unbounded
+	RetryBackoff        time.Duration // initial retry backoff: retry.backoff.ms, or franz-go's retry_backoff
+	RetryBackoffMax     time.Duration // retry.backoff.max.ms; franz-go uses 5 s
 	ReconnectBackoff    time.Duration
 	ReconnectBackoffMax time.Duration
 	MaxInFlight         int
 	MaxRequestSize      unit.Bytes
 	MetadataMaxAge      time.Duration
-	MetadataMinAge      time.Duration // franz-go's metadata_min_age; the retry backoff for Java
+	MetadataMinAge      time.Duration // minimum time between metadata refreshes; the Java client uses its retry backoff
 	AdaptivePartitioner bool
-	AvailabilityTimeout time.Duration // Forever if disabled (0 in Kafka)
+	AvailabilityTimeout time.Duration // partitioner.availability.timeout.ms; Forever if disabled
 	CompressionRatio    float64       // compressed size divided by raw size; 1 without compression
-	ConnectTimeout      time.Duration `json:",omitempty"` // DialTimeout in franz-go
-	ConnectTimeoutMax   time.Duration `json:",omitempty"` // DialTimeout in franz-go
+	ConnectTimeout      time.Duration `json:",omitempty"` // initial connection setup timeout; DialTimeout in franz-go
+	ConnectTimeoutMax   time.Duration `json:",omitempty"` // maximum connection setup timeout; DialTimeout in franz-go
 	Transactional       bool          `json:",omitempty"` // each instance has its own transactional.id
 	TransactionTimeout  time.Duration `json:",omitempty"`
 	Quota               Quota         `json:",omitzero"`
 }
 
-// ProducerRules returns the rules for the producer settings that the models use
+// ProducerSettingRules returns the rules for the producer settings that the models use
 // (ProducerConfig.java of 4.3; the defaults are unchanged since 4.0).
-func ProducerRules(c *ProducerConfig) []Rule {
-	return append([]Rule{
+func ProducerSettingRules(c *ProducerConfig) []SettingRule {
+	return append([]SettingRule{
 		{"acks", "all", "who has a record before it is acknowledged: 0 nobody, 1 the leader, all the ISR", bindEnum([]string{"0", "1", "all", "-1"}, func(i int) {
 			c.Acks = []Acks{AcksNone, AcksLeader, AcksAll, AcksAll}[i]
 		})},
-		{"batch.size", "16384", "how much a batch of a partition holds", BindInt(intAtLeast(0), &c.BatchSize)},
-		{"buffer.memory", "33554432", "how much may wait in the client", BindInt(longAtLeast(0), &c.BufferMemory)},
+		{"batch.size", "16384", "how much a batch of a partition holds", BindInt(intRangeAtLeast(0), &c.BatchSize)},
+		{"buffer.memory", "33554432", "how much may wait in the client", BindInt(longRangeAtLeast(0), &c.BufferMemory)},
 		{"compression.type", "none", "how batches are compressed", bindEnum(compressionTypes(), func(i int) {
-			c.CompressionRatio = compressionRatio(compressionTypes()[i])
+			c.CompressionRatio = assumedCompressionRatio(compressionTypes()[i])
 		})},
-		{"delivery.timeout.ms", "120000", "for how long a record is tried before it is given up", bindMillis(intAtLeast(0), &c.DeliveryTimeout)},
+		{"delivery.timeout.ms", "120000", "for how long a record is tried before it is given up", bindMillis(intRangeAtLeast(0), &c.DeliveryTimeout)},
 		{"enable.idempotence", "true", "a batch that is sent again is not written twice", BindBool(&c.Idempotence)},
-		{"linger.ms", "5", "how long a record waits for others in its batch", bindMillis(longAtLeast(0), &c.Linger)},
-		{"max.block.ms", "60000", "how long the application waits for room in the buffer before a record is dropped", bindMillis(longAtLeast(0), &c.MaxBlock)},
-		{"max.in.flight.requests.per.connection", "5", "requests under way to a broker", BindInt(intAtLeast(1), &c.MaxInFlight)},
-		{"max.request.size", "1048576", "the largest request, and record", BindInt(intAtLeast(0), &c.MaxRequestSize)},
-		{"metadata.max.age.ms", "300000", "how often the client asks for leaders though nothing fails", bindMillis(longAtLeast(0), &c.MetadataMaxAge)},
+		{"linger.ms", "5", "how long a record waits for others in its batch", bindMillis(longRangeAtLeast(0), &c.Linger)},
+		{"max.block.ms", "60000", "how long the application waits for room in the buffer before a record is dropped", bindMillis(longRangeAtLeast(0), &c.MaxBlock)},
+		{"max.in.flight.requests.per.connection", "5", "requests under way to a broker", BindInt(intRangeAtLeast(1), &c.MaxInFlight)},
+		{"max.request.size", "1048576", "the largest request, and record", BindInt(intRangeAtLeast(0), &c.MaxRequestSize)},
+		{"metadata.max.age.ms", "300000", "how often the client asks for leaders though nothing fails", bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge)},
 		{"partitioner.adaptive.partitioning.enable", "true", "records without a key go more often to brokers that answer quickly", BindBool(&c.AdaptivePartitioner)},
-		{"partitioner.availability.timeout.ms", "0", "after how long without an answer they avoid a partition; 0 for never", bindIntFunc(longAtLeast(0), func(v int64) {
+		{"partitioner.availability.timeout.ms", "0", "after how long without an answer they avoid a partition; 0 for never", bindIntFunc(longRangeAtLeast(0), func(v int64) {
 			c.AvailabilityTimeout = quantity.Forever // 0 disables the timeout (BuiltInPartitioner)
 			if v > 0 {
 				c.AvailabilityTimeout = ScaleDuration(v, time.Millisecond)
 			}
 		})},
-		{"reconnect.backoff.max.ms", "1000", "the longest wait before a broker is dialled again", bindMillis(longAtLeast(0), &c.ReconnectBackoffMax)},
-		{"reconnect.backoff.ms", "50", "the first", bindMillis(longAtLeast(0), &c.ReconnectBackoff)},
-		{"request.timeout.ms", "30000", "how long an answer is waited for", bindMillis(intAtLeast(0), &c.RequestTimeout)},
-		{"retries", "2147483647", "how often a batch is sent again", BindInt(intAtLeast(0), &c.Retries)},
-		{"retry.backoff.max.ms", "1000", "the longest wait before that", bindMillis(longAtLeast(0), &c.RetryBackoffMax)},
-		{"retry.backoff.ms", "100", "the first", bindMillis(longAtLeast(0), &c.RetryBackoff)},
-		{"socket.connection.setup.timeout.max.ms", "30000", "the longest time that a connection may take", bindMillis(longAtLeast(0), &c.ConnectTimeoutMax)},
-		{"socket.connection.setup.timeout.ms", "10000", "the first", bindMillis(longAtLeast(0), &c.ConnectTimeout)},
-		{"transaction.timeout.ms", "60000", "for how long a transaction may be open", bindMillis(intAtLeast(0), &c.TransactionTimeout)},
-		{"transactional.id", "", "makes the producer write in transactions", bindNameAsFlag(&c.Transactional, "a producer without transactions")},
-	}, QuotaRules(&c.Quota)...)
+		{"reconnect.backoff.max.ms", "1000", "the longest wait before a broker is dialled again", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax)},
+		{"reconnect.backoff.ms", "50", "the first", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff)},
+		{"request.timeout.ms", "30000", "how long an answer is waited for", bindMillis(intRangeAtLeast(0), &c.RequestTimeout)},
+		{"retries", "2147483647", "how often a batch is sent again", BindInt(intRangeAtLeast(0), &c.Retries)},
+		{"retry.backoff.max.ms", "1000", "the longest wait before that", bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax)},
+		{"retry.backoff.ms", "100", "the first", bindMillis(longRangeAtLeast(0), &c.RetryBackoff)},
+		{"socket.connection.setup.timeout.max.ms", "30000", "the longest time that a connection may take", bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax)},
+		{"socket.connection.setup.timeout.ms", "10000", "the first", bindMillis(longRangeAtLeast(0), &c.ConnectTimeout)},
+		{"transaction.timeout.ms", "60000", "for how long a transaction may be open", bindMillis(intRangeAtLeast(0), &c.TransactionTimeout)},
+		{"transactional.id", "", "makes the producer write in transactions", bindNonEmptyStringToBool(&c.Transactional, "a producer without transactions")},
+	}, QuotaSettingRules(&c.Quota)...)
 }
 
 func rejectedProducerSettings() []RejectedSetting {
@@ -92,8 +92,8 @@ func rejectedProducerSettings() []RejectedSetting {
 func DefaultJavaProducerConfig() ProducerConfig { return DefaultProducerConfig(Java) }
 
 // DefaultProducerConfig returns the config of a producer without explicit settings.
-func DefaultProducerConfig(client Client) ProducerConfig {
-	config := defaultConfig(ProducerRules)
+func DefaultProducerConfig(client ClientLibrary) ProducerConfig {
+	config := defaultConfig(ProducerSettingRules)
 	config.BufferRecords = quantity.Unbounded
 	config.MetadataMinAge = config.RetryBackoff // a metadata refresh waits for the retry backoff (Metadata.java)
 	if client == FranzGo {
@@ -103,30 +103,30 @@ func DefaultProducerConfig(client Client) ProducerConfig {
 }
 
 // DecodeProducerConfig decodes a producer's config and, for franz-go, its client_options.
-func DecodeProducerConfig(client Client, settings, options []Setting) (ProducerConfig, []diag.Problem) {
+func DecodeProducerConfig(client ClientLibrary, settings, options []Setting) (ProducerConfig, []diag.Problem) {
 	config := DefaultProducerConfig(client)
-	rules := ProducerRules(&config)
+	rules := ProducerSettingRules(&config)
 	if client == FranzGo {
-		rules = ProducerScope.franzGoRules(rules)
+		rules = ProducerScope.adaptRulesToFranzGo(rules)
 	}
 	problems := applySettings(ProducerScope, settings, rules)
-	problems = append(problems, applyOptions(client, options, FranzGoProducerOptions(&config))...)
+	problems = append(problems, applyClientOptions(client, options, FranzGoProducerOptionRules(&config))...)
 	if len(problems) > 0 {
 		return config, problems
 	}
 	if client == FranzGo {
-		return config, finalizeFranzGoProducer(&config, settings, options)
+		return config, finalizeFranzGoProducerConfig(&config, settings, options)
 	}
-	return config, finalizeJavaProducer(&config, settings)
+	return config, finalizeJavaProducerConfig(&config, settings)
 }
 
 func compressionTypes() []string { return []string{"none", "gzip", "snappy", "lz4", "zstd"} }
 
-// compressionRatio returns the assumed ratio of compressed to raw size for batches of JSON. The
+// assumedCompressionRatio returns the assumed ratio of compressed to raw size for batches of JSON. The
 // values are the middle of the ranges seen in practice: 0.5–0.7 for lz4 and snappy, and 0.3–0.5 for
 // zstd. gzip is assumed to match zstd. For records that compress differently, the scenario sets
 // compression_ratio or another record_size.
-func compressionRatio(compressionType string) float64 {
+func assumedCompressionRatio(compressionType string) float64 {
 	switch compressionType {
 	case "snappy", "lz4":
 		return 0.6
@@ -137,16 +137,16 @@ func compressionRatio(compressionType string) float64 {
 	}
 }
 
-// finalizeJavaProducer applies the adjustments that the Java producer makes on construction, and
+// finalizeJavaProducerConfig applies the adjustments that the Java producer makes on construction, and
 // returns the conflicts that it would reject.
-func finalizeJavaProducer(c *ProducerConfig, settings []Setting) []diag.Problem {
+func finalizeJavaProducerConfig(c *ProducerConfig, settings []Setting) []diag.Problem {
 	problems := resolveIdempotence(c, settings)
 	problems = append(problems, checkTransactionalIsIdempotent(c, settings)...)
 	c.BatchSize = max(1, c.BatchSize)                             // 0 disables batching: KafkaProducer uses one-byte batches, which every record exceeds
 	c.ConnectTimeout = min(c.ConnectTimeout, c.ConnectTimeoutMax) // ExponentialBackoff caps the initial value
 
-	// As in KafkaProducer.configureDeliveryTimeout, a default delivery timeout that is too short is
-	// raised.
+	// Raise the default delivery.timeout.ms to at least linger.ms + request.timeout.ms, as
+	// KafkaProducer.configureDeliveryTimeout does. An explicit value that is too short is an error.
 	linger := min(c.Linger, ScaleDuration(math.MaxInt32, time.Millisecond))
 	if least := linger + c.RequestTimeout; c.DeliveryTimeout < least {
 		if HasSetting(settings, "delivery.timeout.ms") {

@@ -10,11 +10,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Quota holds the limits that each broker applies to a set of clients together
-// (QuotaConfig.java). An unset limit is 0, a value that Kafka itself does not accept.
+// A Quota holds the byte rate and request time limits that each broker applies to the clients that
+// share it (QuotaConfig.java). A limit of 0 means unset, which is unambiguous because Kafka rejects
+// 0.
 type Quota struct {
-	// Of names the clients that share the quota: user NAME, the instances of producer NAME, or the
-	// members of group NAME.
+	// Of identifies the owner of the quota: a user, a producer (all its instances) or a consumer
+	// group (all its members). Clients with the same Of share the quota.
 	Of             string
 	Produce, Fetch unit.ByteRate
 	Request        float64 // request time quota, as a percentage of one thread
@@ -26,10 +27,10 @@ func (q *Quota) LimitsProducers() bool { return q.Produce > 0 || q.Request > 0 }
 // LimitsConsumers reports whether the quota can throttle a consumer group.
 func (q *Quota) LimitsConsumers() bool { return q.Fetch > 0 || q.Request > 0 }
 
-// QuotaRules returns the rules for client quotas. In Kafka these are configured on the brokers, but
+// QuotaSettingRules returns the rules for client quotas. In Kafka these are configured on the brokers, but
 // a scenario lists them in the client's config.
-func QuotaRules(q *Quota) []Rule {
-	return []Rule{
+func QuotaSettingRules(q *Quota) []SettingRule {
+	return []SettingRule{
 		{"consumer_byte_rate", "", "a quota: how many bytes a second all members together may fetch from each broker", bindByteRateQuota(&q.Fetch)},
 		{"producer_byte_rate", "", "a quota: how many bytes a second all instances together may send to each broker", bindByteRateQuota(&q.Produce)},
 		{"request_percentage", "", "a quota: how much of the time of one thread of each broker their requests may take", Binding{
@@ -46,7 +47,8 @@ func QuotaRules(q *Quota) []Rule {
 	}
 }
 
-// minRequestPercentage is one microsecond per second, which is too little for any request.
+// minRequestPercentage is the lowest accepted request_percentage quota. It equals one microsecond
+// of thread time per second, which is already too little for any request.
 const minRequestPercentage = 0.0001
 
 // bindByteRateQuota binds a quota in bytes per second. It accepts a plain number, as Kafka does, or

@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// WriteReference writes the Markdown reference of a scope's settings. Where clients differ, it
+// WriteSettingsReference writes the Markdown reference of a scope's settings. Where clients differ, it
 // shows the defaults of the Java client.
-func WriteReference(out *strings.Builder, scope Scope) {
+func WriteSettingsReference(out *strings.Builder, scope SettingScope) {
 	out.WriteString("| setting | default | meaning |\n|---|---|---|\n")
 	var defaults []string
-	for _, rule := range scope.Table().Rules() {
+	for _, rule := range scope.Settings().Rules() {
 		value := "`" + rule.Default + "`"
 		switch rule.Default {
 		case "":
 			value = ""
-		case MaxLong:
+		case JavaLongMaxText:
 			value = "never"
 		}
 		if rule.Description == "" {
@@ -32,7 +32,7 @@ func WriteReference(out *strings.Builder, scope Scope) {
 
 // writeUnusedSettings lists the settings of a scope that the models do not use, each with its
 // reason.
-func writeUnusedSettings(out *strings.Builder, scope Scope) {
+func writeUnusedSettings(out *strings.Builder, scope SettingScope) {
 	if rejected := scope.RejectedSettings(); len(rejected) > 0 {
 		out.WriteString("\nThese settings are not modelled, and any other value is an error:\n\n| setting | effect of another value |\n|---|---|\n")
 		for _, u := range rejected {
@@ -41,12 +41,12 @@ func writeUnusedSettings(out *strings.Builder, scope Scope) {
 	}
 	out.WriteString("\nThese settings are not modelled. A value other than the one in parentheses gives a warning before the result:\n\n" +
 		"| settings | what they would change |\n|---|---|\n")
-	writeGroups(out, scope, UnmodelledGroups(), func(e CatalogEntry) string { return fmt.Sprintf("`%s` (%s)", e.Name, e.describeAssumedValues()) })
+	writeSettingGroupRows(out, scope, UnmodelledSettingGroups(), func(e UnusedSetting) string { return fmt.Sprintf("`%s` (%s)", e.Name, e.describeAssumedValues()) })
 	out.WriteString("\nThese settings do not affect the results:\n\n| settings | reason |\n|---|---|\n")
-	writeGroups(out, scope, HarmlessGroups(), func(e CatalogEntry) string { return "`" + e.Name + "`" })
+	writeSettingGroupRows(out, scope, HarmlessSettingGroups(), func(e UnusedSetting) string { return "`" + e.Name + "`" })
 }
 
-func writeGroups(out *strings.Builder, scope Scope, groups []CatalogGroup, describe func(CatalogEntry) string) {
+func writeSettingGroupRows(out *strings.Builder, scope SettingScope, groups []UnusedSettingGroup, describe func(UnusedSetting) string) {
 	for i := range groups {
 		var settings []string
 		for e := range groups[i].Entries(scope) {
@@ -58,8 +58,9 @@ func writeGroups(out *strings.Builder, scope Scope, groups []CatalogGroup, descr
 	}
 }
 
-// describeAssumedValues describes the values for which IsAssumed is true.
-func (e CatalogEntry) describeAssumedValues() string {
+// describeAssumedValues describes, for the settings reference, the values of the setting that match
+// the simulated behaviour.
+func (e UnusedSetting) describeAssumedValues() string {
 	switch {
 	case e.Name == "log.dir" || e.Name == "log.dirs":
 		return "one directory"
@@ -68,5 +69,5 @@ func (e CatalogEntry) describeAssumedValues() string {
 	case e.AssumedValues == "":
 		return "not set"
 	}
-	return strings.NewReplacer("+", " or more", "|", ", or ", MaxLong, "unlimited").Replace(e.AssumedValues)
+	return strings.NewReplacer("+", " or more", "|", ", or ", JavaLongMaxText, "unlimited").Replace(e.AssumedValues)
 }

@@ -9,22 +9,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
-// recompressionEffect describes the effect of setting compression.type on a broker or a topic.
-const recompressionEffect = "brokers compress every batch again, which costs them time and changes the size of what they store"
+// recompressionEffectMessage describes the effect of setting compression.type on a broker or a topic.
+const recompressionEffectMessage = "brokers compress every batch again, which costs them time and changes the size of what they store"
 
-// Each Kafka setting is in exactly one table: the rules of the modelled settings, HarmlessGroups,
-// UnmodelledGroups (which cause a warning), or the rejected settings of its scope (which cause an
-// error).
+// Each Kafka setting is in exactly one of four tables. Modelled settings have a SettingRule.
+// Settings in HarmlessSettingGroups are ignored. Settings in UnmodelledSettingGroups cause a
+// warning, and rejected settings cause an error.
 
-// A RejectedSetting is a setting that is an error unless it has the default value of Kafka 4.3,
-// which the models assume.
+// A RejectedSetting is a Kafka setting that the models support only at its Kafka 4.3 default. Any
+// other value is an error.
 type RejectedSetting struct {
 	Name, Default string
-	Effect        string // what another value would do
+	Effect        string // what a non-default value would change in real Kafka
 }
 
 // RejectedSettings returns the rejected settings of the scope. Consumers have none.
-func (s Scope) RejectedSettings() []RejectedSetting {
+func (s SettingScope) RejectedSettings() []RejectedSetting {
 	switch s {
 	case BrokerScope:
 		return rejectedBrokerSettings()
@@ -39,7 +39,7 @@ func (s Scope) RejectedSettings() []RejectedSetting {
 
 // affectsResults reports whether the given value of the setting would change the results.
 func (r RejectedSetting) affectsResults(value string) bool {
-	if r.Name == "fetch.max.bytes" { // a limit above what consumers request has no effect
+	if r.Name == "fetch.max.bytes" { // a broker fetch.max.bytes above the default exceeds what consumers request
 		limit, err := strconv.ParseInt(value, 10, 64)
 		defaultValue, _ := strconv.ParseInt(r.Default, 10, 64)
 		return err != nil || limit < defaultValue
@@ -49,7 +49,7 @@ func (r RejectedSetting) affectsResults(value string) bool {
 
 // rejectionMessage returns the error message for a rejected setting, or "" if the setting is not a
 // rejected one.
-func (s Scope) rejectionMessage(name string) string {
+func (s SettingScope) rejectionMessage(name string) string {
 	for _, r := range s.RejectedSettings() {
 		if r.Name == name {
 			defaultValue := r.Default
@@ -62,11 +62,12 @@ func (s Scope) rejectionMessage(name string) string {
 	return ""
 }
 
-// AffectsResults reports whether a setting that the models do not use must be reported as an error
-// because ignoring it could change the results. inFile is true for a setting from an imported file,
-// where an unknown name counts only if it is an alias, belongs to another scope or looks like a
+// AffectsResults reports whether a setting that the models do not use must be reported as an error,
+// because ignoring it could change the results. inFile is true if the setting comes from an
+// imported file. Such files often contain unrelated keys, so an unknown name in them is an error
+// only if it is another client's name for a Kafka setting, belongs to another scope or looks like a
 // typo.
-func (s Scope) AffectsResults(name, value string, inFile bool) bool {
+func (s SettingScope) AffectsResults(name, value string, inFile bool) bool {
 	for _, r := range s.RejectedSettings() {
 		if r.Name == name {
 			return r.affectsResults(strings.TrimSpace(value))
@@ -74,19 +75,19 @@ func (s Scope) AffectsResults(name, value string, inFile bool) bool {
 	}
 	client := s == ProducerScope || s == ConsumerScope
 	switch {
-	case s.Defines(name) || IsPluginSetting(name) || client && IsLibrdkafkaSetting(name):
+	case s.DefinesSetting(name) || IsPluginSetting(name) || client && IsLibrdkafkaSetting(name):
 		return false
 	case !inFile || ExplainAlias(s, name) != "":
 		return true
-	case client && (ProducerScope.Defines(name) || ConsumerScope.Defines(name)), IsRemoved(name):
+	case client && (ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name)), IsRemovedInKafka4(name):
 		return false
 	}
-	return ScopeOf(name) != 0 || diag.Suggest(name, strings.Fields(s.Table().SettingNames)) != ""
+	return ScopeOf(name) != 0 || diag.Suggest(name, strings.Fields(s.Settings().SettingNames)) != ""
 }
 
-// IsRemoved reports whether a name is a broker or topic setting that Kafka 4.0 removed and now
+// IsRemovedInKafka4 reports whether a name is a broker or topic setting that Kafka 4.0 removed and now
 // ignores (see the 4.0 upgrade notes).
-func IsRemoved(name string) bool {
+func IsRemovedInKafka4(name string) bool {
 	return strings.HasPrefix(name, "zookeeper.") || strings.HasPrefix(name, "password.encoder.") || slices.Contains(strings.Fields(`
 		broker.id.generation.enable control.plane.listener.name controlled.shutdown.max.retries controlled.shutdown.retry.backoff.ms
 		delegation.token.master.key inter.broker.protocol.version leader.imbalance.per.broker.percentage log.message.downconversion.enable

@@ -11,50 +11,51 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
-// A Scope is the kind of entity that a Kafka setting applies to: a broker, topic, producer or
-// consumer.
-type Scope uint8
+// A SettingScope is the kind of entity that a Kafka setting applies to: a broker, topic, producer
+// or consumer.
+type SettingScope uint8
 
 // The scopes of settings.
 const (
-	BrokerScope Scope = iota + 1
+	BrokerScope SettingScope = iota + 1
 	TopicScope
 	ProducerScope
 	ConsumerScope
 )
 
-// A ScopeTable holds the names and rules of all settings in a Scope.
-type ScopeTable struct {
-	Name         string // name of the scope in messages
+// ScopeSettings lists the settings of one scope: all names that Kafka defines, and the rules of
+// those that the models use.
+type ScopeSettings struct {
+	Name         string // "broker", "topic", "producer" or "consumer", for messages
 	SettingNames string // all settings that Kafka 4.3 defines, separated by white space
-	Rules        func() []Rule
+	Rules        func() []SettingRule
 }
 
-// Table returns the setting names and rules of the scope.
-func (s Scope) Table() ScopeTable {
-	return [...]ScopeTable{
-		BrokerScope: {"broker", BrokerSettingNames, func() []Rule {
-			return append(BrokerRules(&BrokerConfig{}), topicDefaultRules(nil, &TopicConfig{})...)
+// Settings returns the setting names and rules of the scope.
+func (s SettingScope) Settings() ScopeSettings {
+	return [...]ScopeSettings{
+		BrokerScope: {"broker", BrokerSettingNames, func() []SettingRule {
+			return append(BrokerSettingRules(&BrokerConfig{}), topicDefaultRules(nil, &TopicConfig{})...)
 		}},
-		TopicScope:    {"topic", TopicSettingNames, func() []Rule { return TopicRules(&TopicConfig{}) }},
-		ProducerScope: {"producer", ProducerSettingNames, func() []Rule { return ProducerRules(&ProducerConfig{}) }},
-		ConsumerScope: {"consumer", ConsumerSettingNames, func() []Rule { return ConsumerRules(Eager, &ConsumerConfig{}) }},
+		TopicScope:    {"topic", TopicSettingNames, func() []SettingRule { return TopicSettingRules(&TopicConfig{}) }},
+		ProducerScope: {"producer", ProducerSettingNames, func() []SettingRule { return ProducerSettingRules(&ProducerConfig{}) }},
+		ConsumerScope: {"consumer", ConsumerSettingNames, func() []SettingRule { return ConsumerSettingRules(Eager, &ConsumerConfig{}) }},
 	}[s]
 }
 
-func (s Scope) String() string { return s.Table().Name }
+func (s SettingScope) String() string { return s.Settings().Name }
 
-// Location describes where in a scenario file the settings of this scope belong.
-func (s Scope) Location() string {
+// ConfigSectionDescription describes where in a scenario file the settings of this scope belong.
+func (s SettingScope) ConfigSectionDescription() string {
 	if s == BrokerScope {
 		return "the cluster's config"
 	}
 	return "a " + s.String() + "'s config"
 }
 
-// Defines reports whether Kafka defines the setting for the scope.
-func (s Scope) Defines(name string) bool {
-	for known := range strings.FieldsSeq(s.Table().SettingNames) {
+// DefinesSetting reports whether Kafka defines the setting for the scope.
+func (s SettingScope) DefinesSetting(name string) bool {
+	for known := range strings.FieldsSeq(s.Settings().SettingNames) {
 		if known == name {
 			return true
 		}
@@ -63,18 +64,18 @@ func (s Scope) Defines(name string) bool {
 }
 
 // ScopeOf returns the first scope for which Kafka defines a setting, or 0 if there is none.
-func ScopeOf(name string) Scope {
-	for _, scope := range []Scope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
-		if scope.Defines(name) {
+func ScopeOf(name string) SettingScope {
+	for _, scope := range []SettingScope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
+		if scope.DefinesSetting(name) {
 			return scope
 		}
 	}
 	return 0
 }
 
-// A Rule describes one setting that the models use. To model a new setting, add a Rule and the
-// config field that it sets.
-type Rule struct {
+// A SettingRule describes one Kafka setting that the models use: its name, its default and how its
+// value is parsed. To model a new setting, add a SettingRule and the config field that it sets.
+type SettingRule struct {
 	Name        string
 	Default     string // Kafka's default in Kafka's syntax; "" if the setting is disabled unless set
 	Description string
@@ -83,15 +84,15 @@ type Rule struct {
 
 // A Binding connects a setting's text value to a config field.
 type Binding struct {
-	Set func(text string) error // parses and stores a value; its error states what would be valid
+	Set func(text string) error // parses and stores a value; the error describes the valid values
 	Get func() string           // returns the stored value in Kafka's syntax; may be nil
 }
 
-// MaxLong is Java's Long.MAX_VALUE, which Kafka uses to mean never or unlimited.
-const MaxLong = "9223372036854775807"
+// JavaLongMaxText is Java's Long.MAX_VALUE, which Kafka uses to mean never or unlimited.
+const JavaLongMaxText = "9223372036854775807"
 
 // defaultConfig returns a config in which each rule's setting has Kafka's default value.
-func defaultConfig[C any](rules func(*C) []Rule) C {
+func defaultConfig[C any](rules func(*C) []SettingRule) C {
 	var config C
 	for _, rule := range rules(&config) {
 		if rule.Default == "" {
@@ -107,36 +108,36 @@ func defaultConfig[C any](rules func(*C) []Rule) C {
 // applySettings applies each setting through its rule. It returns a problem, and stores nothing,
 // for a setting that is duplicated, unknown, misplaced or not modelled, or whose value Kafka would
 // reject.
-func applySettings(scope Scope, settings []Setting, rules []Rule) []diag.Problem {
+func applySettings(scope SettingScope, settings []Setting, rules []SettingRule) []diag.Problem {
 	var problems []diag.Problem
 	for i, s := range settings {
 		if first, isDuplicate := FindSetting(settings[:i], s.Name); isDuplicate {
-			problems = append(problems, DuplicateProblem(first, s))
+			problems = append(problems, DuplicateSettingProblem(first, s))
 			continue
 		}
 		rule, ok := FindRule(rules, s.Name)
 		if !ok {
-			problems = append(problems, NameProblem(s, "%s", ExplainUnusedSetting(scope, s.Name, rules)))
+			problems = append(problems, ProblemAtName(s, "%s", ExplainUnusedSetting(scope, s.Name, rules)))
 			continue
 		}
 		if err := rule.Set(strings.TrimSpace(s.Value)); err != nil {
-			problems = append(problems, ValueProblem(s, "%s: %v", s.Name, err))
+			problems = append(problems, ProblemAtValue(s, "%s: %v", s.Name, err))
 		}
 	}
 	return problems
 }
 
-// DuplicateProblem returns the problem for a setting that is given twice.
-func DuplicateProblem(first, second Setting) diag.Problem {
+// DuplicateSettingProblem returns the problem for a setting that is given twice.
+func DuplicateSettingProblem(first, second Setting) diag.Problem {
 	if first.Line > 0 {
-		return NameProblem(second, "%s is given twice, first in line %d; keep one", second.Name, first.Line)
+		return ProblemAtName(second, "%s is given twice, first in line %d; keep one", second.Name, first.Line)
 	}
-	return NameProblem(second, "%s is given twice; keep one", second.Name)
+	return ProblemAtName(second, "%s is given twice; keep one", second.Name)
 }
 
 // ExplainUnusedSetting returns a message that explains why the models do not use a setting in the
 // given scope.
-func ExplainUnusedSetting(scope Scope, name string, rules []Rule) string {
+func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) string {
 	if instead := suggestReplacement(scope, name); instead != "" {
 		return fmt.Sprintf("%s does not belong here; %s", name, instead)
 	}
@@ -146,16 +147,16 @@ func ExplainUnusedSetting(scope Scope, name string, rules []Rule) string {
 	if effect := scope.rejectionMessage(name); effect != "" {
 		return effect
 	}
-	if scope.Defines(name) {
+	if scope.DefinesSetting(name) {
 		return fmt.Sprintf("%s is a Kafka setting that is not modelled; remove it", name)
 	}
 	if isQuotaSetting(name) {
 		return name + " is a quota that is not modelled here; producer_byte_rate, consumer_byte_rate and request_percentage are, in the config of a producer, a group or a user"
 	}
 	if other := ScopeOf(name); other != 0 {
-		return fmt.Sprintf("%s is a %s setting; it belongs in %s", name, other, other.Location())
+		return fmt.Sprintf("%s is a %s setting; it belongs in %s", name, other, other.ConfigSectionDescription())
 	}
-	known := strings.Fields(scope.Table().SettingNames)
+	known := strings.Fields(scope.Settings().SettingNames)
 	for _, rule := range rules {
 		known = append(known, rule.Name)
 	}
@@ -170,13 +171,13 @@ func ExplainUnusedSetting(scope Scope, name string, rules []Rule) string {
 
 // suggestReplacement returns advice for a setting that has another name in this scope or its own
 // scenario key. It returns "" for all other settings.
-func suggestReplacement(scope Scope, name string) string {
+func suggestReplacement(scope SettingScope, name string) string {
 	switch {
-	case scope == BrokerScope && !scope.Defines(name) && TopicScope.Defines(name):
+	case scope == BrokerScope && !scope.DefinesSetting(name) && TopicScope.DefinesSetting(name):
 		if names := BrokerSynonyms(name); names != nil {
 			return "it is a topic setting, and the cluster's default for it is " + names[0]
 		}
-	case scope == TopicScope && !scope.Defines(name) && BrokerScope.Defines(name):
+	case scope == TopicScope && !scope.DefinesSetting(name) && BrokerScope.DefinesSetting(name):
 		if topicName := topicSynonym(name); topicName != "" {
 			return fmt.Sprintf("it is a broker setting, and a topic's own is %s", topicName)
 		}
@@ -187,13 +188,13 @@ func suggestReplacement(scope Scope, name string) string {
 }
 
 // FindRule returns the rule for the setting with the given name.
-func FindRule(rules []Rule, name string) (Rule, bool) {
+func FindRule(rules []SettingRule, name string) (SettingRule, bool) {
 	for _, r := range rules {
 		if r.Name == name {
 			return r, true
 		}
 	}
-	return Rule{}, false
+	return SettingRule{}, false
 }
 
 // FindSetting returns the first setting with the given name and reports whether there is one.
@@ -217,19 +218,19 @@ func HasSetting(settings []Setting, name string) bool {
 func conflictProblem(settings []Setting, names []string, format string, args ...any) diag.Problem {
 	for _, name := range names {
 		if s, ok := FindSetting(settings, name); ok {
-			return ValueProblem(s, format, args...)
+			return ProblemAtValue(s, format, args...)
 		}
 	}
 	panic("kafkaconfig: a conflict between settings of which none is given: " + strings.Join(names, ", "))
 }
 
-// NameProblem returns a problem at the position of the setting's name.
-func NameProblem(s Setting, format string, args ...any) diag.Problem {
+// ProblemAtName returns a problem at the position of the setting's name.
+func ProblemAtName(s Setting, format string, args ...any) diag.Problem {
 	return diag.Problem{Line: s.Line, Column: s.Column, Message: s.locationPrefix() + fmt.Sprintf(format, args...)}
 }
 
-// ValueProblem returns a problem at the position of the setting's value.
-func ValueProblem(s Setting, format string, args ...any) diag.Problem {
+// ProblemAtValue returns a problem at the position of the setting's value.
+func ProblemAtValue(s Setting, format string, args ...any) diag.Problem {
 	return diag.Problem{Line: s.ValueLine, Column: s.ValueColumn, Message: s.locationPrefix() + fmt.Sprintf(format, args...)}
 }
 

@@ -1,17 +1,17 @@
 package kafkaconfig
 
-// A Setting is one entry of a map whose keys are not part of the scenario language: Kafka's dotted
-// names in config, a client's own names in client_options, or an inline hardware profile. Value is
-// the text as written, without quotes. Positions start at 1. If the entry comes from the n-th
+// A Setting is one name-value pair from a scenario file: a Kafka setting under config, a client
+// option under client_options, or a key of an inline hardware profile. Value is the text as
+// written, without quotes. Lines and columns start at 1. If the setting comes from the n-th --set
 // override, its line numbers are -n.
 type Setting struct {
 	Name, Value            string
-	Line, Column           int // position of the name
-	ValueLine, ValueColumn int // position of the value
-	// ImportLocation is the setting's location in an imported file. The line and column fields then
-	// point to where the scenario names that file.
+	Line, Column           int // position of the setting's name in the scenario file
+	ValueLine, ValueColumn int // position of the setting's value in the scenario file
+	// ImportLocation is the setting's position in an imported file, or "" if it was not imported.
+	// For an imported setting, the line and column fields point to the file's name in the scenario.
 	ImportLocation string `json:"-"`
-	DefaultOf      string `json:"-"` // the framework that supplies this value as a default; "" if set explicitly
+	DefaultSource  string `json:"-"` // the framework that supplies this value as a default; "" if set explicitly
 	// Status is what the simulation does with the setting. Reason explains any status other than Modelled.
 	Status SettingStatus `json:"-"`
 	Reason string        `json:"-"`

@@ -26,25 +26,25 @@ type TopicConfig struct {
 	RetentionBytes    int64         // Unbounded if retention.bytes is -1
 	SegmentBytes      unit.Bytes
 	SegmentTime       time.Duration
-	FlushMessages     int64         // Unbounded by default
-	FlushTime         time.Duration `json:",omitempty"` // Forever by default
+	FlushMessages     int64         // flush.messages; Unbounded by default
+	FlushTime         time.Duration `json:",omitempty"` // flush.ms; Forever by default
 	MaxMessageBytes   unit.Bytes    `json:",omitempty"` // limit on the compressed size of a batch
 	FileDeleteDelay   time.Duration `json:",omitempty"`
 }
 
-// TopicRules returns the rules for the topic settings that the models use (LogConfig,
+// TopicSettingRules returns the rules for the topic settings that the models use (LogConfig,
 // ServerLogConfigs).
-func TopicRules(c *TopicConfig) []Rule {
-	return []Rule{
-		{"file.delete.delay.ms", "60000", "how long a deleted segment still occupies the disk", bindMillis(longAtLeast(0), &c.FileDeleteDelay)},
-		{"flush.messages", MaxLong, "after how many records a log is synced to the disk", BindInt(longAtLeast(1), &c.FlushMessages)},
-		{"flush.ms", MaxLong, "after how long it is", bindMillis(longAtLeast(0), &c.FlushTime)},
-		{"max.message.bytes", "1048588", "the largest batch that a broker takes, after compression", BindInt(intAtLeast(0), &c.MaxMessageBytes)},
-		{"min.insync.replicas", "1", "how many replicas must be in sync for acks=all to be taken", BindInt(intAtLeast(1), &c.MinInsyncReplicas)},
-		{"retention.bytes", "-1", "how much of a partition is kept; -1 for all", bindOptionalLimit(&c.RetentionBytes, BindInt(longAtLeast(-1), &c.RetentionBytes))},
-		{"retention.ms", "604800000", "for how long records are kept", bindOptionalLimit(&c.RetentionTime, bindMillis(longAtLeast(-1), &c.RetentionTime))},
-		{"segment.bytes", "1073741824", "the size of a segment, which is deleted whole", BindInt(intAtLeast(minSegmentBytes), &c.SegmentBytes)},
-		{"segment.ms", "604800000", "after how long a new one begins", bindMillis(longAtLeast(1), &c.SegmentTime)},
+func TopicSettingRules(c *TopicConfig) []SettingRule {
+	return []SettingRule{
+		{"file.delete.delay.ms", "60000", "how long a deleted segment still occupies the disk", bindMillis(longRangeAtLeast(0), &c.FileDeleteDelay)},
+		{"flush.messages", JavaLongMaxText, "after how many records a log is synced to the disk", BindInt(longRangeAtLeast(1), &c.FlushMessages)},
+		{"flush.ms", JavaLongMaxText, "after how long it is", bindMillis(longRangeAtLeast(0), &c.FlushTime)},
+		{"max.message.bytes", "1048588", "the largest batch that a broker takes, after compression", BindInt(intRangeAtLeast(0), &c.MaxMessageBytes)},
+		{"min.insync.replicas", "1", "how many replicas must be in sync for acks=all to be taken", BindInt(intRangeAtLeast(1), &c.MinInsyncReplicas)},
+		{"retention.bytes", "-1", "how much of a partition is kept; -1 for all", bindOptionalLimit(&c.RetentionBytes, BindInt(longRangeAtLeast(-1), &c.RetentionBytes))},
+		{"retention.ms", "604800000", "for how long records are kept", bindOptionalLimit(&c.RetentionTime, bindMillis(longRangeAtLeast(-1), &c.RetentionTime))},
+		{"segment.bytes", "1073741824", "the size of a segment, which is deleted whole", BindInt(intRangeAtLeast(minSegmentBytes), &c.SegmentBytes)},
+		{"segment.ms", "604800000", "after how long a new one begins", bindMillis(longRangeAtLeast(1), &c.SegmentTime)},
 		{"unclean.leader.election.enable", "false", "a replica that lacks committed records may lead if no other one is left", BindBool(&c.UncleanElection)},
 	}
 }
@@ -52,7 +52,7 @@ func TopicRules(c *TopicConfig) []Rule {
 func rejectedTopicSettings() []RejectedSetting {
 	const throttled = "the replicas of these partitions are copied no faster than a quota allows"
 	return []RejectedSetting{
-		{"compression.type", "producer", recompressionEffect},
+		{"compression.type", "producer", recompressionEffectMessage},
 		{"follower.replication.throttled.replicas", "", throttled},
 		{"leader.replication.throttled.replicas", "", throttled},
 		{"remote.storage.enable", "false", "readers that are far behind wait for the remote storage"},
@@ -60,11 +60,12 @@ func rejectedTopicSettings() []RejectedSetting {
 }
 
 // DefaultTopicConfig returns the config of a topic that has only Kafka's defaults.
-func DefaultTopicConfig() TopicConfig { return defaultConfig(TopicRules) }
+func DefaultTopicConfig() TopicConfig { return defaultConfig(TopicSettingRules) }
 
-// TopicDefaults returns the config of a topic without settings of its own: the cluster's values
-// from settings, or else Kafka's defaults. It ignores settings that DecodeBrokerConfig rejects.
-func TopicDefaults(settings []Setting) TopicConfig {
+// ClusterTopicDefaults returns the config of a topic that has no settings of its own. Values come
+// from the given cluster settings, or else from Kafka's defaults. Settings that DecodeBrokerConfig
+// rejects are ignored.
+func ClusterTopicDefaults(settings []Setting) TopicConfig {
 	config := DefaultTopicConfig()
 	rules := topicDefaultRules(settings, &config)
 	for i, s := range settings {
@@ -81,7 +82,7 @@ func TopicDefaults(settings []Setting) TopicConfig {
 // DecodeTopicConfig decodes a topic's settings on top of its cluster's defaults.
 func DecodeTopicConfig(defaults TopicConfig, settings []Setting) (TopicConfig, []diag.Problem) {
 	config := defaults
-	problems := applySettings(TopicScope, settings, TopicRules(&config))
+	problems := applySettings(TopicScope, settings, TopicSettingRules(&config))
 	return config, problems
 }
 
@@ -89,14 +90,14 @@ func DecodeTopicConfig(defaults TopicConfig, settings []Setting) (TopicConfig, [
 // syntax. It returns an error and changes nothing if the models do not use the setting or Kafka
 // would reject the value.
 func ApplyTopicSetting(config *TopicConfig, name, value string) error {
-	return applySetting(TopicScope, TopicRules(config), name, value)
+	return applySetting(TopicScope, TopicSettingRules(config), name, value)
 }
 
 // A configSynonym is the broker setting that supplies the default for a topic setting.
 type configSynonym struct {
-	topic, broker string
-	unit          time.Duration // time unit of the broker setting; 0 if its value needs no conversion
-	IntRange                    // valid range of the broker setting if unit is set
+	topicSetting, brokerSetting string
+	timeUnit                    time.Duration // time unit of the broker setting; 0 if its value needs no conversion
+	IntRange                                  // valid range of the broker setting; used only if timeUnit is set
 }
 
 // configSynonyms returns the broker synonyms of the modelled topic settings
@@ -104,37 +105,39 @@ type configSynonym struct {
 // (KafkaConfig.logRetentionTimeMillis, logRollTimeMillis, logFlushIntervalMs). The others are
 // validated but have no effect.
 func configSynonyms() []configSynonym {
-	same := func(topic, broker string) configSynonym { return configSynonym{topic: topic, broker: broker} }
+	same := func(topic, broker string) configSynonym {
+		return configSynonym{topicSetting: topic, brokerSetting: broker}
+	}
 	return []configSynonym{
 		same("min.insync.replicas", "min.insync.replicas"),
 		same("unclean.leader.election.enable", "unclean.leader.election.enable"),
-		{"retention.ms", "log.retention.ms", time.Millisecond, longAtLeast(-1)},
-		{"retention.ms", "log.retention.minutes", time.Minute, intAtLeast(-1)},
-		{"retention.ms", "log.retention.hours", time.Hour, intAtLeast(-1)},
+		{"retention.ms", "log.retention.ms", time.Millisecond, longRangeAtLeast(-1)},
+		{"retention.ms", "log.retention.minutes", time.Minute, intRangeAtLeast(-1)},
+		{"retention.ms", "log.retention.hours", time.Hour, intRangeAtLeast(-1)},
 		same("retention.bytes", "log.retention.bytes"),
 		same("segment.bytes", "log.segment.bytes"),
 		same("segment.ms", "log.roll.ms"),
-		{"segment.ms", "log.roll.hours", time.Hour, intAtLeast(1)},
+		{"segment.ms", "log.roll.hours", time.Hour, intRangeAtLeast(1)},
 		same("flush.messages", "log.flush.interval.messages"),
 		same("flush.ms", "log.flush.interval.ms"),
-		{"flush.ms", "log.flush.scheduler.interval.ms", time.Millisecond, longAtLeast(1)},
+		{"flush.ms", "log.flush.scheduler.interval.ms", time.Millisecond, longRangeAtLeast(1)},
 		same("max.message.bytes", "message.max.bytes"),
 		same("file.delete.delay.ms", "log.segment.delete.delay.ms"),
 	}
 }
 
 // topicDefaultRules returns the rules for topic settings under their broker-level names.
-func topicDefaultRules(settings []Setting, c *TopicConfig) []Rule {
-	var rules []Rule
-	used, discarded := TopicRules(c), TopicRules(new(TopicConfig))
+func topicDefaultRules(settings []Setting, c *TopicConfig) []SettingRule {
+	var rules []SettingRule
+	used, discarded := TopicSettingRules(c), TopicSettingRules(new(TopicConfig))
 	for _, s := range configSynonyms() {
 		candidates := used
-		if slices.ContainsFunc(settings, func(other Setting) bool { return slices.Contains(LowerPrecedenceSynonyms(other.Name), s.broker) }) {
+		if slices.ContainsFunc(settings, func(other Setting) bool { return slices.Contains(LowerPrecedenceSynonyms(other.Name), s.brokerSetting) }) {
 			candidates = discarded
 		}
-		rule, _ := FindRule(candidates, s.topic)
-		rules = append(rules, Rule{Name: s.broker, Binding: Binding{Set: func(text string) error {
-			if s.unit == 0 {
+		rule, _ := FindRule(candidates, s.topicSetting)
+		rules = append(rules, SettingRule{Name: s.brokerSetting, Binding: Binding{Set: func(text string) error {
+			if s.timeUnit == 0 {
 				return rule.Set(text)
 			}
 			v, err := parseInteger(text, s.IntRange)
@@ -144,7 +147,7 @@ func topicDefaultRules(settings []Setting, c *TopicConfig) []Rule {
 			case v == 0:
 				return errors.New("0 is out of range; it must be at least 1, or -1 for no limit")
 			case v > 0:
-				v *= int64(s.unit / time.Millisecond)
+				v *= int64(s.timeUnit / time.Millisecond)
 			}
 			return rule.Set(strconv.FormatInt(v, 10))
 		}}})
@@ -156,15 +159,15 @@ func topicDefaultRules(settings []Setting, c *TopicConfig) []Rule {
 func BrokerSynonyms(topicSetting string) []string {
 	var names []string
 	for _, s := range configSynonyms() {
-		if s.topic == topicSetting {
-			names = append(names, s.broker)
+		if s.topicSetting == topicSetting {
+			names = append(names, s.brokerSetting)
 		}
 	}
 	return names
 }
 
-// LowerPrecedenceSynonyms returns the broker settings that have no effect while the named one is
-// set. A user who overrides one of them expects it to take effect.
+// LowerPrecedenceSynonyms returns the synonyms that the named broker setting overrides. For
+// example, log.retention.ms overrides log.retention.minutes and log.retention.hours.
 func LowerPrecedenceSynonyms(name string) []string {
 	names := BrokerSynonyms(topicSynonym(name))
 	return names[slices.Index(names, name)+1:]
@@ -174,8 +177,8 @@ func LowerPrecedenceSynonyms(name string) []string {
 // none.
 func topicSynonym(brokerSetting string) string {
 	for _, s := range configSynonyms() {
-		if s.broker == brokerSetting {
-			return s.topic
+		if s.brokerSetting == brokerSetting {
+			return s.topicSetting
 		}
 	}
 	return ""

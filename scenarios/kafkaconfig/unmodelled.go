@@ -8,8 +8,9 @@ import (
 const tlsNotModelledReason = "Connections are simulated without TLS. Encryption costs CPU time and disables zero-copy reads, so real " +
 	"brokers and clients reach their limits at a lower throughput"
 
-// enablesTLS reports whether a broker setting selects TLS for a listener. A listener is named after its protocol
-// unless listener.security.protocol.map assigns one. The default map has SSL:SSL, which selects nothing by itself.
+// enablesTLS reports whether a broker setting selects TLS for a listener. A listener uses TLS if it
+// is named SSL or SASL_SSL, or if listener.security.protocol.map maps its name to one of those
+// protocols. Identity entries such as SSL:SSL are ignored, because the default map contains them.
 func enablesTLS(name, value string) bool {
 	isTLS := func(protocol string) bool { return protocol == "SSL" || protocol == "SASL_SSL" }
 	for item := range strings.SplitSeq(strings.ToUpper(strings.ReplaceAll(value, " ", "")), ",") {
@@ -28,118 +29,119 @@ func enablesTLS(name, value string) bool {
 	return false
 }
 
-// UnmodelledGroups returns the settings that can change the results but that the models do not use.
-// Any value other than the listed ones causes a warning before the result. Types, ranges and
-// defaults are those of the ConfigDefs of Kafka 4.3.1. CatalogGroup explains the notation.
-func UnmodelledGroups() []CatalogGroup {
-	return slices.Concat(unmodelledNetwork(), unmodelledStorage(), unmodelledCoordination(), unmodelledClients())
+// UnmodelledSettingGroups returns the settings that matter in real Kafka but that the models do not
+// use. If a scenario sets one to a value that is not listed here, the report shows a warning.
+// Types, ranges and defaults are those of the ConfigDefs of Kafka 4.3.1. UnusedSettingGroup
+// explains the notation.
+func UnmodelledSettingGroups() []UnusedSettingGroup {
+	return slices.Concat(unmodelledNetworkSettings(), unmodelledStorageSettings(), unmodelledCoordinatorSettings(), unmodelledClientSettings())
 }
 
-// unmodelledNetwork returns the unmodelled settings for sockets, connections and replication
+// unmodelledNetworkSettings returns the unmodelled settings for sockets, connections and replication
 // traffic.
-func unmodelledNetwork() []CatalogGroup {
-	return []CatalogGroup{
+func unmodelledNetworkSettings() []UnusedSettingGroup {
+	return []UnusedSettingGroup{
 		{
 			Reason: "The simulation uses Kafka's default socket buffers (64 KiB for consumers and followers, 100 KiB for " +
 				"brokers). Larger buffers give more throughput and less lag over links with a long round trip, and smaller" +
 				" ones give less",
-			broker: `replica.socket.receive.buffer.bytes:int=65536 socket.receive.buffer.bytes:int=102400
+			brokerSettings: `replica.socket.receive.buffer.bytes:int=65536 socket.receive.buffer.bytes:int=102400
 				socket.send.buffer.bytes:int=102400`,
-			client:   `send.buffer.bytes:int(-1,)=131072`,
-			producer: `receive.buffer.bytes:int(-1,)=32768`,
-			consumer: `receive.buffer.bytes:int(-1,)=65536`,
+			clientSettings:   `send.buffer.bytes:int(-1,)=131072`,
+			producerSettings: `receive.buffer.bytes:int(-1,)=32768`,
+			consumerSettings: `receive.buffer.bytes:int(-1,)=65536`,
 		},
 		{
 			Reason: "Simulated consumers always fetch from the leader and get their partitions regardless of racks. Rack-aware" +
 				" fetching and assignment change latency, the load on leaders and the traffic between zones",
-			consumer: `client.rack`,
+			consumerSettings: `client.rack`,
 		},
 		{
-			Reason: tlsNotModelledReason,
-			broker: `security.inter.broker.protocol:oneof(PLAINTEXT,SSL,SASL_PLAINTEXT,SASL_SSL)=PLAINTEXT|SASL_PLAINTEXT`,
-			client: `security.protocol:anycase(SASL_SSL,PLAINTEXT,SSL,SASL_PLAINTEXT)=PLAINTEXT|SASL_PLAINTEXT`,
+			Reason:         tlsNotModelledReason,
+			brokerSettings: `security.inter.broker.protocol:oneof(PLAINTEXT,SSL,SASL_PLAINTEXT,SASL_SSL)=PLAINTEXT|SASL_PLAINTEXT`,
+			clientSettings: `security.protocol:anycase(SASL_SSL,PLAINTEXT,SSL,SASL_PLAINTEXT)=PLAINTEXT|SASL_PLAINTEXT`,
 		},
 		{
 			Reason: "Simulated brokers accept every connection. A limit that is reached delays or rejects clients, above all " +
 				"when they reconnect after a fault",
-			broker: `max.connection.creation.rate:int(0,)=2147483647 max.connections.per.ip.overrides
+			brokerSettings: `max.connection.creation.rate:int(0,)=2147483647 max.connections.per.ip.overrides
 				max.connections.per.ip:int(0,)=2147483647 max.connections:int(0,)=2147483647
 				socket.listen.backlog.size:int(1,)=50+`,
 		},
 		{
 			Reason: "Simulated connections stay open without re-authentication. Closing or re-authenticating them delays the " +
 				"next request",
-			broker: `connections.max.idle.ms:long=600000+|-1 connections.max.reauth.ms:long=0`,
-			client: `connections.max.idle.ms:long=540000+|-1`,
+			brokerSettings: `connections.max.idle.ms:long=600000+|-1 connections.max.reauth.ms:long=0`,
+			clientSettings: `connections.max.idle.ms:long=540000+|-1`,
 		},
 		{
 			Reason: "Simulated brokers do not limit the size of a request or of their request queue in bytes. A lower limit " +
 				"rejects large requests or slows down producers",
-			broker: `queued.max.request.bytes:long=-1 socket.request.max.bytes:int(1,)=104857600+`,
+			brokerSettings: `queued.max.request.bytes:long=-1 socket.request.max.bytes:int(1,)=104857600+`,
 		},
 		{
 			Reason: "Every simulated consumer and follower has a fetch session. Without a free slot they send full fetch " +
 				"requests, which cost CPU time and latency",
-			broker: `max.incremental.fetch.session.cache.slots:int(0,)=1000+`,
+			brokerSettings: `max.incremental.fetch.session.cache.slots:int(0,)=1000+`,
 		},
 		{
 			Reason: "Only the throttle key of a fault limits replication, and it is measured over Kafka's default window. " +
 				"These settings change how long reassignments and re-replication take",
-			broker: `follower.replication.throttled.rate:long(0,)=9223372036854775807
+			brokerSettings: `follower.replication.throttled.rate:long(0,)=9223372036854775807
 				leader.replication.throttled.rate:long(0,)=9223372036854775807 replication.quota.window.num:int(1,)=11
 				replication.quota.window.size.seconds:int(1,)=1`,
 		},
 	}
 }
 
-// unmodelledStorage returns the unmodelled settings for log directories, segments and the metadata
+// unmodelledStorageSettings returns the unmodelled settings for log directories, segments and the metadata
 // log.
-func unmodelledStorage() []CatalogGroup {
-	return []CatalogGroup{
+func unmodelledStorageSettings() []UnusedSettingGroup {
+	return []UnusedSettingGroup{
 		{
 			Reason: "Each simulated broker has one log directory. Several directories add disk bandwidth and recovery threads," +
 				" and they fill up and fail separately",
-			broker: `log.dir log.dirs`,
+			brokerSettings: `log.dir log.dirs`,
 		},
 		{
 			Reason: "Simulated brokers accept every new replica. A cordoned log directory accepts none, which changes " +
 				"placement and can make a reassignment fail",
-			broker: `cordoned.log.dirs`,
+			brokerSettings: `cordoned.log.dirs`,
 		},
 		{
 			Reason: "Simulated segments roll only by segment.bytes and segment.ms. Other limits roll them earlier, which " +
 				"changes when retention frees disk space and how much a broker recovers after a crash",
-			broker: `log.index.size.max.bytes:int(4,)=10485760+ log.roll.jitter.hours:int(0,)=0 log.roll.jitter.ms:long=0`,
-			topic:  `internal.segment.bytes:int segment.index.bytes:int(4,)=10485760+ segment.jitter.ms:long(0,)=0`,
+			brokerSettings: `log.index.size.max.bytes:int(4,)=10485760+ log.roll.jitter.hours:int(0,)=0 log.roll.jitter.ms:long=0`,
+			topicSettings:  `internal.segment.bytes:int segment.index.bytes:int(4,)=10485760+ segment.jitter.ms:long(0,)=0`,
 		},
 		{
 			Reason: "Index files are not simulated. A denser index takes disk space and rolls segments earlier, and a sparser " +
 				"one makes fetches read more",
-			broker: `log.index.interval.bytes:int(0,)=4096`,
-			topic:  `index.interval.bytes:int(0,)=4096`,
+			brokerSettings: `log.index.interval.bytes:int(0,)=4096`,
+			topicSettings:  `index.interval.bytes:int(0,)=4096`,
 		},
 		{
 			Reason: "A simulated segment occupies only the bytes written to it. A preallocated one occupies segment.bytes from" +
 				" the start, so disks fill up earlier",
-			broker: `log.preallocate:bool=false`,
-			topic:  `preallocate:bool=false`,
+			brokerSettings: `log.preallocate:bool=false`,
+			topicSettings:  `preallocate:bool=false`,
 		},
 		{
 			Reason: "The simulation does not limit the age of a record. Brokers reject records that are older than this, for " +
 				"example after a long outage",
-			broker: `log.message.timestamp.before.max.ms:long(0,)=9223372036854775807`,
-			topic:  `message.timestamp.before.max.ms:long(0,)=9223372036854775807`,
+			brokerSettings: `log.message.timestamp.before.max.ms:long(0,)=9223372036854775807`,
+			topicSettings:  `message.timestamp.before.max.ms:long(0,)=9223372036854775807`,
 		},
 		{
 			Reason: "The simulation uses Kafka's default schedule for background work. Other values change when logs are " +
 				"flushed, checkpointed and deleted, and thus disk usage and the recovery time after a crash",
-			broker: `background.threads:int(1,)=10+ log.flush.offset.checkpoint.interval.ms:int(0,)=60000
+			brokerSettings: `background.threads:int(1,)=10+ log.flush.offset.checkpoint.interval.ms:int(0,)=60000
 				log.initial.task.delay.ms:long(0,)=30000`,
 		},
 		{
 			Reason: "The metadata log and its snapshots are not simulated in detail. These settings change its disk usage and " +
 				"how long brokers and controllers take to start",
-			broker: `controller.quorum.fetch.max.bytes:int(1,)=1048576 controller.quorum.fetch.snapshot.max.bytes:int(1,)=1048576
+			brokerSettings: `controller.quorum.fetch.max.bytes:int(1,)=1048576 controller.quorum.fetch.snapshot.max.bytes:int(1,)=1048576
 				internal.metadata.delete.delay.millis:long=60000 internal.metadata.log.segment.bytes:int
 				internal.metadata.max.batch.size.in.bytes:int=8388608
 				metadata.log.max.record.bytes.between.snapshots:long(1,)=20971520
@@ -150,88 +152,89 @@ func unmodelledStorage() []CatalogGroup {
 		{
 			Reason: "Compacted topics keep every record in the simulation. In Kafka these settings determine how much " +
 				"of them stays on the disk",
-			CompactedOnly: true,
-			broker: `log.cleaner.backoff.ms:long(0,)=15000 log.cleaner.dedupe.buffer.size:long=134217728
+			MattersOnlyIfCompacted: true,
+			brokerSettings: `log.cleaner.backoff.ms:long(0,)=15000 log.cleaner.dedupe.buffer.size:long=134217728
 				log.cleaner.delete.retention.ms:long(0,)=86400000 log.cleaner.io.buffer.load.factor:double=0.9
 				log.cleaner.io.buffer.size:int(0,)=524288 log.cleaner.io.max.bytes.per.second:double=1.7976931348623157E308
 				log.cleaner.max.compaction.lag.ms:long(1,)=9223372036854775807 log.cleaner.min.cleanable.ratio:double(0,1)=0.5
 				log.cleaner.min.compaction.lag.ms:long(0,)=0`,
-			topic: `delete.retention.ms:long(0,)=86400000 max.compaction.lag.ms:long(1,)=9223372036854775807
+			topicSettings: `delete.retention.ms:long(0,)=86400000 max.compaction.lag.ms:long(1,)=9223372036854775807
 				min.cleanable.dirty.ratio:double(0,1)=0.5 min.compaction.lag.ms:long(0,)=0`,
 		},
 	}
 }
 
-// unmodelledCoordination returns the unmodelled settings for startup and for the group and
+// unmodelledCoordinatorSettings returns the unmodelled settings for startup and for the group and
 // transaction coordinators.
-func unmodelledCoordination() []CatalogGroup {
-	return []CatalogGroup{
+func unmodelledCoordinatorSettings() []UnusedSettingGroup {
+	return []UnusedSettingGroup{
 		{
 			Reason: "Simulated brokers never give up starting. With a limit, a broker with a long log recovery shuts down " +
 				"instead",
-			broker: `server.max.startup.time.ms:long(0,)=9223372036854775807`,
+			brokerSettings: `server.max.startup.time.ms:long(0,)=9223372036854775807`,
 		},
 		{
 			Reason: "The simulated group coordinator has Kafka's default threads and batching. Other values change the latency" +
 				" of offset commits and rebalances",
-			broker: `group.coordinator.append.linger.ms:int(-1,)=-1 group.coordinator.background.threads:int(1,)=2
+			brokerSettings: `group.coordinator.append.linger.ms:int(-1,)=-1 group.coordinator.background.threads:int(1,)=2
 				group.coordinator.threads:int(1,)=4`,
 		},
 		{
 			Reason: "Simulated brokers allow both the classic and the consumer group protocol, and a live migration between " +
 				"them. A group that needs a disabled protocol or migration cannot join",
-			broker: `group.consumer.migration.policy:anycase(disabled,downgrade,upgrade,bidirectional)=bidirectional
+			brokerSettings: `group.consumer.migration.policy:anycase(disabled,downgrade,upgrade,bidirectional)=bidirectional
 				group.coordinator.rebalance.protocols:listof(consumer,classic,share,streams)`,
 		},
 		{
 			Reason: "The contents of __consumer_offsets and __transaction_state are not simulated. These settings change their" +
 				" disk usage and how long a new coordinator takes to load them after a failover",
-			broker: `log.cleaner.enable:bool=true log.cleaner.threads:int(0,)=1+ offsets.load.buffer.size:int(1,)=5242880
+			brokerSettings: `log.cleaner.enable:bool=true log.cleaner.threads:int(0,)=1+ offsets.load.buffer.size:int(1,)=5242880
 				offsets.topic.compression.codec:int=0 offsets.topic.segment.bytes:int(1,)=104857600
 				transaction.state.log.load.buffer.size:int(1,)=5242880 transaction.state.log.segment.bytes:int(1,)=104857600`,
 		},
 		{
-			Reason: "Committed offsets do not expire in the simulation. This interval changes when an empty group loses them",
-			broker: `offsets.retention.check.interval.ms:long(1,)=600000`,
+			Reason:         "Committed offsets do not expire in the simulation. This interval changes when an empty group loses them",
+			brokerSettings: `offsets.retention.check.interval.ms:long(1,)=600000`,
 		},
 		{
 			Reason: "Producer IDs and transactional IDs do not expire in the simulation. An earlier expiry can duplicate the " +
 				"records that a producer retries, or make an idle producer fail",
-			broker: `producer.id.expiration.ms:int(1,)=86400000+ transactional.id.expiration.ms:int(1,)=604800000+`,
+			brokerSettings: `producer.id.expiration.ms:int(1,)=86400000+ transactional.id.expiration.ms:int(1,)=604800000+`,
 		},
 		{
 			Reason: "Requests between brokers use Kafka's default checks, backoff and timeout. Other values change the latency" +
 				" of transactions and how long they hang after a fault",
-			broker: `add.partitions.to.txn.retry.backoff.max.ms:int(0,)=100 add.partitions.to.txn.retry.backoff.ms:int(1,)=20
+			brokerSettings: `add.partitions.to.txn.retry.backoff.max.ms:int(0,)=100 add.partitions.to.txn.retry.backoff.ms:int(1,)=20
 				request.timeout.ms:int=30000 transaction.partition.verification.enable:bool=true`,
 		},
 		{
-			Reason: "Only released features are simulated. Unstable ones can change any behaviour of the cluster",
-			broker: `unstable.api.versions.enable:bool=false unstable.feature.versions.enable:bool=false`,
+			Reason:         "Only released features are simulated. Unstable ones can change any behaviour of the cluster",
+			brokerSettings: `unstable.api.versions.enable:bool=false unstable.feature.versions.enable:bool=false`,
 		},
 	}
 }
 
-// unmodelledClients returns the remaining unmodelled settings of producers and consumers.
-func unmodelledClients() []CatalogGroup {
-	return []CatalogGroup{
+// unmodelledClientSettings returns the unmodelled producer and consumer settings for compression
+// levels, metadata and API timeouts.
+func unmodelledClientSettings() []UnusedSettingGroup {
+	return []UnusedSettingGroup{
 		{
 			Reason: "The simulation assumes one ratio for each codec, whatever the level. The level changes the bytes sent and" +
 				" stored; set compression_ratio on the producer to the ratio that you measure",
-			producer: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9)=-1 compression.lz4.level:int(1,17)=9
+			producerSettings: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9)=-1 compression.lz4.level:int(1,17)=9
 				compression.zstd.level:int(-131072,22)=3`,
 		},
 		{
 			Reason: "Simulated clients keep their metadata and can always find a broker. Other values change how long a client" +
 				" waits after it was idle, or after all brokers it knows were unreachable",
-			client: `metadata.recovery.rebootstrap.trigger.ms:long(0,)=300000
+			clientSettings: `metadata.recovery.rebootstrap.trigger.ms:long(0,)=300000
 				metadata.recovery.strategy:anycase(rebootstrap,none)=rebootstrap`,
-			producer: `metadata.max.idle.ms:long(5000,)=300000+`,
+			producerSettings: `metadata.max.idle.ms:long(5000,)=300000+`,
 		},
 		{
 			Reason: "The simulation does not apply this timeout. It changes how long a synchronous commit or an offset lookup " +
 				"blocks the consumer before it fails",
-			consumer: `default.api.timeout.ms:int(0,)=60000`,
+			consumerSettings: `default.api.timeout.ms:int(0,)=60000`,
 		},
 	}
 }

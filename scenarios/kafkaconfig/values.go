@@ -15,17 +15,17 @@ import (
 // An IntRange is the inclusive range of valid values of an integer setting.
 type IntRange struct{ Min, Max int64 }
 
-// intAtLeast returns the range of Kafka's type INT with a lower bound. longAtLeast is the
+// intRangeAtLeast returns the range of Kafka's type INT with a lower bound. longRangeAtLeast is the
 // equivalent for type LONG.
-func intAtLeast(low int64) IntRange { return IntRange{low, math.MaxInt32} }
+func intRangeAtLeast(low int64) IntRange { return IntRange{low, math.MaxInt32} }
 
-func longAtLeast(low int64) IntRange { return IntRange{low, math.MaxInt64} }
+func longRangeAtLeast(low int64) IntRange { return IntRange{low, math.MaxInt64} }
 
 // parseInteger parses an integer as Kafka does (ConfigDef.parseType): decimal digits without a unit
 // or separators. The value must be within r.
 func parseInteger(text string, r IntRange) (int64, error) {
 	v, err := strconv.ParseInt(text, 10, 64)
-	if plain := quantity.StripSeparators(text); plain != text {
+	if plain := quantity.StripThousandsSeparators(text); plain != text {
 		return 0, fmt.Errorf("%q has its digits in groups; write %s", text, plain)
 	}
 	if errors.Is(err, strconv.ErrSyntax) {
@@ -74,7 +74,7 @@ func bindDuration(r IntRange, unit time.Duration, field *time.Duration) Binding 
 	rule := bindIntFunc(r, func(v int64) { *field = ScaleDuration(v, unit) })
 	rule.Get = func() string {
 		if *field == quantity.Forever {
-			return MaxLong
+			return JavaLongMaxText
 		}
 		return strconv.FormatInt(int64(*field/unit), 10)
 	}
@@ -132,9 +132,10 @@ func bindOptionalLimit[T ~int64](field *T, limit Binding) Binding {
 	}
 }
 
-// bindNameAsFlag binds a setting that enables a feature when it is set to any non-empty name.
-// whenOmitted describes the alternative for the error message.
-func bindNameAsFlag(field *bool, whenOmitted string) Binding {
+// bindNonEmptyStringToBool binds a string setting, such as transactional.id, to a bool that becomes
+// true for any non-empty value. An empty value is an error, and whenOmitted tells the user what
+// leaving the setting out means.
+func bindNonEmptyStringToBool(field *bool, whenOmitted string) Binding {
 	return Binding{Set: func(text string) error {
 		if text == "" {
 			return errors.New("it must not be empty; leave it out for " + whenOmitted)

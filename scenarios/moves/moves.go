@@ -13,25 +13,25 @@ type BrokerID interface{ ~int | ~int32 }
 
 // A Request specifies the brokers that should hold the replicas after a reassignment.
 type Request struct {
-	Racks         []string // rack of each broker, indexed by broker ID minus 1
-	TargetBrokers []int    // brokers that may hold replicas; at least as many as the replication factor
-	BrokersToFill []int    // target brokers that receive replicas from the others until balanced
+	RackByBroker  []string // rack of each broker, indexed by broker ID minus 1
+	TargetBrokers []int    // IDs of the brokers that may hold replicas; there must be at least as many as the replication factor
+	BrokersToFill []int    // IDs of the target brokers that receive replicas from other brokers until the replica counts are balanced
 }
 
-// Plan returns the new replicas of each partition, preferred leader first, or nil for a partition
+// PlanReassignment returns the new replicas of each partition, preferred leader first, or nil for a partition
 // that does not change. topics holds the topic of each partition, and the partitions of a topic
 // must be adjacent. Partitions without replicas are skipped.
-func Plan[B BrokerID](assignments [][]B, topics []int, request Request) [][]B {
-	brokers := len(request.Racks) + 1
-	p := planner[B]{Request: request, replicaCounts: make([]int, brokers), topicReplicaCounts: make([]int, brokers), leaderCounts: make([]int, brokers)}
+func PlanReassignment[B BrokerID](assignments [][]B, topics []int, request Request) [][]B {
+	brokers := len(request.RackByBroker) + 1
+	p := planner[B]{Request: request, replicaCountByBroker: make([]int, brokers), topicReplicaCountByBroker: make([]int, brokers), leaderCountByBroker: make([]int, brokers)}
 	next := make([][]B, len(assignments))
 	for i, replicas := range assignments {
 		next[i] = slices.Clone(replicas)
 		for _, b := range replicas {
-			p.replicaCounts[b]++
+			p.replicaCountByBroker[b]++
 		}
 		if len(replicas) > 0 {
-			p.leaderCounts[replicas[0]]++
+			p.leaderCountByBroker[replicas[0]]++
 		}
 	}
 	for from, to := 0, 0; from < len(next); from = to {
@@ -45,64 +45,66 @@ func Plan[B BrokerID](assignments [][]B, topics []int, request Request) [][]B {
 			next[i] = nil
 			continue
 		}
-		p.leaderCounts[assignments[i][0]]--
-		leader := slices.MinFunc(replicas, func(a, b B) int { return p.leaderCounts[a] - p.leaderCounts[b] })
+		p.leaderCountByBroker[assignments[i][0]]--
+		leader := slices.MinFunc(replicas, func(a, b B) int { return p.leaderCountByBroker[a] - p.leaderCountByBroker[b] })
 		replicas[slices.Index(replicas, leader)], replicas[0] = replicas[0], leader
-		p.leaderCounts[leader]++
+		p.leaderCountByBroker[leader]++
 	}
 	return next
 }
 
-// A planner tracks, per broker, the number of replicas of all topics, replicas of the current
-// topic, and preferred leaders.
+// A planner computes a partition reassignment. For each broker, it tracks the number of replicas of
+// all topics, the number of replicas of the topic being rebalanced, and the number of preferred
+// leaders.
 type planner[B BrokerID] struct {
 	Request
-	replicaCounts, topicReplicaCounts, leaderCounts []int
+	replicaCountByBroker, topicReplicaCountByBroker, leaderCountByBroker []int
 }
 
 // rebalanceTopic moves the replicas of one topic onto the target brokers and balances them.
 func (p *planner[B]) rebalanceTopic(partitions [][]B) {
-	clear(p.topicReplicaCounts)
+	clear(p.topicReplicaCountByBroker)
 	total := 0
 	for _, replicas := range partitions {
 		total += len(replicas)
 		for _, b := range replicas {
-			p.topicReplicaCounts[b]++
+			p.topicReplicaCountByBroker[b]++
 		}
 	}
 	for _, replicas := range partitions {
 		for i, b := range replicas {
 			if !slices.Contains(p.TargetBrokers, int(b)) {
-				p.move(replicas, i, p.pickDestination(replicas, i, p.TargetBrokers))
+				p.moveReplica(replicas, i, p.pickDestination(replicas, i, p.TargetBrokers))
 			}
 		}
 	}
 	mean := float64(total) / float64(len(p.TargetBrokers))
 	for _, replicas := range partitions {
 		for range replicas {
-			if !p.moveToBalance(replicas, mean) {
+			if !p.moveOneReplicaForBalance(replicas, mean) {
 				break
 			}
 		}
 	}
 }
 
-// moveToBalance moves one replica of a partition from the most loaded broker that is above the mean
-// to a broker below it.
-func (p *planner[B]) moveToBalance(replicas []B, mean float64) (moved bool) {
+// moveOneReplicaForBalance moves one replica of a partition from a broker with more than the mean
+// number of the topic's replicas to a broker with fewer. It takes the replica from the most loaded
+// such broker, and reports whether it moved one.
+func (p *planner[B]) moveOneReplicaForBalance(replicas []B, mean float64) (moved bool) {
 	at, to := -1, B(0)
 	for i, from := range replicas {
 		b := p.pickDestination(replicas, i, p.BrokersToFill)
-		if b == 0 || p.replicasInSameRack(replicas, i, b) > p.replicasInSameRack(replicas, i, from) || float64(p.topicReplicaCounts[from]) <= mean || float64(p.topicReplicaCounts[b]) >= mean {
+		if b == 0 || p.replicasInSameRack(replicas, i, b) > p.replicasInSameRack(replicas, i, from) || float64(p.topicReplicaCountByBroker[from]) <= mean || float64(p.topicReplicaCountByBroker[b]) >= mean {
 			continue
 		}
-		improvesBalance := p.topicReplicaCounts[from]-p.topicReplicaCounts[b] > 1 || p.replicaCounts[from]-p.replicaCounts[b] > 1
+		improvesBalance := p.topicReplicaCountByBroker[from]-p.topicReplicaCountByBroker[b] > 1 || p.replicaCountByBroker[from]-p.replicaCountByBroker[b] > 1
 		if improvesBalance && (at < 0 || p.hasMoreReplicas(from, replicas[at])) {
 			at, to = i, b
 		}
 	}
 	if at >= 0 {
-		p.move(replicas, at, to)
+		p.moveReplica(replicas, at, to)
 	}
 	return at >= 0
 }
@@ -125,23 +127,23 @@ func (p *planner[B]) pickDestination(replicas []B, i int, candidates []int) (bes
 }
 
 func (p *planner[B]) hasMoreReplicas(a, b B) bool {
-	return p.topicReplicaCounts[a] > p.topicReplicaCounts[b] || p.topicReplicaCounts[a] == p.topicReplicaCounts[b] && p.replicaCounts[a] > p.replicaCounts[b]
+	return p.topicReplicaCountByBroker[a] > p.topicReplicaCountByBroker[b] || p.topicReplicaCountByBroker[a] == p.topicReplicaCountByBroker[b] && p.replicaCountByBroker[a] > p.replicaCountByBroker[b]
 }
 
 // replicasInSameRack returns how many replicas other than replica i are in the rack of broker b.
 func (p *planner[B]) replicasInSameRack(replicas []B, i int, b B) (n int) {
 	for k, other := range replicas {
-		if k != i && p.Racks[other-1] == p.Racks[b-1] {
+		if k != i && p.RackByBroker[other-1] == p.RackByBroker[b-1] {
 			n++
 		}
 	}
 	return n
 }
 
-func (p *planner[B]) move(replicas []B, i int, to B) {
-	p.replicaCounts[replicas[i]]--
-	p.topicReplicaCounts[replicas[i]]--
-	p.replicaCounts[to]++
-	p.topicReplicaCounts[to]++
+func (p *planner[B]) moveReplica(replicas []B, i int, to B) {
+	p.replicaCountByBroker[replicas[i]]--
+	p.topicReplicaCountByBroker[replicas[i]]--
+	p.replicaCountByBroker[to]++
+	p.topicReplicaCountByBroker[to]++
 	replicas[i] = to
 }

@@ -17,12 +17,12 @@ func placeRoundRobin(partitions, replicationFactor, brokers int) (assignments []
 	return assignments
 }
 
-func TestPlanMovesFewReplicasAndBalancesBrokers(t *testing.T) {
+func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 	t.Parallel()
 	zones := []string{"a", "b", "c", "a", "b", "c", "a", "b", "c"}
 	for name, c := range map[string]struct {
 		request               Request
-		initialBrokers, moved int // maxMoved is out of 108 replicas
+		initialBrokers, moved int // moved is the maximum number of the 108 replicas that may be moved
 		oneTopicPerPartition  bool
 	}{
 		"to other brokers":   {Request{make([]string, 6), []int{4, 5, 6}, []int{4, 5, 6}}, 3, 108, false},
@@ -37,7 +37,7 @@ func TestPlanMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 			topics[p] = p
 		}
 		replicaCounts, leaderCounts, moved := make([]int, 10), make([]int, 10), 0
-		for p, to := range Plan(assignments, topics, c.request) {
+		for p, to := range PlanReassignment(assignments, topics, c.request) {
 			if to == nil {
 				to = assignments[p]
 			}
@@ -45,16 +45,17 @@ func TestPlanMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 			leaderCounts[to[0]]++
 			for _, b := range to {
 				replicaCounts[b]++
-				racks[c.request.Racks[b-1]] = true
+				racks[c.request.RackByBroker[b-1]] = true
 				if !slices.Contains(assignments[p], b) {
 					moved++
 				}
 			}
-			if len(slices.Compact(slices.Sorted(slices.Values(to)))) != 3 || c.request.Racks[0] != "" && len(racks) != 3 {
+			if len(slices.Compact(slices.Sorted(slices.Values(to)))) != 3 || c.request.RackByBroker[0] != "" && len(racks) != 3 {
 				t.Errorf("%s: partition %d is on %v", name, p, to)
 			}
 		}
-		// The greedy algorithm may miss an even distribution by one replica and by two leaders.
+		// The greedy algorithm may leave a broker one replica or two leaders away from an even
+		// distribution.
 		for _, b := range c.request.TargetBrokers {
 			if n := len(c.request.TargetBrokers); replicaCounts[b] < 108/n-1 || replicaCounts[b] > 108/n+1 || leaderCounts[b] < 36/n-2 || leaderCounts[b] > 36/n+2 {
 				t.Errorf("%s: brokers have %v and lead %v", name, replicaCounts[1:], leaderCounts[1:])

@@ -1,6 +1,6 @@
-// Package operator models an operator that monitors and repairs a cluster. It compares the observed
-// state with the desired state and takes one step at a time. It has no clock and no side effects,
-// so the same code can operate a simulated cluster or a real one.
+// Package operator models a Kubernetes operator that monitors and repairs a Kafka cluster. It
+// compares the observed state with the desired state and takes one action at a time. It has no
+// clock and no side effects, so the same code can operate a simulated cluster or a real one.
 package operator
 
 import (
@@ -15,9 +15,9 @@ import (
 // PollInterval is how often an operator checks the cluster.
 const PollInterval = 250 * time.Millisecond
 
-// electionInterval is how long the operator waits for a leader election to take effect before it
+// leaderElectionRetryInterval is how long the operator waits for a leader election to take effect before it
 // requests another.
-const electionInterval = 5 * time.Second
+const leaderElectionRetryInterval = 5 * time.Second
 
 // Config is the configuration of an operator in a scenario.
 type Config struct {
@@ -27,7 +27,7 @@ type Config struct {
 	ReplaceAfter time.Duration // a broker that is down this long is replaced by an empty one
 	Throttle     unit.ByteRate // replication throttle for a replacement broker
 	LeadersBack  bool          // elect preferred leaders once they are back in sync
-	MostBroken   int           // with more brokers down than this, none is stopped or replaced
+	MostBroken   int           // if more brokers than this are unavailable, the operator neither stops nor replaces a broker
 }
 
 // A BrokerState is the state of a broker as observed from outside.
@@ -43,15 +43,15 @@ const (
 
 // A ClusterState is a snapshot of the cluster. Its partition counts cover all topics.
 type ClusterState struct {
-	Brokers                  []BrokerState // indexed by broker ID minus 1
-	UnderReplicated, Offline int
-	NonPreferredLeaders      int  // partitions whose preferred leader is in sync but is not the leader
-	IsReplacementSyncing     bool // a replacement broker is running but has not caught up yet
+	BrokerStates                                 []BrokerState // indexed by broker ID minus 1
+	UnderReplicatedPartitions, OfflinePartitions int
+	NonPreferredLeaderCount                      int  // partitions whose preferred leader is in sync but is not the leader
+	IsReplacementCatchingUp                      bool // a replacement broker is running but has not caught up yet
 
-	// The remaining fields are needed only for Config.Strimzi.
-	RestartBlocked   []bool // per broker: BlocksRestart is true for one of its partitions
-	Voters           []int  // IDs of the brokers that are also controllers, starting at 1
-	ActiveController int    // ID of the quorum leader; 0 if there is none
+	// This field and the following ones are needed only if Config.Strimzi is set.
+	RestartBlockedPerBroker []bool // per broker: whether one of its partitions blocks a restart; see PartitionBlocksRestart
+	ControllerVoterIDs      []int  // IDs of the brokers that are also controllers, starting at 1
+	ActiveControllerID      int    // ID of the quorum leader; 0 if there is none
 }
 
 // An ActionKind is a type of action that an operator can take.
@@ -59,25 +59,25 @@ type ActionKind uint8
 
 // Values of ActionKind.
 const (
-	Wait          ActionKind = iota
-	StopBroker               // shut a broker down gracefully
-	StartBroker              // start a stopped broker
-	ReplaceBroker            // replace a broker's instance with an empty one
-	ElectLeaders             // run a preferred leader election
-	FinishRestart            // only signals that a rolling restart is complete
+	Wait                 ActionKind = iota
+	StopBroker                      // shut a broker down gracefully
+	StartBroker                     // start a stopped broker
+	ReplaceBroker                   // replace a broker's instance with an empty one
+	ElectLeaders                    // run a preferred leader election
+	FinishRollingRestart            // only signals that a rolling restart is complete
 )
 
 // An Action is one step that the operator takes, together with its target.
 type Action struct {
-	Kind   ActionKind
-	Target int // broker ID, starting at 1; for FinishRestart, the RollingRestart's ID
+	Kind     ActionKind
+	TargetID int // broker ID, starting at 1; for FinishRollingRestart, the RollingRestart's ID
 }
 
 // A RollingRestart is a request to restart brokers one at a time.
 type RollingRestart struct {
-	ID              int
-	Brokers         []int // broker IDs, starting at 1
-	Downtime, Pause time.Duration
+	ID                            int
+	BrokerIDs                     []int // broker IDs, starting at 1
+	Downtime, PauseBetweenBrokers time.Duration
 }
 
 // An Entry of the operator log records the operator's goal, the cluster state it observed, and the
@@ -90,58 +90,58 @@ type Entry struct {
 type restartPhase uint8
 
 const (
-	phaseIdle restartPhase = iota
-	phaseStopping
-	phaseDown
-	phaseStarting
+	phaseNoRestart restartPhase = iota
+	phaseBrokerStopping
+	phaseBrokerDown
+	phaseBrokerStarting
 )
 
 // An Operator performs rolling restarts, broker replacements and leader elections for one cluster.
 type Operator struct {
-	Log []Entry // one entry each time the goal or the step changes
+	Log []Entry // one entry each time the operator's goal or current activity changes
 
-	config          Config
-	rollingRestarts []RollingRestart // queue of requests; the first is in progress
-	brokerIndex     int              // index of the current or next broker in the rolling restart
-	restartPhase    restartPhase
-	waitUntil       time.Duration   // end of the current broker's downtime, or of the pause before its restart
-	lastServingAt   []time.Duration // per broker, when it was last observed serving
-	nextElectionAt  time.Duration   // earliest time for another preferred leader election
-	roller          roller          // Strimzi's state for the rolling restart in progress
+	config                Config
+	rollingRestarts       []RollingRestart // queue of requests; the first is in progress
+	restartingBrokerIndex int              // index of the current or next broker in the rolling restart
+	restartPhase          restartPhase
+	waitUntil             time.Duration   // end of the current broker's downtime, or of the pause before its restart
+	lastServingAtByBroker []time.Duration // per broker, when it was last observed serving
+	nextLeaderElectionAt  time.Duration   // earliest time for another preferred leader election
+	strimziRoller         kafkaRoller     // Strimzi's state for the rolling restart in progress
 }
 
 // New returns an operator for a cluster whose brokers are all serving at time 0.
 func New(config Config, brokers int) *Operator {
-	return &Operator{config: config, lastServingAt: make([]time.Duration, brokers)}
+	return &Operator{config: config, lastServingAtByBroker: make([]time.Duration, brokers)}
 }
 
 // RequestRollingRestart queues a rolling restart behind those requested earlier.
 func (o *Operator) RequestRollingRestart(r RollingRestart) {
-	r.Brokers = slices.Clone(r.Brokers) // Strimzi's rules reorder the slice
+	r.BrokerIDs = slices.Clone(r.BrokerIDs) // copy the broker IDs, because the Strimzi restart logic reorders them
 	o.rollingRestarts = append(o.rollingRestarts, r)
 }
 
-// Reconcile returns the next action for the given cluster state, and logs it if the goal or step
-// changed.
+// Reconcile returns the operator's next action for the given cluster state. It adds an entry to Log
+// if the operator's goal or current activity has changed.
 func (o *Operator) Reconcile(now time.Duration, s *ClusterState) Action {
-	action, step := o.decide(now, s)
+	action, step := o.decideNextAction(now, s)
 	goal := "all brokers serve, all replicas in sync"
 	if len(o.rollingRestarts) > 0 {
-		goal = fmt.Sprintf("restart %d brokers", len(o.rollingRestarts[0].Brokers))
+		goal = fmt.Sprintf("restart %d brokers", len(o.rollingRestarts[0].BrokerIDs))
 	}
 	if n := len(o.Log); n == 0 || o.Log[n-1].Goal != goal || o.Log[n-1].Step != step {
 		o.Log = append(o.Log, Entry{now, goal, s.summary(), step})
 	}
-	if action.Kind == FinishRestart {
-		o.rollingRestarts, o.brokerIndex, o.roller = o.rollingRestarts[1:], 0, roller{}
+	if action.Kind == FinishRollingRestart {
+		o.rollingRestarts, o.restartingBrokerIndex, o.strimziRoller = o.rollingRestarts[1:], 0, kafkaRoller{}
 	}
 	return action
 }
 
-func (o *Operator) decide(now time.Duration, s *ClusterState) (Action, string) {
-	unavailable, longestDown := o.unavailableBrokers(now, s)
-	overdue := longestDown > 0 && now-o.lastServingAt[longestDown-1] >= o.config.ReplaceAfter
-	if o.restartPhase != phaseIdle {
+func (o *Operator) decideNextAction(now time.Duration, s *ClusterState) (Action, string) {
+	unavailable, longestDown := o.countUnavailableBrokers(now, s)
+	overdue := longestDown > 0 && now-o.lastServingAtByBroker[longestDown-1] >= o.config.ReplaceAfter
+	if o.restartPhase != phaseNoRestart {
 		if action, step := o.continueRestart(now, s); step != "" && (action.Kind != Wait || !overdue) {
 			return action, step
 		}
@@ -149,61 +149,62 @@ func (o *Operator) decide(now time.Duration, s *ClusterState) (Action, string) {
 	switch {
 	case unavailable > o.config.MostBroken:
 		return Action{}, fmt.Sprintf("hold: more brokers are gone than max_broken (%d)", o.config.MostBroken)
-	case overdue && s.Offline > 0:
+	case overdue && s.OfflinePartitions > 0:
 		return Action{}, fmt.Sprintf("hold: broker %d may have the last copy of an offline partition", longestDown)
-	case overdue && s.IsReplacementSyncing:
+	case overdue && s.IsReplacementCatchingUp:
 		return Action{}, "wait for the last new broker to catch up"
 	case overdue:
-		o.lastServingAt[longestDown-1] = now
+		o.lastServingAtByBroker[longestDown-1] = now
 		return Action{ReplaceBroker, longestDown}, fmt.Sprintf("replace broker %d", longestDown)
-	case o.config.LeadersBack && s.NonPreferredLeaders > 0 && now >= o.nextElectionAt && (s.UnderReplicated == 0 || unavailable > 0):
-		o.nextElectionAt = now + electionInterval
+	case o.config.LeadersBack && s.NonPreferredLeaderCount > 0 && now >= o.nextLeaderElectionAt && (s.UnderReplicatedPartitions == 0 || unavailable > 0):
+		o.nextLeaderElectionAt = now + leaderElectionRetryInterval
 		return Action{Kind: ElectLeaders}, "move leaders back"
 	case len(o.rollingRestarts) > 0:
 		return o.stopNextBroker(now, s, longestDown)
 	case unavailable > 0:
-		return Action{}, stepWaitForBroker(longestDown)
-	case s.UnderReplicated > 0:
-		return Action{}, stepWaitForReplicas
+		return Action{}, waitForBrokerMessage(longestDown)
+	case s.UnderReplicatedPartitions > 0:
+		return Action{}, waitForReplicasMessage
 	}
 	return Action{}, "nothing"
 }
 
-const stepWaitForReplicas = "wait for replicas to catch up"
+const waitForReplicasMessage = "wait for replicas to catch up"
 
-func stepWaitForBroker(broker int) string { return fmt.Sprintf("wait for broker %d", broker) }
+func waitForBrokerMessage(broker int) string { return fmt.Sprintf("wait for broker %d", broker) }
 
-// unavailableBrokers returns the number of brokers that are not serving, and the ID of the one that
+// countUnavailableBrokers returns the number of brokers that are not serving, and the ID of the one that
 // has been unavailable longest, or 0 if there is none.
-func (o *Operator) unavailableBrokers(now time.Duration, s *ClusterState) (count, longestDown int) {
-	for i, b := range s.Brokers {
-		if b == Serving || b == Removed || o.restartPhase == phaseDown && o.rollingRestarts[0].Brokers[o.brokerIndex] == i+1 {
-			o.lastServingAt[i] = now
+func (o *Operator) countUnavailableBrokers(now time.Duration, s *ClusterState) (count, longestDown int) {
+	for i, b := range s.BrokerStates {
+		if b == Serving || b == Removed || o.restartPhase == phaseBrokerDown && o.rollingRestarts[0].BrokerIDs[o.restartingBrokerIndex] == i+1 {
+			o.lastServingAtByBroker[i] = now
 			continue
 		}
-		if count++; longestDown == 0 || o.lastServingAt[i] < o.lastServingAt[longestDown-1] {
+		if count++; longestDown == 0 || o.lastServingAtByBroker[i] < o.lastServingAtByBroker[longestDown-1] {
 			longestDown = i + 1
 		}
 	}
 	return count, longestDown
 }
 
-// continueRestart advances the restart of the current broker. It returns an empty step once the
-// broker is back.
+// continueRestart advances the restart of the current broker, and returns the next action and its
+// description for the operator log. The description is empty once the broker is serving again or
+// has been removed.
 func (o *Operator) continueRestart(now time.Duration, s *ClusterState) (Action, string) {
 	r := &o.rollingRestarts[0]
-	b := r.Brokers[o.brokerIndex]
-	state := s.Brokers[b-1]
-	if o.restartPhase == phaseStopping && state == Down {
-		o.restartPhase, o.waitUntil = phaseDown, now+r.Downtime
+	b := r.BrokerIDs[o.restartingBrokerIndex]
+	state := s.BrokerStates[b-1]
+	if o.restartPhase == phaseBrokerStopping && state == Down {
+		o.restartPhase, o.waitUntil = phaseBrokerDown, now+r.Downtime
 	}
 	step := fmt.Sprintf("restart broker %d", b)
 	switch {
 	case state == Serving || state == Removed:
-		o.restartPhase, o.brokerIndex, o.waitUntil = phaseIdle, o.brokerIndex+1, now+max(r.Pause, o.config.Pause)
+		o.restartPhase, o.restartingBrokerIndex, o.waitUntil = phaseNoRestart, o.restartingBrokerIndex+1, now+max(r.PauseBetweenBrokers, o.config.Pause)
 		return Action{}, ""
-	case o.restartPhase == phaseDown && now >= o.waitUntil:
-		o.restartPhase = phaseStarting
+	case o.restartPhase == phaseBrokerDown && now >= o.waitUntil:
+		o.restartPhase = phaseBrokerStarting
 		return Action{StartBroker, b}, step
 	}
 	return Action{}, step
@@ -212,34 +213,34 @@ func (o *Operator) continueRestart(now time.Duration, s *ClusterState) (Action, 
 // stopNextBroker stops the next broker of the rolling restart as soon as that is allowed.
 func (o *Operator) stopNextBroker(now time.Duration, s *ClusterState, unavailableBroker int) (Action, string) {
 	r := &o.rollingRestarts[0]
-	for o.brokerIndex < len(r.Brokers) && s.Brokers[r.Brokers[o.brokerIndex]-1] == Removed {
-		o.brokerIndex++
+	for o.restartingBrokerIndex < len(r.BrokerIDs) && s.BrokerStates[r.BrokerIDs[o.restartingBrokerIndex]-1] == Removed {
+		o.restartingBrokerIndex++
 	}
-	allRestarted := o.brokerIndex == len(r.Brokers)
+	allRestarted := o.restartingBrokerIndex == len(r.BrokerIDs)
 	switch {
 	case o.config.InSync && unavailableBroker > 0:
-		return Action{}, stepWaitForBroker(unavailableBroker)
-	case (o.config.InSync || allRestarted) && s.UnderReplicated > 0:
-		return Action{}, stepWaitForReplicas
+		return Action{}, waitForBrokerMessage(unavailableBroker)
+	case (o.config.InSync || allRestarted) && s.UnderReplicatedPartitions > 0:
+		return Action{}, waitForReplicasMessage
 	case allRestarted:
-		return Action{FinishRestart, r.ID}, "done"
+		return Action{FinishRollingRestart, r.ID}, "done"
 	case now < o.waitUntil:
 		return Action{}, "pause"
 	case o.config.Strimzi:
-		return o.rollLikeStrimzi(now, s)
+		return o.stopNextBrokerByStrimziRules(now, s)
 	}
-	b := r.Brokers[o.brokerIndex]
-	if s.Brokers[b-1] != Serving {
-		return Action{}, stepWaitForBroker(b)
+	b := r.BrokerIDs[o.restartingBrokerIndex]
+	if s.BrokerStates[b-1] != Serving {
+		return Action{}, waitForBrokerMessage(b)
 	}
-	o.restartPhase = phaseStopping
+	o.restartPhase = phaseBrokerStopping
 	return Action{StopBroker, b}, fmt.Sprintf("restart broker %d", b)
 }
 
 // summary describes the cluster's problems for the operator's log.
 func (s *ClusterState) summary() string {
 	unavailable := 0
-	for _, b := range s.Brokers {
+	for _, b := range s.BrokerStates {
 		if b == Unready || b == Down {
 			unavailable++
 		}
@@ -248,7 +249,7 @@ func (s *ClusterState) summary() string {
 	for _, x := range []struct {
 		n               int
 		noun, condition string
-	}{{unavailable, "broker", "gone"}, {s.Offline, "partition", "offline"}, {s.UnderReplicated, "partition", "under-replicated"}, {s.NonPreferredLeaders, "leader", "displaced"}} {
+	}{{unavailable, "broker", "gone"}, {s.OfflinePartitions, "partition", "offline"}, {s.UnderReplicatedPartitions, "partition", "under-replicated"}, {s.NonPreferredLeaderCount, "leader", "displaced"}} {
 		if x.n > 1 {
 			x.noun += "s"
 		}

@@ -8,42 +8,42 @@ import (
 	"time"
 )
 
-// runOperator runs an operator on three brokers for two minutes and returns its steps. A started
-// broker is serving after 10 s and in sync after another 20 s. The brokers in lost are down and do
-// not recover by themselves.
-func runOperator(config Config, withRollingRestart, hasOfflinePartition bool, lost ...int) (steps []string) {
+// runOperator runs an operator on three brokers for two minutes and returns descriptions of its
+// actions. A started broker is serving after 10 s and in sync after another 20 s. The brokers
+// listed in downBrokers are down from the start and do not recover by themselves.
+func runOperator(config Config, withRollingRestart, hasOfflinePartition bool, downBrokers ...int) (steps []string) {
 	const never = time.Duration(math.MaxInt64 / 2)
 	o, servingFrom := New(config, 3), []time.Duration{-time.Hour, -time.Hour, -time.Hour}
-	for _, b := range lost {
+	for _, b := range downBrokers {
 		servingFrom[b-1] = never
 	}
 	if withRollingRestart {
-		o.RequestRollingRestart(RollingRestart{Brokers: []int{1, 2, 3}})
+		o.RequestRollingRestart(RollingRestart{BrokerIDs: []int{1, 2, 3}})
 	}
 	for now := time.Duration(0); now < 2*time.Minute; now += time.Second {
-		s := &ClusterState{Brokers: make([]BrokerState, 3)}
+		s := &ClusterState{BrokerStates: make([]BrokerState, 3)}
 		for b, at := range servingFrom {
 			switch {
 			case at == never:
-				s.Brokers[b] = Down
+				s.BrokerStates[b] = Down
 			case now < at:
-				s.Brokers[b] = Unready
+				s.BrokerStates[b] = Unready
 			}
 			if now < at+20*time.Second {
-				s.UnderReplicated, s.IsReplacementSyncing = 1, s.IsReplacementSyncing || now >= at
+				s.UnderReplicatedPartitions, s.IsReplacementCatchingUp = 1, s.IsReplacementCatchingUp || now >= at
 			}
 		}
 		if hasOfflinePartition {
-			s.Offline = 1
+			s.OfflinePartitions = 1
 		}
 		switch a := o.Reconcile(now, s); a.Kind {
 		case StopBroker:
-			servingFrom[a.Target-1], steps = never, append(steps, fmt.Sprint(now, " stop ", a.Target))
+			servingFrom[a.TargetID-1], steps = never, append(steps, fmt.Sprint(now, " stop ", a.TargetID))
 		case StartBroker:
-			servingFrom[a.Target-1] = now + 10*time.Second
+			servingFrom[a.TargetID-1] = now + 10*time.Second
 		case ReplaceBroker:
-			servingFrom[a.Target-1], steps = now+10*time.Second, append(steps, fmt.Sprint(now, " replace ", a.Target))
-		case FinishRestart:
+			servingFrom[a.TargetID-1], steps = now+10*time.Second, append(steps, fmt.Sprint(now, " replace ", a.TargetID))
+		case FinishRollingRestart:
 			steps = append(steps, fmt.Sprint(now, " done"))
 		case Wait, ElectLeaders:
 		}
@@ -61,7 +61,7 @@ func TestOperatorRestartAndReplacementSequences(t *testing.T) {
 		"after a pause":           {runOperator(fixedPause, true, false), []string{"0s stop 1", "16s stop 2", "32s stop 3", "1m3s done", "nothing"}},
 		"waits for who is gone":   {runOperator(waitForSync, true, false, 3), []string{"wait for broker 3"}},
 		"a pause does not":        {runOperator(fixedPause, true, false, 3), []string{"0s stop 1", "16s stop 2", "wait for broker 3"}},
-		"replaces, then restarts": {runOperator(withReplacement, true, false, 3), []string{"15s replace 3", "45s stop 1", "1m16s stop 2", "1m47s stop 3", stepWaitForReplicas}},
+		"replaces, then restarts": {runOperator(withReplacement, true, false, 3), []string{"15s replace 3", "45s stop 1", "1m16s stop 2", "1m47s stop 3", waitForReplicasMessage}},
 		"too much is broken":      {runOperator(withReplacement, false, false, 1, 2), []string{"hold: more brokers are gone than max_broken (1)"}},
 		"the last copy":           {runOperator(withReplacement, false, true, 2), []string{"hold: broker 2 may have the last copy of an offline partition"}},
 	} {

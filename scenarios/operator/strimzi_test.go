@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestBlocksRestart(t *testing.T) {
+func TestPartitionBlocksRestartAtOrBelowMinISR(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		replicas, isr, minISR int
@@ -18,11 +18,11 @@ func TestBlocksRestart(t *testing.T) {
 		{3, 2, 1, true, false}, // under-replicated, but above min.insync.replicas
 		{3, 2, 2, true, true},
 		{3, 2, 2, false, false},
-		{3, 1, 2, false, true}, // the out-of-sync broker may be the first to catch up
+		{3, 1, 2, false, true}, // below min.insync.replicas, even an out-of-sync broker is kept running, as it may be the first to catch up
 		{2, 2, 2, true, false},
 		{1, 0, 1, false, false},
 	} {
-		if got := BlocksRestart(c.replicas, c.isr, c.minISR, c.inISR); got != c.want {
+		if got := PartitionBlocksRestart(c.replicas, c.isr, c.minISR, c.inISR); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
 		}
 	}
@@ -31,25 +31,25 @@ func TestBlocksRestart(t *testing.T) {
 // A strimziCluster is a fake cluster of four brokers. A restarted broker is serving again after 10
 // s.
 type strimziCluster struct {
-	voters           []int
-	activeController int
-	downUntil        [4]time.Duration
-	blockedUntil     [4]time.Duration
+	controllerVoterIDs  []int
+	activeControllerID  int
+	downUntil           [4]time.Duration
+	restartBlockedUntil [4]time.Duration
 }
 
-// recordBrokerStops runs a rolling restart and returns when the operator stops each broker.
-func (c strimziCluster) recordBrokerStops() (steps []string) {
+// runRollingRestart runs a rolling restart and returns when the operator stops each broker.
+func (c strimziCluster) runRollingRestart() (steps []string) {
 	o := New(Config{Strimzi: true, ReplaceAfter: math.MaxInt64, MostBroken: 4}, 4)
-	o.RequestRollingRestart(RollingRestart{Brokers: []int{1, 2, 3, 4}})
+	o.RequestRollingRestart(RollingRestart{BrokerIDs: []int{1, 2, 3, 4}})
 	for now := time.Duration(0); now < 20*time.Minute; now += PollInterval {
-		s := &ClusterState{Brokers: make([]BrokerState, 4), RestartBlocked: make([]bool, 4), Voters: c.voters, ActiveController: c.activeController, UnderReplicated: 1}
-		for b := range s.Brokers {
-			if s.RestartBlocked[b] = now < c.blockedUntil[b]; now < c.downUntil[b] {
-				s.Brokers[b] = Down
+		s := &ClusterState{BrokerStates: make([]BrokerState, 4), RestartBlockedPerBroker: make([]bool, 4), ControllerVoterIDs: c.controllerVoterIDs, ActiveControllerID: c.activeControllerID, UnderReplicatedPartitions: 1}
+		for b := range s.BrokerStates {
+			if s.RestartBlockedPerBroker[b] = now < c.restartBlockedUntil[b]; now < c.downUntil[b] {
+				s.BrokerStates[b] = Down
 			}
 		}
 		if a := o.Reconcile(now, s); a.Kind == StopBroker {
-			c.downUntil[a.Target-1], steps = now+10*time.Second, append(steps, fmt.Sprint(a.Target, " at ", now))
+			c.downUntil[a.TargetID-1], steps = now+10*time.Second, append(steps, fmt.Sprint(a.TargetID, " at ", now))
 		}
 	}
 	return steps
@@ -63,18 +63,19 @@ func TestStrimziRestartOrder(t *testing.T) {
 		want    []string
 	}{
 		"ignores under-replication": {strimziCluster{}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 30s"}},
-		"skips a blocked broker":    {strimziCluster{blockedUntil: until{1: 15 * time.Second}}, []string{"1 at 0s", "3 at 10s", "4 at 20s", "2 at 30s"}},
+		"skips a blocked broker":    {strimziCluster{restartBlockedUntil: until{1: 15 * time.Second}}, []string{"1 at 0s", "3 at 10s", "4 at 20s", "2 at 30s"}},
 		// Retries happen 0.25 s, 0.75 s, ... 15.75 s and 31.75 s after the first attempt.
-		"backs off": {strimziCluster{blockedUntil: until{3: 50 * time.Second}}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 1m1.75s"}},
-		// The tenth attempt is at 30 s + 127.75 s.
-		"waits for the next reconciliation": {strimziCluster{blockedUntil: until{3: 3 * time.Minute}}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 4m0s"}},
-		"gives up on two brokers":           {strimziCluster{blockedUntil: until{2: 3 * time.Minute, 3: 3 * time.Minute}}, []string{"1 at 0s", "2 at 10s", "3 at 4m0s", "4 at 4m10s"}},
+		"backs off": {strimziCluster{restartBlockedUntil: until{3: 50 * time.Second}}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 1m1.75s"}},
+		// The tenth and last restart attempt is 127.75 s after the first one at 30 s, while the
+		// broker is still blocked.
+		"waits for the next reconciliation": {strimziCluster{restartBlockedUntil: until{3: 3 * time.Minute}}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 4m0s"}},
+		"gives up on two brokers":           {strimziCluster{restartBlockedUntil: until{2: 3 * time.Minute, 3: 3 * time.Minute}}, []string{"1 at 0s", "2 at 10s", "3 at 4m0s", "4 at 4m10s"}},
 		"unready first":                     {strimziCluster{downUntil: until{2: time.Minute}}, []string{"3 at 1m0s", "1 at 1m10s", "2 at 1m20s", "4 at 1m30s"}},
 		"readiness timeout":                 {strimziCluster{downUntil: until{2: 7 * time.Minute}}, []string{"1 at 5m0s", "2 at 5m10s", "4 at 5m20s", "3 at 7m0s"}},
-		"controllers first, active last":    {strimziCluster{voters: []int{2, 3, 4}, activeController: 2}, []string{"3 at 0s", "4 at 10s", "2 at 20s", "1 at 30s"}},
-		"keeps the quorum":                  {strimziCluster{voters: []int{1, 2, 3}, activeController: 1, downUntil: until{2: 7 * time.Minute}}, []string{"3 at 7m0s", "2 at 7m10s", "1 at 7m20s", "4 at 7m30s"}},
+		"controllers first, active last":    {strimziCluster{controllerVoterIDs: []int{2, 3, 4}, activeControllerID: 2}, []string{"3 at 0s", "4 at 10s", "2 at 20s", "1 at 30s"}},
+		"keeps the quorum":                  {strimziCluster{controllerVoterIDs: []int{1, 2, 3}, activeControllerID: 1, downUntil: until{2: 7 * time.Minute}}, []string{"3 at 7m0s", "2 at 7m10s", "1 at 7m20s", "4 at 7m30s"}},
 	} {
-		if got := c.cluster.recordBrokerStops(); !slices.Equal(got, c.want) {
+		if got := c.cluster.runRollingRestart(); !slices.Equal(got, c.want) {
 			t.Errorf("%s: stops %q, want %q", name, got, c.want)
 		}
 	}

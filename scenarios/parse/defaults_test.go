@@ -46,20 +46,20 @@ func TestExplicitDefaultsDoNotChangeSpec(t *testing.T) {
 	for name, text := range map[string]string{"plentiful": allSectionsScenario, "two clusters": twoClustersScenario(t)} {
 		before := hashAndMessages(mustParse(t, text))
 		defaults := documentedDefaults(text)
-		for _, scope := range []kafkaconfig.Scope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope} {
-			path := map[kafkaconfig.Scope]string{kafkaconfig.BrokerScope: "cluster", kafkaconfig.TopicScope: "topics.events", kafkaconfig.ProducerScope: "producers.web", kafkaconfig.ConsumerScope: "consumers.plain"}[scope]
-			for _, rule := range scope.Table().Rules() {
+		for _, scope := range []kafkaconfig.SettingScope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope} {
+			path := map[kafkaconfig.SettingScope]string{kafkaconfig.BrokerScope: "cluster", kafkaconfig.TopicScope: "topics.events", kafkaconfig.ProducerScope: "producers.web", kafkaconfig.ConsumerScope: "consumers.plain"}[scope]
+			for _, rule := range scope.Settings().Rules() {
 				defaults[path+".config."+rule.Name] = rule.Default
 			}
 		}
-		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000" // rules for synonyms have no default of their own
+		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000" // set by hand, because this setting is a synonym and its rule has no default
 		// If only reconnect.backoff.ms is set, it also becomes the maximum backoff
 		// (CommonClientConfigs.postProcessReconnectBackoffConfigs).
 		delete(defaults, "producers.web.config.reconnect.backoff.ms")
 		delete(defaults, "consumers.plain.config.reconnect.backoff.ms")
 		for path, value := range defaults {
 			spec, problems := Scenario("test.yaml", []byte(text), Options{Overrides: []scenario.Override{{Path: path, Value: value}}})
-			if len(problems) > 0 { // the default conflicts with other keys, or is documented as prose
+			if len(problems) > 0 { // skip a default that conflicts with other keys or is described in words rather than as a value
 				continue
 			}
 			checked++
@@ -106,8 +106,8 @@ func documentedDefaults(text string) map[string]string {
 		}
 		if kind := n.get("kind"); kind != nil {
 			kindInfo, _ := autoscale.FindKind(kind.text)
-			for _, k := range kindInfo.Keys {
-				if n.get(k.Name) == nil && k.Default != "" && !k.IsBehaviorKey() { // setting a behavior parameter changes the scaling rules
+			for _, k := range kindInfo.ConfigKeys {
+				if n.get(k.Name) == nil && k.Default != "" && !k.IsInHPABehaviorBlock() { // skip scale_up_* and scale_down_* keys, because setting one changes the scaling rules
 					all[path+k.Name] = k.Default
 				}
 			}

@@ -42,20 +42,20 @@ func Reference(path string) (string, error) {
 	return strings.TrimLeft(out.String(), "\n"), nil
 }
 
-// variants returns the schema and, recursively, its alternatives and the schemas of its list items.
-func (s *jsonSchema) variants() []*jsonSchema {
+// nestedVariants returns the schema and, recursively, its alternatives and the schemas of its list items.
+func (s *jsonSchema) nestedVariants() []*jsonSchema {
 	all := []*jsonSchema{s}
 	for _, variant := range s.OneOf {
-		all = append(all, variant.variants()...)
+		all = append(all, variant.nestedVariants()...)
 	}
 	if s.Items != nil {
-		all = append(all, s.Items.variants()...)
+		all = append(all, s.Items.nestedVariants()...)
 	}
 	return all
 }
 
 func (s *jsonSchema) property(key string) *jsonSchema {
-	for _, f := range s.variants() {
+	for _, f := range s.nestedVariants() {
 		if p := f.Properties[key]; p != nil {
 			return p
 		}
@@ -65,7 +65,7 @@ func (s *jsonSchema) property(key string) *jsonSchema {
 
 func (s *jsonSchema) propertyNames() []string {
 	var all []string
-	for _, f := range s.variants() {
+	for _, f := range s.nestedVariants() {
 		all = append(all, slices.Sorted(maps.Keys(f.Properties))...)
 	}
 	return all
@@ -73,7 +73,7 @@ func (s *jsonSchema) propertyNames() []string {
 
 // writeKeyTables writes a Markdown table of the keys of a map, and one for each nested map.
 func (s *jsonSchema) writeKeyTables(out *strings.Builder, path string) {
-	for _, f := range s.variants() {
+	for _, f := range s.nestedVariants() {
 		if len(f.Properties) == 0 {
 			continue
 		}
@@ -130,9 +130,9 @@ func (s *jsonSchema) describeType() string {
 		}
 		add(variant.describeType())
 	}
-	for _, kind := range []quantity.Kind{quantity.DurationKind(), quantity.SizeKind(), quantity.RateKind(), quantity.ByteRateKind()} {
+	for _, kind := range []quantity.Dimension{quantity.DurationDimension(), quantity.SizeDimension(), quantity.EventRateDimension(), quantity.ByteRateDimension()} {
 		if s.Pattern != "" && strings.Contains(s.Pattern, kind.Pattern) {
-			add(kind.Noun)
+			add(kind.DisplayName)
 		}
 	}
 	if len(all) == 0 {
@@ -165,8 +165,8 @@ func referenceAppendix(path string) string {
 	}
 	if path == "" {
 		out.WriteString("\n### Units\n\n| value | units | example |\n|---|---|---|\n")
-		for _, kind := range []quantity.Kind{quantity.DurationKind(), quantity.SizeKind(), quantity.RateKind(), quantity.ByteRateKind()} {
-			fmt.Fprintf(&out, "| %s | %s | `%s` |\n", kind.Noun, kind.UnitList, kind.Example)
+		for _, kind := range []quantity.Dimension{quantity.DurationDimension(), quantity.SizeDimension(), quantity.EventRateDimension(), quantity.ByteRateDimension()} {
+			fmt.Fprintf(&out, "| %s | %s | `%s` |\n", kind.DisplayName, kind.UnitListText, kind.Example)
 		}
 	}
 	if path == "" || path == "objectives" {
@@ -177,13 +177,13 @@ func referenceAppendix(path string) string {
 	}
 	for _, p := range []struct {
 		path  string
-		scope kafkaconfig.Scope
+		scope kafkaconfig.SettingScope
 	}{
 		{"cluster.config", kafkaconfig.BrokerScope}, {"topics.config", kafkaconfig.TopicScope}, {"producers.config", kafkaconfig.ProducerScope}, {"consumers.config", kafkaconfig.ConsumerScope},
 	} {
 		if path == "" || path == p.path {
 			fmt.Fprintf(&out, "\n### Settings of Kafka in `%s`\n\n", p.path)
-			kafkaconfig.WriteReference(&out, p.scope)
+			kafkaconfig.WriteSettingsReference(&out, p.scope)
 		}
 	}
 	return out.String()
@@ -193,12 +193,12 @@ func writeFaultKindTable(out *strings.Builder) {
 	out.WriteString("\n### Kinds of faults\n\n| `kind` | what breaks | target | needs |\n|---|---|---|---|\n")
 	for _, kind := range scenario.AllFaultKinds() {
 		traits := kind.Traits()
-		rule := traits.Rule
+		rule := traits.Syntax
 		var targets []string
-		for _, t := range rule.Targets {
+		for _, t := range rule.AllowedTargets {
 			targets = append(targets, "`"+t.String()+"`")
 		}
-		if rule.AllowsBetween {
+		if rule.AllowsBetweenKey {
 			targets = append(targets, "or `between: [[…], […]]`")
 		}
 		fmt.Fprintf(out, "| `%s` | %s | %s | %s |\n", traits.Name, traits.Description, strings.Join(targets, ", "), strings.Join(rule.RequiredKeys, ", "))
@@ -218,7 +218,7 @@ func writeMetricTable(out *strings.Builder) {
 func writeHardwareTable(out *strings.Builder) {
 	out.WriteString("\n### Hardware profiles\n\n| `hardware` | the machine |\n|---|---|\n")
 	for _, name := range hardware.ProfileNames() {
-		text, err := hardware.Profile(name)
+		text, err := hardware.ProfileYAML(name)
 		if err != nil {
 			panic("parse: an embedded profile cannot be read: " + err.Error())
 		}

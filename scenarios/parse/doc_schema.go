@@ -8,23 +8,23 @@ import (
 
 // A jsonSchema is the subset of JSON Schema that is needed to describe scenario files.
 type jsonSchema struct {
-	Dialect       string                 `json:"$schema,omitempty"`
-	Title         string                 `json:"title,omitempty"`
-	Description   string                 `json:"description,omitempty"`
-	Type          string                 `json:"-"`
-	Types         []string               `json:"-"`
-	AnyType       any                    `json:"type,omitempty"` // Type or Types, set by MarshalJSON
-	Enum          []string               `json:"enum,omitempty"`
-	Pattern       string                 `json:"pattern,omitempty"`
-	MinLength     int                    `json:"minLength,omitempty"`
-	Minimum       *float64               `json:"minimum,omitempty"`
-	Maximum       *float64               `json:"maximum,omitempty"`
-	Items         *jsonSchema            `json:"items,omitempty"`
-	Properties    map[string]*jsonSchema `json:"properties,omitempty"`
-	Required      []string               `json:"required,omitempty"`
-	MinProperties int                    `json:"minProperties,omitempty"`
-	Additional    any                    `json:"additionalProperties,omitempty"` // *jsonSchema or false
-	OneOf         []*jsonSchema          `json:"anyOf,omitempty"`
+	Dialect              string                 `json:"$schema,omitempty"`
+	Title                string                 `json:"title,omitempty"`
+	Description          string                 `json:"description,omitempty"`
+	Type                 string                 `json:"-"`
+	Types                []string               `json:"-"`
+	EncodedType          any                    `json:"type,omitempty"` // the value of "type": MarshalJSON copies Type or Types here
+	Enum                 []string               `json:"enum,omitempty"`
+	Pattern              string                 `json:"pattern,omitempty"`
+	MinLength            int                    `json:"minLength,omitempty"`
+	Minimum              *float64               `json:"minimum,omitempty"`
+	Maximum              *float64               `json:"maximum,omitempty"`
+	Items                *jsonSchema            `json:"items,omitempty"`
+	Properties           map[string]*jsonSchema `json:"properties,omitempty"`
+	Required             []string               `json:"required,omitempty"`
+	MinProperties        int                    `json:"minProperties,omitempty"`
+	AdditionalProperties any                    `json:"additionalProperties,omitempty"` // a *jsonSchema for unlisted keys, or false to forbid them
+	OneOf                []*jsonSchema          `json:"anyOf,omitempty"`
 }
 
 // MarshalJSON encodes the schema, with "type" as either a single string or a list.
@@ -33,38 +33,38 @@ func (s *jsonSchema) MarshalJSON() ([]byte, error) {
 	p := plain(*s)
 	switch {
 	case s.Type != "":
-		p.AnyType = s.Type
+		p.EncodedType = s.Type
 	case len(s.Types) > 0:
-		p.AnyType = s.Types
+		p.EncodedType = s.Types
 	}
 	return json.Marshal(p)
 }
 
-// toJSONSchema returns the JSON Schema of a map with these keys.
+// toJSONSchema returns the JSON Schema of a YAML map that has the keys listed in s.
 func (s mapSchema) toJSONSchema() *jsonSchema {
-	out := &jsonSchema{Type: "object", Properties: make(map[string]*jsonSchema, len(s.fields)), Additional: false}
+	out := &jsonSchema{Type: "object", Properties: make(map[string]*jsonSchema, len(s.fields)), AdditionalProperties: false}
 	for _, f := range s.fields {
 		property := f.decoder.schema()
-		property.Description = f.doc
+		property.Description = f.description
 		out.Properties[f.key] = property
 		if f.required {
 			out.Required = append(out.Required, f.key)
 		}
 	}
 	for _, alias := range keyAliases() {
-		if property := out.Properties[alias[2]]; property != nil && alias[0] == s.name {
+		if property := out.Properties[alias[2]]; property != nil && alias[0] == s.displayName {
 			aliased := *property
 			aliased.Description = "another name for " + alias[2]
 			out.Properties[alias[1]] = &aliased
 		}
 	}
-	if _, has := s.lookupField("from"); has { // the imported file can supply the required keys
+	if _, has := s.lookupField("from"); has { // a file imported with from: can supply the required keys
 		out.Required, out.OneOf = nil, []*jsonSchema{{Required: out.Required}, {Required: []string{"from"}}}
 	}
 	return out
 }
 
-func quantityJSONSchema(kind quantity.Kind) func() *jsonSchema {
+func quantityJSONSchema(kind quantity.Dimension) func() *jsonSchema {
 	return func() *jsonSchema {
 		return &jsonSchema{OneOf: []*jsonSchema{
 			{Type: "string", Pattern: "^ *(0|" + kind.Pattern + ") *$"},

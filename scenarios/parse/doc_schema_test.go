@@ -135,14 +135,14 @@ func TestJSONSchemaRejectsInvalidScenarios(t *testing.T) {
 	}
 }
 
-// A shippedScenario is a file that package scenarios embeds. These tests read the files from disk, because that
-// package imports this one.
+// A shippedScenario is a scenario file that package scenarios embeds. The tests read these files
+// from disk, because importing package scenarios would create an import cycle.
 type shippedScenario struct {
 	Name, Folder string
 	Source       []byte
 }
 
-// shippedScenarios reads all shipped scenarios except the starter.
+// shippedScenarios reads all shipped scenario files except starter.yaml.
 func shippedScenarios(tb testing.TB) []shippedScenario {
 	tb.Helper()
 	files, err := filepath.Glob("../*/*.yaml")

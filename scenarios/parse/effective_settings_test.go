@@ -14,7 +14,7 @@ import (
 // not listed.
 func effectiveSetting(s *scenario.Spec, path, name string) scenario.EffectiveSetting {
 	for _, owner := range s.EffectiveSettings() {
-		if i := slices.IndexFunc(owner.Settings, func(e scenario.EffectiveSetting) bool { return e.Name == name }); i >= 0 && slices.Contains(owner.Paths, path) {
+		if i := slices.IndexFunc(owner.Settings, func(e scenario.EffectiveSetting) bool { return e.Name == name }); i >= 0 && slices.Contains(owner.ComponentPaths, path) {
 			return owner.Settings[i]
 		}
 	}
@@ -64,22 +64,22 @@ spec:
 	}{
 		{"cluster", scenario.EffectiveSetting{Name: "num.io.threads", Value: "4", Source: "test.yaml:3"}},
 		{"cluster", scenario.EffectiveSetting{Name: "log.retention.hours", Value: "24", Source: "kafka.yaml:8"}},
-		{"cluster", scenario.EffectiveSetting{Name: "num.network.threads", Value: "3", DefaultOf: "Kafka"}},
+		{"cluster", scenario.EffectiveSetting{Name: "num.network.threads", Value: "3", DefaultSource: "Kafka"}},
 		{"topics.orders", scenario.EffectiveSetting{Name: "retention.ms", Value: "86400000", Source: "kafka.yaml:8"}},
-		{"topics.copies-1", scenario.EffectiveSetting{Name: "segment.ms", Value: "604800000", DefaultOf: "Kafka"}},
+		{"topics.copies-1", scenario.EffectiveSetting{Name: "segment.ms", Value: "604800000", DefaultSource: "Kafka"}},
 		{"topics.copies-2", scenario.EffectiveSetting{Name: "segment.ms", Value: "5000", Source: "--set"}},
 		{"producers.shop", scenario.EffectiveSetting{Name: "acks", Value: "1", Source: "application.yml:4"}},
 		{"producers.shop", scenario.EffectiveSetting{Name: "linger.ms", Value: "7", Source: "test.yaml:6"}},
 		{"producers.shop", scenario.EffectiveSetting{Name: "enable.idempotence", Value: "false"}}, // implied by acks=1
-		{"producers.shop", scenario.EffectiveSetting{Name: "bootstrap.servers", Value: "kafka:9092", Source: "application.yml:7", Status: kafkaconfig.Harmless, Reason: "Names, addresses and paths do not change timing or durability"}},
-		{"producers.till", scenario.EffectiveSetting{Name: "linger.ms", Value: "10", DefaultOf: "franz-go"}},
-		{"producers.till", scenario.EffectiveSetting{Name: "compression.type", Value: "snappy", DefaultOf: "franz-go"}},
+		{"producers.shop", scenario.EffectiveSetting{Name: "bootstrap.servers", Value: "kafka:9092", Source: "application.yml:7", Status: kafkaconfig.NoEffectOnResults, Reason: "Names, addresses and paths do not change timing or durability"}},
+		{"producers.till", scenario.EffectiveSetting{Name: "linger.ms", Value: "10", DefaultSource: "franz-go"}},
+		{"producers.till", scenario.EffectiveSetting{Name: "compression.type", Value: "snappy", DefaultSource: "franz-go"}},
 		{"producers.till", scenario.EffectiveSetting{Name: "retry_backoff", Value: "1 s", Source: "test.yaml:7"}},
 		{"producers.till", scenario.EffectiveSetting{}}, // franz-go has no buffer.memory
-		{"producers.sums", scenario.EffectiveSetting{Name: "linger.ms", Value: "100", DefaultOf: "Kafka Streams"}},
+		{"producers.sums", scenario.EffectiveSetting{Name: "linger.ms", Value: "100", DefaultSource: "Kafka Streams"}},
 		{"consumers.billing", scenario.EffectiveSetting{Name: "max.poll.records", Value: "9", Source: "--set"}},
-		{"consumers.billing", scenario.EffectiveSetting{Name: "enable.auto.commit", Value: "false", DefaultOf: "Spring Boot"}},
-		{"consumers.sums", scenario.EffectiveSetting{Name: "max.poll.records", Value: "1000", DefaultOf: "Kafka Streams"}},
+		{"consumers.billing", scenario.EffectiveSetting{Name: "enable.auto.commit", Value: "false", DefaultSource: "Spring Boot"}},
+		{"consumers.sums", scenario.EffectiveSetting{Name: "max.poll.records", Value: "1000", DefaultSource: "Kafka Streams"}},
 	} {
 		name := c.want.Name
 		if name == "" {
@@ -95,7 +95,8 @@ spec:
 	}
 }
 
-// Writing a listed value into the scenario explicitly must not change the hash.
+// Each value that `kafkasim settings` lists must be the simulated value, so setting it explicitly
+// must not change the scenario's hash.
 func TestEffectiveSettingsMatchSimulatedValues(t *testing.T) {
 	t.Parallel()
 	const set = "producers.web.config.acks=1"
@@ -103,12 +104,12 @@ func TestEffectiveSettingsMatchSimulatedValues(t *testing.T) {
 	checked := 0
 	for _, owner := range before.EffectiveSettings() {
 		for _, e := range owner.Settings {
-			path := fmt.Sprintf("%s.config.%s", owner.Paths[0], e.Name)
+			path := fmt.Sprintf("%s.config.%s", owner.ComponentPaths[0], e.Name)
 			if strings.Contains(e.Name, "_") {
-				path = fmt.Sprintf("%s.client_options.%s", owner.Paths[0], e.Name)
+				path = fmt.Sprintf("%s.client_options.%s", owner.ComponentPaths[0], e.Name)
 			}
 			spec, problems := Scenario("test.yaml", []byte(allSectionsScenario), Options{Overrides: append(mustParseOverrides(t, set), scenario.Override{Path: path, Value: e.Value})})
-			if len(problems) > 0 || e.Name == "reconnect.backoff.ms" { // setting it alone also changes the maximum backoff
+			if len(problems) > 0 || e.Name == "reconnect.backoff.ms" { // setting reconnect.backoff.ms alone also changes reconnect.backoff.max.ms
 				continue
 			}
 			if checked++; spec.SHA256 != before.SHA256 {

@@ -13,19 +13,19 @@ import (
 
 // rawAutoscaler is an autoscaler as written in a scenario file. Its parameters depend on its kind.
 type rawAutoscaler struct {
-	kind                           yamlValue[string]
-	min, max                       yamlValue[int]
-	interval, metricDelay, startup yamlValue[time.Duration]
-	metric                         yamlValue[string]
-	kindInfo                       autoscale.Kind
-	params                         []yamlValue[autoscalerParam] // parallel to kindInfo.Keys
-	from                           yamlValue[string]            // manifest that supplies the remaining keys
-	notes                          []note                       // parts of the manifest that are not modelled
-	topic                          string                       // topic whose lag the manifest uses; "" for all topics of the group
-	behavior                       yamlValue[rawHPABehavior]
-	steps                          yamlValue[[]yamlValue[rawScheduleStep]]
-	extraMetrics                   yamlValue[[]yamlValue[rawExtraMetric]]
-	node                           *node
+	kind                                         yamlValue[string]
+	minMembers, maxMembers                       yamlValue[int]
+	evaluationInterval, metricDelay, startupTime yamlValue[time.Duration]
+	metric                                       yamlValue[string]
+	kindInfo                                     autoscale.Kind
+	params                                       []yamlValue[autoscalerParam] // params[i] is the value of the key kindInfo.Keys[i]
+	manifestPath                                 yamlValue[string]            // manifest file that supplies the keys that the scenario omits
+	importWarnings                               []positionedMessage          // parts of the manifest that are not modelled
+	lagTopic                                     string                       // topic whose lag the manifest uses; "" for all topics of the group
+	behavior                                     yamlValue[rawHPABehavior]
+	scheduleSteps                                yamlValue[[]yamlValue[rawScheduleStep]]
+	extraMetrics                                 yamlValue[[]yamlValue[rawExtraMetric]]
+	yamlNode                                     *node
 }
 
 func autoscalerKindNames() []string {
@@ -45,15 +45,15 @@ func commonAutoscalerFields(f *rawAutoscaler) []mapField {
 	return []mapField{
 		{
 			"from", "a file that says how to scale: a ScaledObject of KEDA, a HorizontalPodAutoscaler, a target tracking policy of AWS; keys beside it come before those of the file", false,
-			stringDecoder(&f.from),
+			stringDecoder(&f.manifestPath),
 		},
-		{"kind", "one of " + strings.Join(autoscalerKindNames(), ", "), !f.from.isSet(), enumDecoder(&f.kind, kinds...)},
-		{"min", "the fewest members, or pods if the group has a concurrency; 1, for keda 0", false, intDecoder(&f.min, 0, maxClients)},
-		{"max", "the most members, or pods; for keda 100", false, intDecoder(&f.max, 1, maxClients)},
-		{"interval", "how often it decides; 15 s", false, durationDecoder(&f.interval, time.Millisecond)},
+		{"kind", "one of " + strings.Join(autoscalerKindNames(), ", "), !f.manifestPath.isSet(), enumDecoder(&f.kind, kinds...)},
+		{"min", "the fewest members, or pods if the group has a concurrency; 1, for keda 0", false, intDecoder(&f.minMembers, 0, maxClients)},
+		{"max", "the most members, or pods; for keda 100", false, intDecoder(&f.maxMembers, 1, maxClients)},
+		{"interval", "how often it decides; 15 s", false, durationDecoder(&f.evaluationInterval, time.Millisecond)},
 		{"metric", "what it follows: lag, of a member (for keda and hpa of the group), total_lag of the group, max_lag of its worst partition, average_lag of one, lag_time, or what a member does: records_per_second, cpu; keda: lag", false, autoscalerMetricDecoder(&f.metric)},
 		{"metric_delay", "how old the metric is when it is seen; 0 s", false, durationDecoder(&f.metricDelay, 0)},
-		{"startup", "until a new member joins; 0 s", false, durationDecoder(&f.startup, 0)},
+		{"startup", "until a new member joins; 0 s", false, durationDecoder(&f.startupTime, 0)},
 	}
 }
 
@@ -72,10 +72,10 @@ func autoscalerDecoder(dst *yamlValue[rawAutoscaler]) decoder {
 				if kind != nil {
 					f.kindInfo, _ = autoscale.FindKind(kind.text)
 				}
-				f.params = make([]yamlValue[autoscalerParam], len(f.kindInfo.Keys))
-				n = r.canonicalizeAutoscalerKeys(n, f.kindInfo.Keys)
+				f.params = make([]yamlValue[autoscalerParam], len(f.kindInfo.ConfigKeys))
+				n = r.canonicalizeAutoscalerKeys(n, f.kindInfo.ConfigKeys)
 			}
-			f.node = n
+			f.yamlNode = n
 			mapDecoder(dst, autoscalerSchema).decode(r, label, n)
 		},
 	}
@@ -83,14 +83,14 @@ func autoscalerDecoder(dst *yamlValue[rawAutoscaler]) decoder {
 
 func autoscalerSchema(f *rawAutoscaler) mapSchema {
 	s := mapSchema{"an autoscaler", commonAutoscalerFields(f)}
-	if f.node != nil {
-		if kind := f.node.get("kind"); kind != nil && kind.kind == scalarNode {
-			s.name += " of kind " + kind.text
+	if f.yamlNode != nil {
+		if kind := f.yamlNode.get("kind"); kind != nil && kind.kind == scalarNode {
+			s.displayName += " of kind " + kind.text
 			s.fields = append(s.fields, structuredAutoscalerFields(f, f.kindInfo.UsesHPA, kind.text == "schedule")...)
 		}
 	}
-	for i, p := range f.kindInfo.Keys {
-		s.fields = append(s.fields, mapField{p.Name, p.Doc, p.IsRequired(), autoscalerParamDecoder(&f.params[i], &p, f.node)})
+	for i, p := range f.kindInfo.ConfigKeys {
+		s.fields = append(s.fields, mapField{p.Name, p.Description, p.IsRequired(), autoscalerParamDecoder(&f.params[i], &p, f.yamlNode)})
 	}
 	return s
 }
@@ -103,13 +103,13 @@ func structuredAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (f
 			mapDecoder(&f.behavior, hpaBehaviorSchema),
 		}, mapField{
 			"also", "further metrics, as in [{metric: cpu, target: 70 %}]: the one counts that asks for most members", false,
-			listDecoder(&f.extraMetrics, maxEntries, func(m *yamlValue[rawExtraMetric]) decoder { return mapDecoder(m, extraMetricSchema) }),
+			listDecoder(&f.extraMetrics, maxListEntries, func(m *yamlValue[rawExtraMetric]) decoder { return mapDecoder(m, extraMetricSchema) }),
 		})
 	}
 	if hasSteps {
 		fields = append(fields, mapField{
 			"steps", "members by the time of the day, as in [{at: 6 h, members: 200}, {at: 22 h, members: 50}]", false,
-			listDecoder(&f.steps, maxEntries, func(m *yamlValue[rawScheduleStep]) decoder { return mapDecoder(m, scheduleStepSchema) }),
+			listDecoder(&f.scheduleSteps, maxListEntries, func(m *yamlValue[rawScheduleStep]) decoder { return mapDecoder(m, scheduleStepSchema) }),
 		})
 	}
 	return fields
@@ -117,7 +117,7 @@ func structuredAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (f
 
 // autoscalerParamDecoder decodes one autoscaler parameter. If the parameter's unit depends on the
 // metric, the metric is read from the autoscaler's node.
-func autoscalerParamDecoder(dst *yamlValue[autoscalerParam], k *autoscale.Key, autoscaler *node) decoder {
+func autoscalerParamDecoder(dst *yamlValue[autoscalerParam], k *autoscale.ConfigKey, autoscaler *node) decoder {
 	return scalarDecoder(dst, func(text string) (autoscalerParam, error) {
 		metric := ""
 		if m := autoscaler.get("metric"); m != nil {
@@ -131,10 +131,10 @@ func autoscalerJSONSchema() *jsonSchema {
 	var f rawAutoscaler
 	s := mapSchema{"an autoscaler", append(commonAutoscalerFields(&f), structuredAutoscalerFields(&f, true, true)...)}.toJSONSchema()
 	for _, kind := range autoscale.Kinds() {
-		for _, p := range kind.Keys {
-			doc := kind.Name + ": " + p.Doc
+		for _, p := range kind.ConfigKeys {
+			doc := kind.Name + ": " + p.Description
 			if other := s.Properties[p.Name]; other != nil {
-				doc = mergeParamDoc(kind.Name, p.Doc, other.Description)
+				doc = mergeParamDoc(kind.Name, p.Description, other.Description)
 			}
 			for _, name := range []string{p.Name, toCamelCase(p.Name)} {
 				s.Properties[name] = &jsonSchema{Types: []string{"string", "number", "boolean"}, Description: doc}
@@ -157,10 +157,10 @@ func mergeParamDoc(kind, doc, others string) string {
 
 // keyPosition returns the position of the named key, or of the autoscaler if the key is absent.
 func (f *rawAutoscaler) keyPosition(name string) position {
-	if n := f.node.get(name); n != nil {
+	if n := f.yamlNode.get(name); n != nil {
 		return n.pos
 	}
-	return f.node.pos
+	return f.yamlNode.pos
 }
 
 // rawExtraMetric is an additional metric of a HorizontalPodAutoscaler, listed under the also: key.
@@ -184,20 +184,21 @@ func autoscalerMetricDecoder(dst *yamlValue[string]) decoder {
 	return enumDecoder(dst, words...)
 }
 
-// autoscalerParam is the value of an autoscaler parameter: either a number in base units or a word.
+// autoscalerParam is the value of an autoscaler parameter: either a number in base units, such as
+// seconds, or the text of an enum or boolean value.
 type autoscalerParam struct {
-	number float64
-	word   string
+	number    float64
+	enumValue string
 }
 
 // parseAutoscalerParam parses the value of an autoscaler parameter according to the key's unit.
-func parseAutoscalerParam(k *autoscale.Key, text, metric string) (autoscalerParam, error) {
+func parseAutoscalerParam(k *autoscale.ConfigKey, text, metric string) (autoscalerParam, error) {
 	var v float64
 	var err error
 	switch k.Type {
 	case autoscale.NumberValue:
 		v, err = quantity.DecodeNumber(text)
-	case autoscale.QuantityValue:
+	case autoscale.KubernetesQuantityValue:
 		v, err = parseKubernetesQuantity(text)
 	case autoscale.ToleranceValue:
 		v, err = parseTolerance(text)
@@ -215,23 +216,23 @@ func parseAutoscalerParam(k *autoscale.Key, text, metric string) (autoscalerPara
 		if err == nil && k.Type == autoscale.IntervalValue && d < time.Millisecond {
 			err = errors.New("is too short; the least is 1 ms")
 		}
-	case autoscale.MetricValue, autoscale.PositiveMetricValue:
+	case autoscale.MetricUnitValue, autoscale.PositiveMetricUnitValue:
 		v, err = parseMetricTarget(text, metric)
 	case autoscale.BoolValue:
 		if text == "true" || text == "false" {
-			return autoscalerParam{word: text}, nil
+			return autoscalerParam{enumValue: text}, nil
 		}
 		err = errors.New("is not a flag; write true or false")
 	case autoscale.EnumValue:
 		if slices.Contains(k.AllowedValues, text) {
-			return autoscalerParam{word: text}, nil
+			return autoscalerParam{enumValue: text}, nil
 		}
 		err = fmt.Errorf("is not known; write one of %s", strings.Join(k.AllowedValues, ", "))
 	}
 	if err == nil && (v < 0 || v > 1e15) {
 		err = errors.New("is out of range; write a number from 0 to 10^15")
 	}
-	if err == nil && v == 0 && (k.Type == autoscale.PositiveMetricValue || k.Type == autoscale.PositiveIntValue || k.Type == autoscale.QuantityValue) {
+	if err == nil && v == 0 && (k.Type == autoscale.PositiveMetricUnitValue || k.Type == autoscale.PositiveIntValue || k.Type == autoscale.KubernetesQuantityValue) {
 		err = errors.New("is nothing; write a number above 0")
 	}
 	return autoscalerParam{number: v}, err

@@ -12,15 +12,15 @@ import (
 type rawHPABehavior struct{ scaleUp, scaleDown yamlValue[rawScalingRules] }
 
 type rawScalingRules struct {
-	window       yamlValue[int] // stabilization window in seconds
-	tolerance    yamlValue[float64]
-	selectPolicy yamlValue[autoscale.SelectPolicy]
-	policies     yamlValue[[]yamlValue[rawScalingPolicy]]
+	stabilizationWindowSeconds yamlValue[int]
+	tolerance                  yamlValue[float64]
+	selectPolicy               yamlValue[autoscale.SelectPolicy]
+	policies                   yamlValue[[]yamlValue[rawScalingPolicy]]
 }
 
 type rawScalingPolicy struct {
-	kind          yamlValue[string]
-	value, period yamlValue[int]
+	policyType                   yamlValue[string]
+	podsOrPercent, periodSeconds yamlValue[int]
 }
 
 func hpaBehaviorSchema(f *rawHPABehavior) mapSchema {
@@ -32,11 +32,11 @@ func hpaBehaviorSchema(f *rawHPABehavior) mapSchema {
 
 func scalingRulesSchema(f *rawScalingRules) mapSchema {
 	return mapSchema{"scaling rules", []mapField{
-		{"stabilizationWindowSeconds", "how long what was wanted before still counts", false, intDecoder(&f.window, 0, 3600)},
+		{"stabilizationWindowSeconds", "how long what was wanted before still counts", false, intDecoder(&f.stabilizationWindowSeconds, 0, 3600)},
 		{"tolerance", "relative error that changes nothing", false, toleranceDecoder(&f.tolerance)},
 		{"selectPolicy", "which policy counts; Max", false, enumDecoder(&f.selectPolicy,
 			enumChoice[autoscale.SelectPolicy]{"Max", autoscale.SelectMax}, enumChoice[autoscale.SelectPolicy]{"Min", autoscale.SelectMin}, enumChoice[autoscale.SelectPolicy]{"Disabled", autoscale.SelectDisabled})},
-		{"policies", "as in [{type: Pods, value: 4, periodSeconds: 15}]", false, listDecoder(&f.policies, maxEntries, func(p *yamlValue[rawScalingPolicy]) decoder {
+		{"policies", "as in [{type: Pods, value: 4, periodSeconds: 15}]", false, listDecoder(&f.policies, maxListEntries, func(p *yamlValue[rawScalingPolicy]) decoder {
 			return mapDecoder(p, scalingPolicySchema)
 		})},
 	}}
@@ -62,17 +62,17 @@ func parseTolerance(text string) (float64, error) {
 
 func scalingPolicySchema(f *rawScalingPolicy) mapSchema {
 	return mapSchema{"a scaling policy", []mapField{
-		{"type", "Pods or Percent", true, enumDecoder(&f.kind, enumChoice[string]{"Pods", "Pods"}, enumChoice[string]{"Percent", "Percent"})},
-		{"value", "how many, or what share of them", true, intDecoder(&f.value, 1, maxClients)},
-		{"periodSeconds", "in which time", true, intDecoder(&f.period, 1, 1800)},
+		{"type", "Pods or Percent", true, enumDecoder(&f.policyType, enumChoice[string]{"Pods", "Pods"}, enumChoice[string]{"Percent", "Percent"})},
+		{"value", "how many, or what share of them", true, intDecoder(&f.podsOrPercent, 1, maxClients)},
+		{"periodSeconds", "in which time", true, intDecoder(&f.periodSeconds, 1, 1800)},
 	}}
 }
 
 // applyTo overwrites the fields of r that the file sets. A list of policies replaces all default
 // policies.
 func (f *rawScalingRules) applyTo(r *autoscale.ScalingRules) {
-	if f.window.valid {
-		r.Window = time.Duration(f.window.val) * time.Second
+	if f.stabilizationWindowSeconds.valid {
+		r.Window = time.Duration(f.stabilizationWindowSeconds.val) * time.Second
 	}
 	r.Tolerance = f.tolerance.orDefault(r.Tolerance)
 	r.Select = f.selectPolicy.orDefault(r.Select)
@@ -81,11 +81,11 @@ func (f *rawScalingRules) applyTo(r *autoscale.ScalingRules) {
 	}
 	for i := range f.policies.val {
 		p := &f.policies.val[i].val
-		policy := autoscale.ScalingPolicy{Period: time.Duration(p.period.val) * time.Second}
-		if p.kind.val == "Percent" {
-			policy.Share = float64(p.value.val) / 100
+		policy := autoscale.ScalingPolicy{Period: time.Duration(p.periodSeconds.val) * time.Second}
+		if p.policyType.val == "Percent" {
+			policy.Share = float64(p.podsOrPercent.val) / 100
 		} else {
-			policy.Members = p.value.val
+			policy.Members = p.podsOrPercent.val
 		}
 		r.Policies = append(r.Policies, policy)
 	}

@@ -9,7 +9,7 @@ import (
 
 func producerListSchema() repeatableList[rawProducer] {
 	return repeatableList[rawProducer]{
-		maxEntries, producerDecoder,
+		maxListEntries, producerDecoder,
 		func(p *rawProducer) (*repeatInfo, *yamlValue[string]) { return &p.repeatInfo, &p.name },
 	}
 }
@@ -17,25 +17,25 @@ func producerListSchema() repeatableList[rawProducer] {
 // rawLoad holds the rate and record size of a producer or request source, as written in the file.
 type rawLoad struct {
 	rate                   yamlValue[unit.Rate]
-	curve                  yamlValue[rawRateCurve]
+	rateCurve              yamlValue[rawRateCurve]
 	recordSize             yamlValue[unit.Bytes]
 	recordSizeDistribution yamlValue[rawRecordSize]
-	meanRecordSize         unit.Bytes // converts rates in bytes to rates in records
+	meanRecordSize         unit.Bytes // used to convert a rate in bytes/s to records/s
 }
 
 // rateDecoder decodes the rate key, which is either a constant rate or a rate curve.
 func (f *rawLoad) rateDecoder() decoder {
 	return unionDecoder{
 		scalar: recordRateDecoder(&f.rate, f.meanRecordSize),
-		object: mapDecoder(&f.curve, func(c *rawRateCurve) mapSchema {
+		object: mapDecoder(&f.rateCurve, func(c *rawRateCurve) mapSchema {
 			c.meanRecordSize = f.meanRecordSize
 			return rateCurveSchema(c)
 		}),
-	}.decoder()
+	}.toDecoder()
 }
 
 func (f *rawLoad) recordSizeDecoder() decoder {
-	return unionDecoder{scalar: sizeDecoder(&f.recordSize, maxRecordSize), object: mapDecoder(&f.recordSizeDistribution, recordSizeSchema)}.decoder()
+	return unionDecoder{scalar: sizeDecoder(&f.recordSize, maxRecordSize), object: mapDecoder(&f.recordSizeDistribution, recordSizeSchema)}.toDecoder()
 }
 
 type rawProducer struct {
@@ -43,61 +43,62 @@ type rawProducer struct {
 	name, topic, cluster        yamlValue[string]
 	user                        yamlValue[string]
 	topics                      yamlValue[[]yamlValue[string]]
-	settingsOnly                bool // the entry only configures the producer of a forwarding group or a service
+	hasOnlySettings             bool // true if the entry has no load and only configures a consumer group's or service's producer
 	needsRecordSize, needsTopic bool // whether record_size and topic are required keys
 	needsRate                   bool // whether rate is a required key
-	standby                     yamlValue[rawStandby]
-	instances                   yamlValue[int]
+	standbyTarget               yamlValue[rawStandbyTarget]
+	instanceCount               yamlValue[int]
 	rawLoad
-	compressionRatio yamlValue[float64]
-	arrivals         yamlValue[scenario.Arrivals]
-	keyless          yamlValue[bool]
-	keys             yamlValue[rawRecordKeys]
-	transactions     yamlValue[rawTransactions]
-	client           yamlValue[scenario.Client]
-	partitioner      yamlValue[scenario.Partitioner]
-	config, options  yamlValue[[]scenario.Setting]
+	compressionRatio      yamlValue[float64]
+	arrivalProcess        yamlValue[scenario.ArrivalProcess]
+	keyless               yamlValue[bool]
+	keys                  yamlValue[rawRecordKeys]
+	transactions          yamlValue[rawTransactions]
+	clientLibrary         yamlValue[scenario.Client]
+	partitioner           yamlValue[scenario.Partitioner]
+	config, clientOptions yamlValue[[]scenario.Setting]
 }
 
 func producerSchema(f *rawProducer) mapSchema {
 	return mapSchema{"a producer", []mapField{
 		{"name", "what faults and overrides call it", true, namePatternDecoder(&f.name)},
-		countField(&f.repeatInfo, "producers, each with this rate,"),
+		repeatCountField(&f.repeatInfo, "producers, each with this rate,"),
 		{"topic", "the topic that it writes to", f.needsTopic, referenceDecoder(&f.topic)},
 		{"topics", "several topics that share its rate evenly, instead of topic, as in [plays, searches]", false, listDecoder(&f.topics, maxTopics, referenceDecoder)},
 		{"cluster", "which of clusters the topic is in, if several have one of that name", false, nameDecoder(&f.cluster)},
-		{"standby", "where new records go while nothing is acknowledged, as in {topic: events, after: 30 s, back: 10 min}", false, mapDecoder(&f.standby, standbySchema)},
-		{"instances", "how many equal clients share the rate; 1", false, intDecoder(&f.instances, 1, maxClients)},
+		{"standby", "where new records go while nothing is acknowledged, as in {topic: events, after: 30 s, back: 10 min}", false, mapDecoder(&f.standbyTarget, standbySchema)},
+		{"instances", "how many equal clients share the rate; 1", false, intDecoder(&f.instanceCount, 1, maxClients)},
 		{"rate", "of all instances together, as in 2000/s for records or 60 MB/s for their bytes, or a curve", f.needsRate, f.rateDecoder()},
 		{"record_size", "of a serialized record before compression, as in 1 KiB, or {mean: 1 KiB, p99: 8 KiB}; rates in bytes are also before compression", f.needsRecordSize, f.recordSizeDecoder()},
 		{"compression_ratio", compressionRatioDoc, false, floatDecoder(&f.compressionRatio, 1, maxCompressionRatio)},
-		{"arrivals", "how records are spread over time; after_ack: each instance sends the next one when the last is acknowledged, at rate at most; poisson", false, enumDecoder(&f.arrivals,
-			enumChoice[scenario.Arrivals]{"poisson", scenario.Poisson}, enumChoice[scenario.Arrivals]{"even", scenario.EvenlySpaced}, enumChoice[scenario.Arrivals]{"after_ack", scenario.AfterAck})},
+		{"arrivals", "how records are spread over time; after_ack: each instance sends the next one when the last is acknowledged, at rate at most; poisson", false, enumDecoder(&f.arrivalProcess,
+			enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals}, enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals}, enumChoice[scenario.ArrivalProcess]{"after_ack", scenario.SendAfterAck})},
 		{"keys", "none, or as in {count: 10000, skew: 0.9}; none", false, unionDecoder{
 			scalar: enumDecoder(&f.keyless, enumChoice[bool]{"none", true}), object: mapDecoder(&f.keys, recordKeysSchema),
-		}.decoder()},
+		}.toDecoder()},
 		{"transactions", "it writes in transactions, as in {every: 100 ms}; none, unless config has a transactional.id", false, mapDecoder(&f.transactions, transactionsSchema)},
-		{"client", "whose defaults and habits it has; java", false, clientLibraryDecoder(&f.client)},
+		{"client", "whose defaults and habits it has; java", false, clientLibraryDecoder(&f.clientLibrary)},
 		{"partitioner", "where records without a key go; default", false, enumDecoder(&f.partitioner,
 			enumChoice[scenario.Partitioner]{"default", scenario.DefaultPartitioner},
 			enumChoice[scenario.Partitioner]{"avoid_under_replicated", scenario.AvoidUnderReplicated},
 			enumChoice[scenario.Partitioner]{"avoid_unavailable", scenario.AvoidUnavailable})},
 		{"user", "which of users it logs in as, whose quotas it shares; none", false, nameDecoder(&f.user)},
 		{"config", "producer settings under Kafka's names, as in {acks: all, linger.ms: 5}", false, configDecoder(&f.config)},
-		{"client_options", "franz-go's own settings in snake_case", false, settingsDecoder(&f.options)},
+		{"client_options", "franz-go's own settings in snake_case", false, settingsDecoder(&f.clientOptions)},
 	}}
 }
 
-// producerDecoder decodes a producer. It first inspects the keys that affect the others: which keys
-// are required, and the mean record size that converts rates in bytes. An entry without a topic and
-// a rate only configures the producer of a forwarding group.
+// producerDecoder decodes a producer. Before decoding, it determines which keys are required and
+// reads the mean record size, which is needed to convert bytes/s to records/s. An entry with
+// neither a topic nor a rate only holds producer settings for a consumer group that forwards
+// records.
 func producerDecoder(dst *yamlValue[rawProducer]) decoder {
 	f := mapDecoder(dst, producerSchema)
 	read := f.decode
 	f.decode = func(r *parser, label string, n *node) {
 		p := &dst.val
-		p.settingsOnly = n.get("topic") == nil && n.get("topics") == nil && n.get("rate") == nil
-		p.needsRecordSize, p.needsTopic, p.meanRecordSize = !p.settingsOnly, !p.settingsOnly && n.get("topics") == nil, peekMeanRecordSize(n)
+		p.hasOnlySettings = n.get("topic") == nil && n.get("topics") == nil && n.get("rate") == nil
+		p.needsRecordSize, p.needsTopic, p.meanRecordSize = !p.hasOnlySettings, !p.hasOnlySettings && n.get("topics") == nil, peekMeanRecordSize(n)
 		arrivals := n.get("arrivals")
 		p.needsRate = p.needsRecordSize && (arrivals == nil || arrivals.text != "after_ack")
 		read(r, label, n)
@@ -119,92 +120,92 @@ func recordSizeSchema(f *rawRecordSize) mapSchema {
 }
 
 type rawRecordKeys struct {
-	count yamlValue[int]
-	skew  yamlValue[float64]
+	count        yamlValue[int]
+	zipfExponent yamlValue[float64]
 }
 
 func recordKeysSchema(f *rawRecordKeys) mapSchema {
 	return mapSchema{"keys", []mapField{
-		{"count", "how many different keys there are", true, intDecoder(&f.count, 1, maxKeys)},
-		{"skew", "the exponent of Zipf's law: 0 means that all keys are equally frequent; 0", false, floatDecoder(&f.skew, 0, 10)},
+		{"count", "how many different keys there are", true, intDecoder(&f.count, 1, maxRecordKeys)},
+		{"skew", "the exponent of Zipf's law: 0 means that all keys are equally frequent; 0", false, floatDecoder(&f.zipfExponent, 0, 10)},
 	}}
 }
 
 func consumerListSchema() repeatableList[rawConsumerGroup] {
 	return repeatableList[rawConsumerGroup]{
-		maxEntries, func(c *yamlValue[rawConsumerGroup]) decoder { return mapDecoder(c, consumerGroupSchema) },
-		func(c *rawConsumerGroup) (*repeatInfo, *yamlValue[string]) { return &c.repeatInfo, &c.group },
+		maxListEntries, func(c *yamlValue[rawConsumerGroup]) decoder { return mapDecoder(c, consumerGroupSchema) },
+		func(c *rawConsumerGroup) (*repeatInfo, *yamlValue[string]) { return &c.repeatInfo, &c.groupName },
 	}
 }
 
 type rawConsumerGroup struct {
 	repeatInfo
-	group, cluster, user yamlValue[string]
-	topics               yamlValue[[]yamlValue[string]]
-	members, concurrency yamlValue[int]
-	protocol             yamlValue[scenario.Protocol]
-	processing           yamlValue[rawProcessing]
-	framework            yamlValue[bool] // marks the key as present; the framework's defaults are already in config
-	commit               yamlValue[scenario.CommitMode]
-	delivery             yamlValue[scenario.Delivery]
-	client               yamlValue[scenario.Client]
-	config, options      yamlValue[[]scenario.Setting]
-	autoscaler           yamlValue[rawAutoscaler]
-	startup              yamlValue[time.Duration]
-	forward              yamlValue[rawForward]
-	state                yamlValue[rawConsumerState]
-	nodes                yamlValue[rawNodePool]
+	groupName, cluster, user   yamlValue[string]
+	topics                     yamlValue[[]yamlValue[string]]
+	memberCount, membersPerPod yamlValue[int]
+	protocol                   yamlValue[scenario.Protocol]
+	processing                 yamlValue[rawProcessing]
+	hasFramework               yamlValue[bool] // whether the framework: key is set; its defaults are already merged into config
+	commitMode                 yamlValue[scenario.CommitMode]
+	deliveryGuarantee          yamlValue[scenario.Delivery]
+	clientLibrary              yamlValue[scenario.Client]
+	config, clientOptions      yamlValue[[]scenario.Setting]
+	autoscaler                 yamlValue[rawAutoscaler]
+	startupTime                yamlValue[time.Duration]
+	forwardTarget              yamlValue[rawForwardTarget]
+	stateStore                 yamlValue[rawConsumerState]
+	nodePool                   yamlValue[rawNodePool]
 }
 
 func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 	return mapSchema{"a consumer group", []mapField{
-		{"group", "its name", true, namePatternDecoder(&f.group)},
-		countField(&f.repeatInfo, "groups"),
+		{"group", "its name", true, namePatternDecoder(&f.groupName)},
+		repeatCountField(&f.repeatInfo, "groups"),
 		{"cluster", "which of clusters the topics are in, if several have such topics", false, nameDecoder(&f.cluster)},
 		{"topics", "what it reads, as in [events]", true, listDecoder(&f.topics, maxTopics, referenceDecoder)},
-		{"members", "how many members it has; with an autoscaler, at the start; beside concurrency, how many pods", false, intDecoder(&f.members, 1, maxClients)},
-		{"concurrency", "how many members each pod runs; members, the autoscaler and nodes then count pods; 1", false, intDecoder(&f.concurrency, 1, maxThreads)},
+		{"members", "how many members it has; with an autoscaler, at the start; beside concurrency, how many pods", false, intDecoder(&f.memberCount, 1, maxClients)},
+		{"concurrency", "how many members each pod runs; members, the autoscaler and nodes then count pods; 1", false, intDecoder(&f.membersPerPod, 1, maxThreads)},
 		{"protocol", "how it rebalances; cooperative for franz-go, eager for java", false, enumDecoder(&f.protocol,
 			enumChoice[scenario.Protocol]{"eager", scenario.Eager}, enumChoice[scenario.Protocol]{"cooperative", scenario.Cooperative}, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol})},
 		{"processing", "the work on a record, as in {time: 0.5 ms, distribution: exponential, threads: 1}", true, mapDecoder(&f.processing, processingSchema)},
-		{"commit", "when offsets are committed; after_processing", false, enumDecoder(&f.commit,
+		{"commit", "when offsets are committed; after_processing", false, enumDecoder(&f.commitMode,
 			enumChoice[scenario.CommitMode]{"after_processing", scenario.CommitAfterProcessing},
 			enumChoice[scenario.CommitMode]{"after_each_poll", scenario.CommitAfterEachPoll},
 			enumChoice[scenario.CommitMode]{"before_processing", scenario.CommitBeforeProcessing})},
-		{"delivery", "what becomes of records whose member dies; exactly_once needs forward; at_least_once, unless commit says otherwise", false, enumDecoder(&f.delivery,
+		{"delivery", "what becomes of records whose member dies; exactly_once needs forward; at_least_once, unless commit says otherwise", false, enumDecoder(&f.deliveryGuarantee,
 			enumChoice[scenario.Delivery]{"at_most_once", scenario.AtMostOnce}, enumChoice[scenario.Delivery]{"at_least_once", scenario.AtLeastOnce}, enumChoice[scenario.Delivery]{"exactly_once", scenario.ExactlyOnce})},
-		{"client", "whose defaults and habits it has; java", false, clientLibraryDecoder(&f.client)},
-		{"framework", "what its members are built with: its defaults, and what it does when they leave; none", false, enumDecoder(&f.framework,
+		{"client", "whose defaults and habits it has; java", false, clientLibraryDecoder(&f.clientLibrary)},
+		{"framework", "what its members are built with: its defaults, and what it does when they leave; none", false, enumDecoder(&f.hasFramework,
 			enumChoice[bool]{"streams", true}, enumChoice[bool]{"connect", true}, enumChoice[bool]{"spring", true})},
 		{"user", "which of users its members log in as, whose quotas they share; none", false, nameDecoder(&f.user)},
 		{"config", "consumer settings under Kafka's names, as in {session.timeout.ms: 10000}", false, configDecoder(&f.config)},
-		{"client_options", "franz-go's own settings in snake_case", false, settingsDecoder(&f.options)},
+		{"client_options", "franz-go's own settings in snake_case", false, settingsDecoder(&f.clientOptions)},
 		{"autoscaler", "what changes the number of members", false, autoscalerDecoder(&f.autoscaler)},
-		{"startup", "how long a member takes from the start of its process until it joins, as in 20 s; 0 s", false, durationDecoder(&f.startup, 0)},
-		{"nodes", "the machines that its members run on and have to wait for, as in {members: 8, start: 3 min, spare: 1}; there is always room", false, mapDecoder(&f.nodes, nodePoolSchema)},
-		{"forward", "the topic into which it copies what it reads, of another cluster too", false, forwardDecoder(&f.forward)},
-		{"state", "what it keeps and must load again, as in {size: 20 GB, checkpoint: 1 min}", false, mapDecoder(&f.state, consumerStateSchema)},
+		{"startup", "how long a member takes from the start of its process until it joins, as in 20 s; 0 s", false, durationDecoder(&f.startupTime, 0)},
+		{"nodes", "the machines that its members run on and have to wait for, as in {members: 8, start: 3 min, spare: 1}; there is always room", false, mapDecoder(&f.nodePool, nodePoolSchema)},
+		{"forward", "the topic into which it copies what it reads, of another cluster too", false, forwardDecoder(&f.forwardTarget)},
+		{"state", "what it keeps and must load again, as in {size: 20 GB, checkpoint: 1 min}", false, mapDecoder(&f.stateStore, consumerStateSchema)},
 	}}
 }
 
 type rawProcessing struct {
-	time, p99    yamlValue[time.Duration]
-	distribution yamlValue[scenario.Distribution]
-	threads      yamlValue[int]
-	calls        yamlValue[[]yamlValue[string]]
-	failures     yamlValue[rawProcessingFailures]
-	onFailure    yamlValue[scenario.OnFailure]
-	retries      yamlValue[rawRetries]
+	meanTime, p99  yamlValue[time.Duration]
+	distribution   yamlValue[scenario.Distribution]
+	threads        yamlValue[int]
+	calledServices yamlValue[[]yamlValue[string]]
+	failures       yamlValue[rawProcessingFailures]
+	onFailure      yamlValue[scenario.FailureAction]
+	retries        yamlValue[rawRetries]
 }
 
 func processingSchema(f *rawProcessing) mapSchema {
 	return mapSchema{"processing", []mapField{
-		{"time", "the mean time that a record takes a thread, as in 0.5 ms", true, durationDecoder(&f.time, 0)},
+		{"time", "the mean time that a record takes a thread, as in 0.5 ms", true, durationDecoder(&f.meanTime, 0)},
 		{"distribution", "how it varies; fixed", false, enumDecoder(&f.distribution,
-			enumChoice[scenario.Distribution]{"fixed", scenario.FixedTime}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialTime}, enumChoice[scenario.Distribution]{"lognormal", scenario.LognormalTime})},
+			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialDistribution}, enumChoice[scenario.Distribution]{"lognormal", scenario.LognormalDistribution})},
 		{"p99", "its 99th percentile, if it is lognormal", false, durationDecoder(&f.p99, 1)},
 		{"threads", "how many records a member works on at a time; 1", false, intDecoder(&f.threads, 1, maxThreads)},
-		{"calls", "the services that each record waits for, one after the other, as in [cassandra, evcache]; none", false, serviceCallsDecoder(&f.calls)},
+		{"calls", "the services that each record waits for, one after the other, as in [cassandra, evcache]; none", false, serviceCallsDecoder(&f.calledServices)},
 		{"failures", "records whose processing fails, as in {share: 0.5 %, lasts: 20 s}; none", false, mapDecoder(&f.failures, processingFailuresSchema)},
 		{"on_failure", "what a member does with such a record, and with one for which a call fails: tries again while the partition waits, goes on without it, or puts it aside; block", false, enumDecoder(&f.onFailure, onFailureChoices()...)},
 		{"retries", "when it tries again, as in {after: [10 s, 1 min], then: dead_letter}; with block at once, until it succeeds", false, mapDecoder(&f.retries, retriesSchema)},
@@ -212,20 +213,20 @@ func processingSchema(f *rawProcessing) mapSchema {
 }
 
 type rawRateCurve struct {
-	shape          yamlValue[scenario.RateShape]
-	rate           yamlValue[unit.Rate]
-	peak           yamlValue[unit.Rate]
-	peakToTrough   yamlValue[float64]
-	period         yamlValue[time.Duration]
-	phase          yamlValue[time.Duration]
-	weekendFactor  yamlValue[float64]
-	steps          yamlValue[[]yamlValue[rawRatePoint]]
-	points         yamlValue[[]yamlValue[rawRatePoint]]
-	file           yamlValue[string]
-	column         yamlValue[string]
-	bursts         yamlValue[[]yamlValue[rawBurst]]
-	meanRecordSize unit.Bytes // converts rates in bytes to rates in records
-	fileInBytes    bool       // set during resolution if the trace file is in bytes per second
+	shape             yamlValue[scenario.RateShape]
+	rate              yamlValue[unit.Rate]
+	peak              yamlValue[unit.Rate]
+	peakToTroughRatio yamlValue[float64]
+	period            yamlValue[time.Duration]
+	phaseShift        yamlValue[time.Duration]
+	weekendFactor     yamlValue[float64]
+	rateSteps         yamlValue[[]yamlValue[rawRatePoint]]
+	tracePoints       yamlValue[[]yamlValue[rawRatePoint]]
+	traceFile         yamlValue[string]
+	traceColumn       yamlValue[string]
+	bursts            yamlValue[[]yamlValue[rawBurst]]
+	meanRecordSize    unit.Bytes // used to convert a rate in bytes/s to records/s
+	isTraceInBytes    bool       // set during resolution if the trace file is in bytes per second
 }
 
 func rateCurveSchema(f *rawRateCurve) mapSchema {
@@ -237,17 +238,17 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 			enumChoice[scenario.RateShape]{"constant", scenario.ConstantRate}, enumChoice[scenario.RateShape]{"diurnal", scenario.DiurnalRate}, enumChoice[scenario.RateShape]{"steps", scenario.StepRate}, enumChoice[scenario.RateShape]{"trace", scenario.TraceRate})},
 		{"rate", "constant: the rate, as in 2000/s", false, recordRateDecoder(&f.rate, f.meanRecordSize)},
 		{"peak", "diurnal: the highest rate, as in 1M/s", false, recordRateDecoder(&f.peak, f.meanRecordSize)},
-		{"peak_to_trough", "diurnal: the highest rate over the lowest", false, floatDecoder(&f.peakToTrough, 1, 1e6)},
+		{"peak_to_trough", "diurnal: the highest rate over the lowest", false, floatDecoder(&f.peakToTroughRatio, 1, 1e6)},
 		{"period", "diurnal: from one peak to the next; 24 h", false, durationDecoder(&f.period, time.Second)},
-		{"phase", "diurnal: the peak is at period/2 + phase; 0 h", false, durationDecoder(&f.phase, 0)},
+		{"phase", "diurnal: the peak is at period/2 + phase; 0 h", false, durationDecoder(&f.phaseShift, 0)},
 		{"weekend", "diurnal: what the rate is multiplied by on days 6 and 7 of a week; 1", false, ratioDecoder(&f.weekendFactor, 0, 100)},
-		{"steps", "steps: as in [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]", false, listDecoder(&f.steps, maxTracePoints, point)},
-		{"points", "trace: as steps, with straight lines between the points", false, listDecoder(&f.points, maxTracePoints, point)},
-		{"file", "trace: a file with a time and a rate in each line, as spreadsheets save it, or what Prometheus answers to query_range", false, stringDecoder(&f.file)},
-		{"column", "trace: which column of the file, by its heading; the only one with a rate", false, stringDecoder(&f.column)},
+		{"steps", "steps: as in [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]", false, listDecoder(&f.rateSteps, maxTracePoints, point)},
+		{"points", "trace: as steps, with straight lines between the points", false, listDecoder(&f.tracePoints, maxTracePoints, point)},
+		{"file", "trace: a file with a time and a rate in each line, as spreadsheets save it, or what Prometheus answers to query_range", false, stringDecoder(&f.traceFile)},
+		{"column", "trace: which column of the file, by its heading; the only one with a rate", false, stringDecoder(&f.traceColumn)},
 		{
 			"bursts", "short peaks on top, as in [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]", false,
-			listDecoder(&f.bursts, maxEntries, func(b *yamlValue[rawBurst]) decoder { return mapDecoder(b, burstSchema) }),
+			listDecoder(&f.bursts, maxListEntries, func(b *yamlValue[rawBurst]) decoder { return mapDecoder(b, burstSchema) }),
 		},
 	}}
 }
@@ -265,17 +266,17 @@ func ratePointSchema(f *rawRatePoint, meanRecordSize unit.Bytes) mapSchema {
 }
 
 type rawBurst struct {
-	at, rise, hold, decay yamlValue[time.Duration]
-	factor                yamlValue[float64]
+	startTime, riseTime, holdTime, decayTime yamlValue[time.Duration]
+	rateMultiplier                           yamlValue[float64]
 }
 
 func burstSchema(f *rawBurst) mapSchema {
 	return mapSchema{"a burst", []mapField{
-		{"at", "when it begins, as in 3 h", true, durationDecoder(&f.at, 0)},
-		{"factor", "what the rate is multiplied by at its height", true, floatDecoder(&f.factor, 0, 1e6)},
-		{"rise", "how long it takes to reach that; 0 s", false, durationDecoder(&f.rise, 0)},
-		{"hold", "how long it stays there", true, durationDecoder(&f.hold, 0)},
-		{"decay", "how long it takes to end; 0 s", false, durationDecoder(&f.decay, 0)},
+		{"at", "when it begins, as in 3 h", true, durationDecoder(&f.startTime, 0)},
+		{"factor", "what the rate is multiplied by at its height", true, floatDecoder(&f.rateMultiplier, 0, 1e6)},
+		{"rise", "how long it takes to reach that; 0 s", false, durationDecoder(&f.riseTime, 0)},
+		{"hold", "how long it stays there", true, durationDecoder(&f.holdTime, 0)},
+		{"decay", "how long it takes to end; 0 s", false, durationDecoder(&f.decayTime, 0)},
 	}}
 }
 

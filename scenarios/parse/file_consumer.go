@@ -8,18 +8,18 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-func onFailureChoices() []enumChoice[scenario.OnFailure] {
-	return enumChoices(scenario.Block, scenario.Skip, scenario.DeadLetter, scenario.RetryTopic)
+func onFailureChoices() []enumChoice[scenario.FailureAction] {
+	return enumChoices(scenario.BlockAndRetry, scenario.SkipRecord, scenario.DeadLetter, scenario.RetryTopic)
 }
 
 type rawProcessingFailures struct {
-	share    yamlValue[float64]
-	duration yamlValue[time.Duration]
+	failingFraction yamlValue[float64]
+	duration        yamlValue[time.Duration]
 }
 
 func processingFailuresSchema(f *rawProcessingFailures) mapSchema {
 	return mapSchema{"failures", []mapField{
-		{"share", "of the records, as in 0.5 %", true, ratioDecoder(&f.share, 0, 1)},
+		{"share", "of the records, as in 0.5 %", true, ratioDecoder(&f.failingFraction, 0, 1)},
 		{"lasts", "for how long from the first try on each try fails, as in 20 s; forever: nobody can ever process them", true, durationOrForeverDecoder(&f.duration)},
 	}}
 }
@@ -45,11 +45,11 @@ func durationOrForeverDecoder(dst *yamlValue[time.Duration]) decoder {
 
 type rawRetries struct {
 	backoffs    yamlValue[[]yamlValue[time.Duration]]
-	onExhausted yamlValue[scenario.OnFailure]
+	onExhausted yamlValue[scenario.FailureAction]
 }
 
-// maxRetryBackoffs limits the length of retries.after, because each backoff needs its own part of a
-// retry topic.
+// maxRetryBackoffs limits the number of backoffs listed in retries.after. The limit is needed
+// because a retry topic keeps the records of each backoff separately.
 const maxRetryBackoffs = 50
 
 func retriesSchema(f *rawRetries) mapSchema {
@@ -59,9 +59,9 @@ func retriesSchema(f *rawRetries) mapSchema {
 	}}
 }
 
-type rawForward struct{ topic, cluster yamlValue[string] }
+type rawForwardTarget struct{ topic, cluster yamlValue[string] }
 
-func forwardSchema(f *rawForward) mapSchema {
+func forwardSchema(f *rawForwardTarget) mapSchema {
 	return mapSchema{"forward", []mapField{
 		{"topic", "the topic that the records are copied into", true, referenceDecoder(&f.topic)},
 		{"cluster", "which of clusters that is in, if several others have one of that name", false, nameDecoder(&f.cluster)},
@@ -69,15 +69,15 @@ func forwardSchema(f *rawForward) mapSchema {
 }
 
 // forwardDecoder decodes the forward key: a topic name, or a map with a topic and a cluster.
-func forwardDecoder(dst *yamlValue[rawForward]) decoder {
-	return unionDecoder{scalar: referenceDecoder(&dst.val.topic), object: mapDecoder(dst, forwardSchema)}.decoder()
+func forwardDecoder(dst *yamlValue[rawForwardTarget]) decoder {
+	return unionDecoder{scalar: referenceDecoder(&dst.val.topic), object: mapDecoder(dst, forwardSchema)}.toDecoder()
 }
 
 type rawNodePool struct {
 	membersPerNode, spareNodes           yamlValue[int]
 	startupTime, idleTimeout, evictAfter yamlValue[time.Duration]
-	reserved                             yamlValue[bool]
-	pool                                 yamlValue[string]
+	isSpareReserved                      yamlValue[bool]
+	poolName                             yamlValue[string]
 }
 
 func nodePoolSchema(f *rawNodePool) mapSchema {
@@ -85,8 +85,8 @@ func nodePoolSchema(f *rawNodePool) mapSchema {
 		{"members", "how many members a node has room for, or pods if the group has a concurrency", true, intDecoder(&f.membersPerNode, 1, maxClients)},
 		{"start", "how long a new node takes until members can start on it, as in 3 min", true, durationDecoder(&f.startupTime, 0)},
 		{"spare", "how many empty nodes are kept ready; a new one is ordered as soon as their room is used; 0", false, intDecoder(&f.spareNodes, 0, maxSpareNodes)},
-		{"reserved", "whether the spare room is for this group alone, and not for whichever group of the pool comes first; false", false, boolDecoder(&f.reserved)},
-		{"pool", "groups with the same name here share their nodes; without one, all groups of a cluster whose nodes are alike", false, nameDecoder(&f.pool)},
+		{"reserved", "whether the spare room is for this group alone, and not for whichever group of the pool comes first; false", false, boolDecoder(&f.isSpareReserved)},
+		{"pool", "groups with the same name here share their nodes; without one, all groups of a cluster whose nodes are alike", false, nameDecoder(&f.poolName)},
 		{"idle", "after how long an empty node that nobody needs is removed; 10 min", false, durationDecoder(&f.idleTimeout, 0)},
 		{"evict_after", "from the loss of a node until its members are started elsewhere; 0 s", false, durationDecoder(&f.evictAfter, 0)},
 	}}
@@ -99,12 +99,12 @@ const (
 	maxSpareMembers = maxClients
 )
 
-type rawStandby struct {
+type rawStandbyTarget struct {
 	topic, cluster               yamlValue[string]
 	failoverAfter, failbackAfter yamlValue[time.Duration]
 }
 
-func standbySchema(f *rawStandby) mapSchema {
+func standbySchema(f *rawStandbyTarget) mapSchema {
 	return mapSchema{"a standby", []mapField{
 		{"topic", "a topic of another cluster", true, referenceDecoder(&f.topic)},
 		{"cluster", "which of clusters that is in, if several others have one of that name", false, nameDecoder(&f.cluster)},
@@ -121,7 +121,7 @@ type rawConsumerState struct {
 
 func consumerStateSchema(f *rawConsumerState) mapSchema {
 	return mapSchema{"state", []mapField{
-		{"size", "of all members together, as in 20 GB: who takes over loads its share first", true, sizeDecoder(&f.size, quantity.MaxSize)},
+		{"size", "of all members together, as in 20 GB: who takes over loads its share first", true, sizeDecoder(&f.size, quantity.MaxSizeBytes)},
 		{"checkpoint", "how often it is saved, with the position up to which it counts; 1 min", false, durationDecoder(&f.checkpointInterval, time.Millisecond)},
 		{"restore", "how fast a member loads what it takes over: its disk and its store decide that; 200 MB/s", false, throughputDecoder(&f.restoreRate)},
 	}}

@@ -13,35 +13,35 @@ import (
 )
 
 type rawFault struct {
-	at, delay, jitter, pause, mtbf      yamlValue[time.Duration]
-	kind                                yamlValue[scenario.FaultKind]
-	target, destination, topic, cluster yamlValue[string]
-	duration                            yamlValue[time.Duration]
-	randomDuration                      yamlValue[rawRandomDuration]
-	networkSides                        yamlValue[[]yamlValue[[]yamlValue[string]]]
-	loss, factor, share                 yamlValue[float64]
-	partitions, count                   yamlValue[int]
-	topics                              yamlValue[[]yamlValue[string]]
-	offsets                             yamlValue[scenario.SwitchOffsets]
-	offsetSyncInterval                  yamlValue[time.Duration]
-	targetBrokers                       yamlValue[[]yamlValue[int]]
-	throttle                            yamlValue[unit.ByteRate]
-	config                              yamlValue[[]scenario.Setting]
-	protocol                            yamlValue[scenario.Protocol]
-	process                             yamlValue[scenario.FaultDistribution]
-	failureUnit, file                   yamlValue[string]
-	shape                               yamlValue[float64]
-	median, p99                         yamlValue[time.Duration]
-	correlatedFailures                  yamlValue[scenario.CorrelatedFailure]
-	correlationWindow                   yamlValue[time.Duration]
-	dataLossShare                       yamlValue[float64]
-	fleet                               yamlValue[rawFleet] // if set, all other fields are unused
+	startTime, delay, jitter, restartPause, mtbf      yamlValue[time.Duration]
+	kind                                              yamlValue[scenario.FaultKind]
+	target, destination, topic, cluster               yamlValue[string]
+	duration                                          yamlValue[time.Duration]
+	randomDuration                                    yamlValue[rawRandomDuration]
+	networkSides                                      yamlValue[[]yamlValue[[]yamlValue[string]]]
+	packetLossFraction, slowdownFactor, errorFraction yamlValue[float64]
+	newPartitionCount, addedBrokerCount               yamlValue[int]
+	topics                                            yamlValue[[]yamlValue[string]]
+	failoverOffsetMode                                yamlValue[scenario.MirrorResumeOffsets]
+	offsetSyncInterval                                yamlValue[time.Duration]
+	targetBrokers                                     yamlValue[[]yamlValue[int]]
+	throttle                                          yamlValue[unit.ByteRate]
+	config                                            yamlValue[[]scenario.Setting]
+	newGroupProtocol                                  yamlValue[scenario.Protocol]
+	failureDistribution                               yamlValue[scenario.FaultDistribution]
+	failureUnit, traceFile                            yamlValue[string]
+	weibullShape                                      yamlValue[float64]
+	medianFailureInterval, p99FailureInterval         yamlValue[time.Duration]
+	correlatedFailures                                yamlValue[scenario.CorrelatedFailure]
+	correlationWindow                                 yamlValue[time.Duration]
+	dataLossFraction                                  yamlValue[float64]
+	fleetFailures                                     yamlValue[rawFleetFailures] // set for a "fleet:" entry, in which case all other fields are unused
 }
 
-// faultDecoder decodes an entry of faults: either a single fault, or a fleet that expands to many
-// random faults.
+// faultDecoder decodes an entry of the faults list. The entry is either a single fault or a
+// "fleet:" entry, which expands to the typical random failures of a machine type.
 func faultDecoder(f *yamlValue[rawFault]) decoder {
-	single, fleet := mapDecoder(f, faultSchema), mapDecoder(&f.val.fleet, fleetSchema)
+	single, fleet := mapDecoder(f, faultSchema), mapDecoder(&f.val.fleetFailures, fleetSchema)
 	return decoder{
 		schema: func() *jsonSchema { return &jsonSchema{OneOf: []*jsonSchema{single.schema(), fleet.schema()}} },
 		decode: func(r *parser, label string, n *node) {
@@ -57,23 +57,23 @@ func faultDecoder(f *yamlValue[rawFault]) decoder {
 
 func faultSchema(f *rawFault) mapSchema {
 	return mapSchema{"a fault", []mapField{
-		{"at", "when it begins, as in 30 s", false, durationDecoder(&f.at, 0)},
+		{"at", "when it begins, as in 30 s", false, durationDecoder(&f.startTime, 0)},
 		{"kind", "what breaks, as in broker_crash", true, enumDecoder(&f.kind, faultKindChoices()...)},
 		{"target", "what it hits, as in leader of events-0", false, stringDecoder(&f.target)},
 		{"to", "evacuation: where producers go, as in cluster standby; reassign: the brokers that are to have the replicas, as in [4, 5, 6]", false, unionDecoder{
 			scalar: stringDecoder(&f.destination), list: listDecoder(&f.targetBrokers, maxBrokers, func(b *yamlValue[int]) decoder { return intDecoder(b, 1, maxBrokers) }),
-		}.decoder()},
+		}.toDecoder()},
 		{"topics", "reassign: the topics that move; all", false, listDecoder(&f.topics, maxTopics, referenceDecoder)},
-		{"offsets", "group_switch: translated by MirrorMaker 2, latest or earliest; translated", false, enumDecoder(&f.offsets, offsetModeChoices()...)},
+		{"offsets", "group_switch: translated by MirrorMaker 2, latest or earliest; translated", false, enumDecoder(&f.failoverOffsetMode, offsetModeChoices()...)},
 		{"every", "group_switch: how often MirrorMaker 2 translates offsets, and how often it writes them; 60 s", false, durationDecoder(&f.offsetSyncInterval, time.Second)},
-		{"count", "add_brokers: how many", false, intDecoder(&f.count, 1, maxBrokers)},
+		{"count", "add_brokers: how many", false, intDecoder(&f.addedBrokerCount, 1, maxBrokers)},
 		{"throttle", "faults that move data: what each broker may send of it, and get, as in 50 MB/s; no limit", false, throughputDecoder(&f.throttle)},
 		{"topic", "config_change, add_partitions: the topic", false, referenceDecoder(&f.topic)},
-		{"partitions", "add_partitions: how many the topic has then", false, intDecoder(&f.partitions, 2, maxPartitions)},
+		{"partitions", "add_partitions: how many the topic has then", false, intDecoder(&f.newPartitionCount, 2, maxPartitions)},
 		{"cluster", "which of clusters the target is in", false, nameDecoder(&f.cluster)},
 		{"duration", "after which it heals, as in 20 s; never", false, unionDecoder{
 			scalar: durationDecoder(&f.duration, 1), object: mapDecoder(&f.randomDuration, randomDurationSchema),
-		}.decoder()},
+		}.toDecoder()},
 		{
 			"between", "partition, network_delay, network_loss: the two sides, as in [[broker 1], [broker 2, broker 3]]; a rack is its brokers and its controllers", false,
 			listDecoder(&f.networkSides, 2, func(side *yamlValue[[]yamlValue[string]]) decoder {
@@ -82,22 +82,22 @@ func faultSchema(f *rawFault) mapSchema {
 		},
 		{"delay", "network_delay: added to each message", false, durationDecoder(&f.delay, 1)},
 		{"jitter", "network_delay: how much more or less that may be; 0 s", false, durationDecoder(&f.jitter, 0)},
-		{"loss", "network_loss: the share of packets, as in 5 %", false, ratioDecoder(&f.loss, 0, 1)},
-		{"factor", "how many times slower", false, floatDecoder(&f.factor, 1, 1e6)},
-		{"share", "service_errors: of its answers, as in 10 %", false, ratioDecoder(&f.share, 0, 1)},
+		{"loss", "network_loss: the share of packets, as in 5 %", false, ratioDecoder(&f.packetLossFraction, 0, 1)},
+		{"factor", "how many times slower", false, floatDecoder(&f.slowdownFactor, 1, 1e6)},
+		{"share", "service_errors: of its answers, as in 10 %", false, ratioDecoder(&f.errorFraction, 0, 1)},
 		{"config", "config_change: the topic's new settings", false, settingsDecoder(&f.config)},
-		{"pause", "rolling_restart: from the return of one broker or member to the stop of the next one; 0 s", false, durationDecoder(&f.pause, 0)},
-		{"protocol", "rolling_restart of members: consumer, if they come back with that protocol", false, enumDecoder(&f.protocol, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol})},
-		{"process", "random faults: by which law they come, one of exponential, weibull, lognormal, trace", false, enumDecoder(&f.process, faultDistributionChoices()...)},
+		{"pause", "rolling_restart: from the return of one broker or member to the stop of the next one; 0 s", false, durationDecoder(&f.restartPause, 0)},
+		{"protocol", "rolling_restart of members: consumer, if they come back with that protocol", false, enumDecoder(&f.newGroupProtocol, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol})},
+		{"process", "random faults: by which law they come, one of exponential, weibull, lognormal, trace", false, enumDecoder(&f.failureDistribution, faultDistributionChoices()...)},
 		{"mtbf", "random faults, exponential and weibull: the mean time between failures of each unit, as in 4000 h", false, durationDecoder(&f.mtbf, time.Millisecond)},
-		{"shape", "random faults, weibull: below 1 failures come in bursts, above 1 with age; as in 0.7", false, floatDecoder(&f.shape, 0.2, 20)},
-		{"median", "random faults, lognormal: the time between failures that half of them exceed, as in 3000 h", false, durationDecoder(&f.median, time.Millisecond)},
-		{"p99", "random faults, lognormal: the time between failures that one in a hundred exceeds, as in 20000 h", false, durationDecoder(&f.p99, time.Millisecond)},
-		{"file", "random faults, trace: a CSV file with a time and a target a line, as in 3 h, broker 2", false, stringDecoder(&f.file)},
+		{"shape", "random faults, weibull: below 1 failures come in bursts, above 1 with age; as in 0.7", false, floatDecoder(&f.weibullShape, 0.2, 20)},
+		{"median", "random faults, lognormal: the time between failures that half of them exceed, as in 3000 h", false, durationDecoder(&f.medianFailureInterval, time.Millisecond)},
+		{"p99", "random faults, lognormal: the time between failures that one in a hundred exceeds, as in 20000 h", false, durationDecoder(&f.p99FailureInterval, time.Millisecond)},
+		{"file", "random faults, trace: a CSV file with a time and a target a line, as in 3 h, broker 2", false, stringDecoder(&f.traceFile)},
 		{"each", "random faults: what fails on its own, one of " + failureUnitList(), false, enumDecoder(&f.failureUnit, failureUnitChoices()...)},
 		{"together", "random faults: how many brokers a failure hits, as in 2, 50 %, or copies for all that hold one partition", false, correlatedFailuresDecoder(&f.correlatedFailures)},
 		{"within", "random faults, together: the time between the first and the last, as in 120 s; 0 s", false, durationDecoder(&f.correlationWindow, 0)},
-		{"emptied", "random faults, machine_loss: the share of the machines that come back without their data, as in 1 %; 0 %", false, ratioDecoder(&f.dataLossShare, 0, 1)},
+		{"emptied", "random faults, machine_loss: the share of the machines that come back without their data, as in 1 %; 0 %", false, ratioDecoder(&f.dataLossFraction, 0, 1)},
 	}}
 }
 
@@ -128,30 +128,31 @@ func correlatedFailuresDecoder(dst *yamlValue[scenario.CorrelatedFailure]) decod
 	})
 }
 
-// rawFleet is a fleet: entry, which selects the typical random failures of a machine type.
-type rawFleet struct {
-	machines yamlValue[scenario.MachineKind]
-	rates    yamlValue[scenario.FailureRateLevel]
-	cluster  yamlValue[string]
+// rawFleetFailures is a "fleet:" entry of the faults list. It selects the typical random failures
+// of a machine type.
+type rawFleetFailures struct {
+	machineKind      yamlValue[scenario.MachineKind]
+	failureRateLevel yamlValue[scenario.FailureRateLevel]
+	cluster          yamlValue[string]
 }
 
-func fleetSchema(f *rawFleet) mapSchema {
+func fleetSchema(f *rawFleetFailures) mapSchema {
 	return mapSchema{"a fleet", []mapField{
-		{"fleet", "all that fails at random of such machines (docs/failure-rates.md), as in aws_ebs", true, enumDecoder(&f.machines, machineKindChoices()...)},
-		{"rates", "how often: low, likely or high; likely", false, enumDecoder(&f.rates, failureRateChoices()...)},
+		{"fleet", "all that fails at random of such machines (docs/failure-rates.md), as in aws_ebs", true, enumDecoder(&f.machineKind, machineKindChoices()...)},
+		{"rates", "how often: low, likely or high; likely", false, enumDecoder(&f.failureRateLevel, failureRateChoices()...)},
 		{"cluster", "which of clusters has it; all", false, nameDecoder(&f.cluster)},
 	}}
 }
 
 // rawRandomDuration is a fault duration that is drawn from a distribution.
 type rawRandomDuration struct {
-	exponential yamlValue[time.Duration]
-	lognormal   yamlValue[rawLognormal]
+	exponentialMean yamlValue[time.Duration]
+	lognormal       yamlValue[rawLognormal]
 }
 
 func randomDurationSchema(f *rawRandomDuration) mapSchema {
 	return mapSchema{"a random duration", []mapField{
-		{"exponential", "the mean of an exponential distribution, as in 10 min", false, durationDecoder(&f.exponential, 1)},
+		{"exponential", "the mean of an exponential distribution, as in 10 min", false, durationDecoder(&f.exponentialMean, 1)},
 		{"lognormal", "as in {median: 10 min, p99: 2 h}", false, mapDecoder(&f.lognormal, lognormalSchema)},
 	}}
 }
@@ -188,13 +189,13 @@ func machineKindChoices() []enumChoice[scenario.MachineKind] {
 }
 
 func failureRateChoices() []enumChoice[scenario.FailureRateLevel] {
-	return []enumChoice[scenario.FailureRateLevel]{{"low", scenario.LowRates}, {"likely", scenario.LikelyRates}, {"high", scenario.HighRates}}
+	return []enumChoice[scenario.FailureRateLevel]{{"low", scenario.LowFailureRates}, {"likely", scenario.LikelyFailureRates}, {"high", scenario.HighFailureRates}}
 }
 
 func faultDistributionChoices() []enumChoice[scenario.FaultDistribution] {
-	return enumChoices(scenario.ExponentialFaults, scenario.WeibullFaults, scenario.LognormalFaults, scenario.TracedFaults)
+	return enumChoices(scenario.ExponentialFaults, scenario.WeibullFaults, scenario.LognormalFaults, scenario.TraceFileFaults)
 }
 
-func offsetModeChoices() []enumChoice[scenario.SwitchOffsets] {
-	return []enumChoice[scenario.SwitchOffsets]{{"translated", scenario.TranslatedOffsets}, {"latest", scenario.LatestOffsets}, {"earliest", scenario.EarliestOffsets}}
+func offsetModeChoices() []enumChoice[scenario.MirrorResumeOffsets] {
+	return []enumChoice[scenario.MirrorResumeOffsets]{{"translated", scenario.TranslatedOffsets}, {"latest", scenario.LatestOffsets}, {"earliest", scenario.EarliestOffsets}}
 }

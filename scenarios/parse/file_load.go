@@ -9,8 +9,8 @@ import (
 )
 
 // parseRecordRate parses a rate such as 2000/s or 60 MB/s and returns records per second. A rate in
-// bytes is divided by meanRecordSize. If that is 0, the record size is invalid and has its own
-// error, so parseRecordRate returns errAlreadyReported.
+// bytes is divided by meanRecordSize. A meanRecordSize of 0 means that the record size is invalid
+// and gets a separate error, so the function then returns errAlreadyReported.
 func parseRecordRate(text string, meanRecordSize unit.Bytes) (float64, error) {
 	if !isByteRate(text) {
 		return quantity.DecodeRate(text)
@@ -21,7 +21,7 @@ func parseRecordRate(text string, meanRecordSize unit.Bytes) (float64, error) {
 		return 0, err
 	case meanRecordSize == 0:
 		return 0, errAlreadyReported
-	case value/float64(meanRecordSize) > quantity.MaxRate:
+	case value/float64(meanRecordSize) > quantity.MaxRatePerSecond:
 		return 0, errors.New("is more than 1e9 records a second; write less, or larger records")
 	}
 	return value / float64(meanRecordSize), nil
@@ -29,15 +29,15 @@ func parseRecordRate(text string, meanRecordSize unit.Bytes) (float64, error) {
 
 // isByteRate reports whether a rate is in bytes (60 MB/s) rather than in records (60M/s).
 func isByteRate(text string) bool {
-	_, rest := quantity.CutNumber(strings.TrimSpace(text))
+	_, rest := quantity.CutLeadingNumber(strings.TrimSpace(text))
 	unitName, _, _ := strings.Cut(rest, "/")
 	return strings.HasSuffix(strings.ToLower(strings.TrimSpace(unitName)), "b")
 }
 
 // recordRateDecoder decodes a rate in records per second or in bytes per second.
 func recordRateDecoder(dst *yamlValue[unit.Rate], meanRecordSize unit.Bytes) decoder {
-	both := quantity.RateKind()
-	both.Pattern = "(" + both.Pattern + "|" + quantity.ByteRateKind().Pattern + ")"
+	both := quantity.EventRateDimension()
+	both.Pattern = "(" + both.Pattern + "|" + quantity.ByteRateDimension().Pattern + ")"
 	return scalarDecoder(dst, func(text string) (unit.Rate, error) {
 		v, err := parseRecordRate(text, meanRecordSize)
 		return unit.Rate(v), err

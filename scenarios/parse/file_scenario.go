@@ -21,32 +21,32 @@ const (
 	maxThreads      = 10_000
 	maxServices     = 1_000
 	maxCallRetries  = 100 // retries per service call
-	maxKeys         = 1_000_000_000
-	maxEntries      = 100_000 // length of the lists of producers, consumers, faults and objectives
+	maxRecordKeys   = 1_000_000_000
+	maxListEntries  = 100_000 // length of the lists of producers, consumers, faults and objectives
 	maxRecordSize   = unit.GiB
 )
 
 // rawScenario is a scenario as written in the file, before defaults are applied and references are
 // resolved.
 type rawScenario struct {
-	name, description       yamlValue[string]
-	duration, drain, warmup yamlValue[time.Duration]
-	replications            yamlValue[int]
-	seed                    yamlValue[uint64]
-	precision               yamlValue[rawPrecision]
-	cluster                 yamlValue[rawCluster]
-	clusters                yamlValue[[]namedValue[rawCluster]]
-	topics                  yamlValue[[]yamlValue[rawTopic]]
-	needsTopics             bool // true if the scenario has no services, which makes topics a required key
-	producers               yamlValue[[]yamlValue[rawProducer]]
-	consumers               yamlValue[[]yamlValue[rawConsumerGroup]]
-	users                   yamlValue[[]yamlValue[rawUser]]
-	services                yamlValue[[]namedValue[rawService]]
-	requests                yamlValue[[]yamlValue[rawRequestSource]]
-	faults                  yamlValue[[]yamlValue[rawFault]]
-	objectives, expect      yamlValue[[]yamlValue[string]]
-	alerts                  yamlValue[[]yamlValue[string]]
-	scrape                  yamlValue[rawScrapeConfig]
+	name, description              yamlValue[string]
+	duration, drainTimeout, warmup yamlValue[time.Duration]
+	runCount                       yamlValue[int]
+	seed                           yamlValue[uint64]
+	precisionTarget                yamlValue[rawPrecisionTarget]
+	cluster                        yamlValue[rawCluster]
+	clusters                       yamlValue[[]namedValue[rawCluster]]
+	topics                         yamlValue[[]yamlValue[rawTopic]]
+	needsTopics                    bool // true if the scenario has no services, which makes topics a required key
+	producers                      yamlValue[[]yamlValue[rawProducer]]
+	consumers                      yamlValue[[]yamlValue[rawConsumerGroup]]
+	users                          yamlValue[[]yamlValue[rawUser]]
+	services                       yamlValue[[]namedValue[rawService]]
+	requestSources                 yamlValue[[]yamlValue[rawRequestSource]]
+	faults                         yamlValue[[]yamlValue[rawFault]]
+	objectives, expectations       yamlValue[[]yamlValue[string]]
+	alertRuleFiles                 yamlValue[[]yamlValue[string]]
+	scrapeConfig                   yamlValue[rawScrapeConfig]
 }
 
 func scenarioSchema(f *rawScenario) mapSchema {
@@ -54,55 +54,55 @@ func scenarioSchema(f *rawScenario) mapSchema {
 		{"scenario", "the scenario's name", true, nameDecoder(&f.name)},
 		{"description", "what happens in it, in a sentence or two", false, stringDecoder(&f.description)},
 		{"duration", "how long there is load, as in 2 min", true, durationDecoder(&f.duration, 1)},
-		{"drain", "how long to wait after it for what is still under way; 60 s", false, durationDecoder(&f.drain, 0)},
+		{"drain", "how long to wait after it for what is still under way; 60 s", false, durationDecoder(&f.drainTimeout, 0)},
 		{"warmup", "what latency, lag and stall figures leave out at the start; 0 s", false, durationDecoder(&f.warmup, 0)},
-		{"replications", "how many times to run it with other random numbers; 20", false, intDecoder(&f.replications, 1, maxReplications)},
+		{"replications", "how many times to run it with other random numbers; 20", false, intDecoder(&f.runCount, 1, maxReplications)},
 		{"seed", "what all random numbers follow from; 1", false, seedDecoder(&f.seed)},
-		{"precision", "replicate until this is known well enough", false, mapDecoder(&f.precision, precisionSchema)},
+		{"precision", "replicate until this is known well enough", false, mapDecoder(&f.precisionTarget, precisionSchema)},
 		{"cluster", "the Kafka cluster", false, mapDecoder(&f.cluster, clusterSchema)},
 		{"clusters", "several Kafka clusters by name, instead of cluster", false, namedMapDecoder(&f.clusters, maxClusters, clusterSchema)},
 		{"topics", "the topics, as in [{name: events, partitions: 12, replication_factor: 3}]; services may do without", f.needsTopics, topicListSchema().decoder(&f.topics)},
 		{"producers", "who writes", false, producerListSchema().decoder(&f.producers)},
 		{"consumers", "the consumer groups", false, consumerListSchema().decoder(&f.consumers)},
-		{"users", "who clients log in as, with the quotas that they share, as in [{name: analytics, config: {consumer_byte_rate: 10 MB/s}}] or [{from: users.yaml}]", false, listDecoder(&f.users, maxEntries, userDecoder)},
+		{"users", "who clients log in as, with the quotas that they share, as in [{name: analytics, config: {consumer_byte_rate: 10 MB/s}}] or [{from: users.yaml}]", false, listDecoder(&f.users, maxListEntries, userDecoder)},
 		{"services", "services and stores around Kafka by name, as in {cassandra: {instances: 12, threads: 128, time: 2 ms}}", false, namedMapDecoder(&f.services, maxServices, serviceSchema)},
-		{"requests", "who calls them from outside, as in [{name: devices, to: playback, rate: 4000/s, timeout: 5 s}]", false, listDecoder(&f.requests, maxEntries, requestSourceDecoder)},
-		{"faults", "what breaks, and when", false, listDecoder(&f.faults, maxEntries, faultDecoder)},
-		{"alerts", "files of Prometheus' rules that are evaluated in each run, as in [rules.yaml]", false, listDecoder(&f.alerts, maxRuleFiles, stringDecoder)},
-		{"scrape", "how Prometheus scrapes the cluster for them", false, mapDecoder(&f.scrape, scrapeConfigSchema)},
-		{"objectives", "what must hold, as in durability.acked.nines >= 5", false, listDecoder(&f.objectives, maxEntries, stringDecoder)},
-		{"expect", "what the model should show, for tests of the scenario: written as objectives, and no verdict", false, listDecoder(&f.expect, maxEntries, stringDecoder)},
+		{"requests", "who calls them from outside, as in [{name: devices, to: playback, rate: 4000/s, timeout: 5 s}]", false, listDecoder(&f.requestSources, maxListEntries, requestSourceDecoder)},
+		{"faults", "what breaks, and when", false, listDecoder(&f.faults, maxListEntries, faultDecoder)},
+		{"alerts", "files of Prometheus' rules that are evaluated in each run, as in [rules.yaml]", false, listDecoder(&f.alertRuleFiles, maxRuleFiles, stringDecoder)},
+		{"scrape", "how Prometheus scrapes the cluster for them", false, mapDecoder(&f.scrapeConfig, scrapeConfigSchema)},
+		{"objectives", "what must hold, as in durability.acked.nines >= 5", false, listDecoder(&f.objectives, maxListEntries, stringDecoder)},
+		{"expect", "what the model should show, for tests of the scenario: written as objectives, and no verdict", false, listDecoder(&f.expectations, maxListEntries, stringDecoder)},
 	}}
 }
 
-type rawPrecision struct {
-	metric        yamlValue[string]
-	relativeError yamlValue[float64]
-	maxTime       yamlValue[time.Duration]
+type rawPrecisionTarget struct {
+	metric           yamlValue[string]
+	relativeError    yamlValue[float64]
+	maxWallClockTime yamlValue[time.Duration]
 }
 
-func precisionSchema(f *rawPrecision) mapSchema {
+func precisionSchema(f *rawPrecisionTarget) mapSchema {
 	return mapSchema{"precision", []mapField{
 		{"metric", "whose interval is to become narrow", true, stringDecoder(&f.metric)},
 		{"relative_error", "half the width of the interval over the estimate, as in 10 %", true, ratioDecoder(&f.relativeError, 0.0001, 1)},
-		{"max_time", "when to stop at the latest, by the clock on the wall; 60 s", false, durationDecoder(&f.maxTime, time.Millisecond)},
+		{"max_time", "when to stop at the latest, by the clock on the wall; 60 s", false, durationDecoder(&f.maxWallClockTime, time.Millisecond)},
 	}}
 }
 
 type rawCluster struct {
-	kafkaVersion yamlValue[scenario.Version]
-	brokers      yamlValue[int]
-	brokerList   yamlValue[[]yamlValue[rawBroker]]
-	controllers  yamlValue[int]
+	kafkaVersion    yamlValue[scenario.Version]
+	brokerCount     yamlValue[int]
+	brokerList      yamlValue[[]yamlValue[rawBroker]]
+	controllerCount yamlValue[int]
 	// controllerList holds the dedicated controllers if the file lists them individually.
 	controllerList yamlValue[[]yamlValue[rawController]]
-	voters         yamlValue[int]
-	racks          yamlValue[int]
+	voterCount     yamlValue[int]
+	rackCount      yamlValue[int]
 	rackNames      yamlValue[[]yamlValue[string]]
 	hardware       rawHardware
 	features       yamlValue[rawFeatureFlags]
 	config         yamlValue[[]scenario.Setting]
-	from           yamlValue[string]
+	manifestPath   yamlValue[string]
 	operator       yamlValue[rawOperator]
 }
 
@@ -110,26 +110,26 @@ func clusterSchema(f *rawCluster) mapSchema {
 	return mapSchema{"a cluster", []mapField{
 		{"kafka", "whose behaviour it has, as in \"4.3\"; 3.x has that of 4.0; 4.3", false, versionDecoder(&f.kafkaVersion)},
 		{"brokers", "how many brokers, or a list with rack and hardware of each", true, unionDecoder{
-			scalar: intDecoder(&f.brokers, 1, maxBrokers),
+			scalar: intDecoder(&f.brokerCount, 1, maxBrokers),
 			list: listDecoder(&f.brokerList, maxBrokers, func(b *yamlValue[rawBroker]) decoder {
 				return mapDecoder(b, brokerSchema)
 			}),
-		}.decoder()},
+		}.toDecoder()},
 		{"controllers", "how many dedicated controllers, or a list with the rack of each, or 0 for brokers that are controllers too; 1", false, unionDecoder{
-			scalar: intDecoder(&f.controllers, 0, maxControllers),
+			scalar: intDecoder(&f.controllerCount, 0, maxControllers),
 			list: listDecoder(&f.controllerList, maxControllers, func(c *yamlValue[rawController]) decoder {
 				return mapDecoder(c, controllerSchema)
 			}),
-		}.decoder()},
-		{"voters", "how many brokers are controllers too, where controllers is 0; 3, or 1 of fewer brokers", false, intDecoder(&f.voters, 1, maxBrokers)},
+		}.toDecoder()},
+		{"voters", "how many brokers are controllers too, where controllers is 0; 3, or 1 of fewer brokers", false, intDecoder(&f.voterCount, 1, maxBrokers)},
 		{"racks", "how many racks, or their names; brokers are spread over them in turn", false, unionDecoder{
-			scalar: intDecoder(&f.racks, 1, maxBrokers),
+			scalar: intDecoder(&f.rackCount, 1, maxBrokers),
 			list:   listDecoder(&f.rackNames, maxBrokers, nameDecoder),
-		}.decoder()},
+		}.toDecoder()},
 		{"hardware", "the machine that each broker runs on: a profile's name or file, or a map; container", false, hardwareDecoder(&f.hardware)},
 		{"features", "Kafka's feature flags", false, mapDecoder(&f.features, featureFlagsSchema)},
 		{"config", "broker settings under Kafka's names, as in {num.replica.fetchers: 1}", false, configDecoder(&f.config)},
-		{"from", "a file that says the rest: Kafka and KafkaNodePools of Strimzi; keys beside it come first", false, stringDecoder(&f.from)},
+		{"from", "a file that says the rest: Kafka and KafkaNodePools of Strimzi; keys beside it come first", false, stringDecoder(&f.manifestPath)},
 		{"operator", "who restarts and replaces its brokers, as in {restart: in_sync, replace_after: 10 min}; nobody", false, mapDecoder(&f.operator, operatorSchema)},
 	}}
 }
@@ -156,24 +156,24 @@ func controllerSchema(f *rawController) mapSchema {
 
 // rawHardware is the hardware key: a profile name or an inline map.
 type rawHardware struct {
-	name   yamlValue[string]
-	inline yamlValue[[]scenario.Setting]
+	profileName    yamlValue[string]
+	inlineSettings yamlValue[[]scenario.Setting]
 }
 
 func hardwareDecoder(f *rawHardware) decoder {
-	return unionDecoder{scalar: stringDecoder(&f.name), object: settingsDecoder(&f.inline)}.decoder()
+	return unionDecoder{scalar: stringDecoder(&f.profileName), object: settingsDecoder(&f.inlineSettings)}.toDecoder()
 }
 
 type rawFeatureFlags struct {
-	elr            yamlValue[bool]
-	elrLevel       yamlValue[int]
-	metadataHasELR yamlValue[bool] // whether the metadata.version enables eligible leader replicas
+	elrEnabled      yamlValue[bool]
+	elrFeatureLevel yamlValue[int]
+	metadataHasELR  yamlValue[bool] // whether the metadata.version enables eligible leader replicas
 }
 
 func featureFlagsSchema(f *rawFeatureFlags) mapSchema {
 	return mapSchema{"features", []mapField{
-		{"eligible_leader_replicas", "KIP-966: on by default from 4.1", false, boolDecoder(&f.elr)},
-		{"eligible.leader.replicas.version", "the same as a level, as kafka-features tells it", false, intDecoder(&f.elrLevel, 0, 1)},
+		{"eligible_leader_replicas", "KIP-966: on by default from 4.1", false, boolDecoder(&f.elrEnabled)},
+		{"eligible.leader.replicas.version", "the same as a level, as kafka-features tells it", false, intDecoder(&f.elrFeatureLevel, 0, 1)},
 		{"metadata.version", "the cluster's, as in 4.0-IV3, if it is older than its brokers", false, metadataVersionDecoder(&f.metadataHasELR)},
 	}}
 }
@@ -192,13 +192,13 @@ type rawTopic struct {
 	replicationFactor yamlValue[int]
 	assignment        yamlValue[[]yamlValue[[]yamlValue[int]]]
 	config            yamlValue[[]scenario.Setting]
-	from              yamlValue[string]
+	manifestPath      yamlValue[string]
 }
 
 func topicSchema(f *rawTopic) mapSchema {
 	return mapSchema{"a topic", []mapField{
 		{"name", "what producers, consumers and faults call it", true, namePatternDecoder(&f.name)},
-		countField(&f.repeatInfo, "topics"),
+		repeatCountField(&f.repeatInfo, "topics"),
 		{"cluster", "which of clusters it is in", false, nameDecoder(&f.cluster)},
 		{"partitions", "how many partitions it has", false, intDecoder(&f.partitions, 1, maxPartitions)},
 		{"replication_factor", "on how many brokers each partition is", false, intDecoder(&f.replicationFactor, 1, maxReplicas)},
@@ -209,20 +209,20 @@ func topicSchema(f *rawTopic) mapSchema {
 			}),
 		},
 		{"config", "topic settings under Kafka's names, as in {min.insync.replicas: 2}", false, configDecoder(&f.config)},
-		{"from", "a file with KafkaTopics of Strimzi, for each of which this stands; keys beside it come first", false, stringDecoder(&f.from)},
+		{"from", "a file with KafkaTopics of Strimzi, for each of which this stands; keys beside it come first", false, stringDecoder(&f.manifestPath)},
 	}}
 }
 
 type rawScrapeConfig struct {
-	interval     yamlValue[time.Duration]
-	labels, jobs yamlValue[[]scenario.Setting]
+	interval         yamlValue[time.Duration]
+	labels, jobNames yamlValue[[]scenario.Setting]
 }
 
 func scrapeConfigSchema(f *rawScrapeConfig) mapSchema {
 	return mapSchema{"scrape", []mapField{
 		{"interval", "between two scrapes, and two evaluations of a group of rules without an interval of its own; 15 s", false, durationDecoder(&f.interval, time.Second)},
 		{"labels", "what your Prometheus adds to every series, as in {namespace: prod, env: eu}", false, settingsDecoder(&f.labels)},
-		{"jobs", "your names of the jobs, as in {kafka: brokers, kafka-exporter: lag}", false, settingsDecoder(&f.jobs)},
+		{"jobs", "your names of the jobs, as in {kafka: brokers, kafka-exporter: lag}", false, settingsDecoder(&f.jobNames)},
 	}}
 }
 
@@ -230,27 +230,27 @@ func scrapeConfigSchema(f *rawScrapeConfig) mapSchema {
 const maxRuleFiles = 1000
 
 type rawOperator struct {
-	strimzi         yamlValue[bool]
-	restartPause    yamlValue[rawRestartPause]
-	replaceAfter    yamlValue[time.Duration]
-	throttle        yamlValue[unit.ByteRate]
-	restoresLeaders yamlValue[bool]
-	maxBrokersDown  yamlValue[int]
+	usesStrimziRestart yamlValue[bool]
+	restartPause       yamlValue[rawRestartPause]
+	replaceAfter       yamlValue[time.Duration]
+	throttle           yamlValue[unit.ByteRate]
+	restoresLeaders    yamlValue[bool]
+	maxBrokersDown     yamlValue[int]
 }
 
 type rawRestartPause struct{ pause yamlValue[time.Duration] }
 
-const restartDoc = "when a rolling_restart stops the next broker: in_sync, once nothing is under-replicated; strimzi, as soon as " +
+const restartKeyDescription = "when a rolling_restart stops the next broker: in_sync, once nothing is under-replicated; strimzi, as soon as " +
 	"its partitions keep min.insync.replicas without it; or {pause: 30 s} after the last one's return; in_sync"
 
 func operatorSchema(f *rawOperator) mapSchema {
 	return mapSchema{"an operator", []mapField{
-		{"restart", restartDoc, false, unionDecoder{
-			scalar: enumDecoder(&f.strimzi, enumChoice[bool]{"in_sync", false}, enumChoice[bool]{"strimzi", true}),
+		{"restart", restartKeyDescription, false, unionDecoder{
+			scalar: enumDecoder(&f.usesStrimziRestart, enumChoice[bool]{"in_sync", false}, enumChoice[bool]{"strimzi", true}),
 			object: mapDecoder(&f.restartPause, func(p *rawRestartPause) mapSchema {
 				return mapSchema{"a restart", []mapField{{"pause", "from the return of one broker to the stop of the next one, as in 30 s", true, durationDecoder(&p.pause, 0)}}}
 			}),
-		}.decoder()},
+		}.toDecoder()},
 		{"replace_after", "for how long a broker may be gone before an empty machine takes its place, as in 10 min; never", false, durationDecoder(&f.replaceAfter, time.Second)},
 		{"throttle", "of what that one copies, as in 50 MB/s; none", false, throughputDecoder(&f.throttle)},
 		{"leaders_back", "whether it moves leaders back to brokers that are in sync again; true, but false with restart: strimzi", false, boolDecoder(&f.restoresLeaders)},

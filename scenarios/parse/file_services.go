@@ -9,9 +9,9 @@ import (
 
 type rawService struct {
 	instances, threads             yamlValue[int]
-	time                           yamlValue[time.Duration]
+	serviceTime                    yamlValue[time.Duration]
 	timeDistribution               yamlValue[rawServiceTime]
-	calls                          yamlValue[[]yamlValue[string]]
+	calledServices                 yamlValue[[]yamlValue[string]]
 	timeout, backoff, networkDelay yamlValue[time.Duration]
 	retries                        yamlValue[int]
 	publishTopic                   yamlValue[string]
@@ -23,9 +23,9 @@ func serviceSchema(f *rawService) mapSchema {
 		{"instances", "how many equal ones there are; 1", false, intDecoder(&f.instances, 1, maxClients)},
 		{"threads", "how many calls an instance works on at a time; the others wait", true, intDecoder(&f.threads, 1, maxThreads)},
 		{"time", "how long a call takes, without those that it makes itself, as in 2 ms, {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}", true, unionDecoder{
-			scalar: durationDecoder(&f.time, 0), object: mapDecoder(&f.timeDistribution, serviceTimeSchema),
-		}.decoder()},
-		{"calls", "the services that each call waits for, one after the other, as in [cassandra, evcache]", false, serviceCallsDecoder(&f.calls)},
+			scalar: durationDecoder(&f.serviceTime, 0), object: mapDecoder(&f.timeDistribution, serviceTimeSchema),
+		}.toDecoder()},
+		{"calls", "the services that each call waits for, one after the other, as in [cassandra, evcache]", false, serviceCallsDecoder(&f.calledServices)},
 		{"timeout", "after which it gives up a call that it makes; never", false, durationDecoder(&f.timeout, 1)},
 		{"retries", "how often it tries again; 0", false, intDecoder(&f.retries, 0, maxCallRetries)},
 		{"backoff", "how long it waits before that; 0 s", false, durationDecoder(&f.backoff, 0)},
@@ -50,20 +50,20 @@ func serviceTimeSchema(f *rawServiceTime) mapSchema {
 		{"p99", "which one in a hundred exceeds, as in 20 ms", false, durationDecoder(&f.p99, 1)},
 		{"mean", "the mean, as in 2 ms", false, durationDecoder(&f.mean, 0)},
 		{"distribution", "how the time varies around its mean; fixed", false, enumDecoder(&f.distribution,
-			enumChoice[scenario.Distribution]{"fixed", scenario.FixedTime}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialTime})},
+			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialDistribution})},
 	}}
 }
 
 type rawRequestSource struct {
-	name, service yamlValue[string]
+	name, targetService yamlValue[string]
 	rawLoad
-	arrivals         yamlValue[scenario.Arrivals]
-	timeout, backoff yamlValue[time.Duration]
-	retries, buffer  yamlValue[int]
+	arrivalProcess           yamlValue[scenario.ArrivalProcess]
+	timeout, backoff         yamlValue[time.Duration]
+	retries, retryBufferSize yamlValue[int]
 }
 
-// requestSourceDecoder decodes an entry of requests. It first reads the mean record size, which
-// converts rates in bytes.
+// requestSourceDecoder decodes an entry of the requests list. It reads the mean record size first,
+// because a rate in bytes/s must be converted to requests per second.
 func requestSourceDecoder(dst *yamlValue[rawRequestSource]) decoder {
 	f := mapDecoder(dst, requestSourceSchema)
 	read := f.decode
@@ -77,13 +77,13 @@ func requestSourceDecoder(dst *yamlValue[rawRequestSource]) decoder {
 func requestSourceSchema(f *rawRequestSource) mapSchema {
 	return mapSchema{"requests", []mapField{
 		{"name", "who makes them, as in devices", true, nameDecoder(&f.name)},
-		{"to", "the service that they call", true, referenceDecoder(&f.service)},
+		{"to", "the service that they call", true, referenceDecoder(&f.targetService)},
 		{"rate", "how many come, as in 4000/s, or a curve as of a producer", true, f.rateDecoder()},
 		{"record_size", "of what a service publishes for one, as of a producer; 1 KiB", false, f.recordSizeDecoder()},
-		{"arrivals", "how they are spread over time; poisson", false, enumDecoder(&f.arrivals, enumChoice[scenario.Arrivals]{"poisson", scenario.Poisson}, enumChoice[scenario.Arrivals]{"even", scenario.EvenlySpaced})},
+		{"arrivals", "how they are spread over time; poisson", false, enumDecoder(&f.arrivalProcess, enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals}, enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals})},
 		{"timeout", "after which a try is given up; never", false, durationDecoder(&f.timeout, 1)},
 		{"retries", "how often each is tried again; 0", false, intDecoder(&f.retries, 0, maxCallRetries)},
 		{"backoff", "how long it waits before that; 0 s", false, durationDecoder(&f.backoff, 0)},
-		{"buffer", "how many can wait for a retry, of all together: further ones are dropped; no limit", false, intDecoder(&f.buffer, 0, maxKeys)},
+		{"buffer", "how many can wait for a retry, of all together: further ones are dropped; no limit", false, intDecoder(&f.retryBufferSize, 0, maxRecordKeys)},
 	}}
 }

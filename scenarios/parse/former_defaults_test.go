@@ -2,9 +2,9 @@ package parse
 
 import "testing"
 
-// A franz-go client uses the defaults of the current version. Measurements made with an older
-// version are parsed with that version's defaults.
-func TestFormerDefaultsRestoreOldFranzGoSettings(t *testing.T) {
+// A franz-go client uses the defaults of the current franz-go version. LegacyDefaultOverrides
+// restores the defaults of the older version, with which some stored measurements were made.
+func TestLegacyOverridesRestoreOldFranzGoDefaults(t *testing.T) {
 	const source = `scenario: x
 duration: 10 s
 cluster: {kafka: "4.3", brokers: 3}
@@ -26,7 +26,7 @@ consumers:
 	if before.Groups[0].Config.ResetEarliest {
 		t.Error("a group that is told where to begin is told otherwise")
 	}
-	if before.SHA256 == today.SHA256 { // the default buffer size differs
+	if before.SHA256 == today.SHA256 { // the hashes must differ, because the default buffer size changed
 		t.Error("other defaults mean the same")
 	}
 }

@@ -60,7 +60,7 @@ func FuzzParse(f *testing.F) {
 		if err := validate(source); err != nil {
 			t.Errorf("Parse accepts what the schema refuses: %v", err)
 		}
-		if spec.Text != string(source) { // secrets have been redacted
+		if spec.Text != string(source) { // the text differs from the source when secrets were redacted; it must still parse to the same Spec
 			if reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 				t.Errorf("what is shown means something else: %v\n%s", problems, spec.Text)
 			}
@@ -113,8 +113,8 @@ func checkSpecInvariants(t *testing.T, s *scenario.Spec) {
 	}
 }
 
-// checkRoutingInvariants checks the destinations of producers, standbys, forwarding groups and
-// evacuations.
+// checkRoutingInvariants checks where records are sent: the topics of producers, their standby
+// topics, the topics that consumer groups forward to, and the destination clusters of evacuations.
 func checkRoutingInvariants(t *testing.T, s *scenario.Spec) {
 	t.Helper()
 	for _, p := range s.Producers {
@@ -132,7 +132,7 @@ func checkRoutingInvariants(t *testing.T, s *scenario.Spec) {
 		}
 	}
 	for _, f := range s.Faults {
-		if f.Kind == scenario.Evacuation && f.To == f.Target.Cluster {
+		if f.Kind == scenario.ClusterEvacuation && f.To == f.Target.Cluster {
 			t.Errorf("an evacuation that leads nowhere: %+v", f)
 		}
 	}

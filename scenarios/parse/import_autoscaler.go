@@ -20,40 +20,41 @@ import (
 // A manifestImport holds the state of translating one manifest into scenario keys.
 type manifestImport struct {
 	scenarioNode       *node // the scenario's map that contains the from: key
-	entries            []mapEntry
-	notes              []note // parts of the manifest that are not modelled
-	topic              string // the only topic whose lag counts; "" if the manifest names none
+	translatedEntries  []mapEntry
+	warnings           []positionedMessage // parts of the manifest that are not modelled
+	lagTopic           string              // topic whose lag the autoscaler watches; "" if the manifest names none
 	metrics            []importedMetric
-	skippedMetrics     []note             // metrics that cannot be modelled
-	hasKafkaTrigger    bool               // KEDA reads the lag from Kafka, so all other metrics are additional
-	overriddenMetric   *node              // name of the metric whose meaning the scenario's metric: key defines
-	importPodResources func(target *node) // imports the CPU requests of the workload that the autoscaler targets
+	skippedMetrics     []positionedMessage // metrics that cannot be modelled
+	hasKafkaTrigger    bool                // true if a KEDA Kafka trigger supplies the main metric; other metrics are then secondary
+	overriddenMetric   *node               // name of the manifest metric that the scenario's metric: key reinterprets
+	importPodResources func(target *node)  // imports the CPU requests of the workload that the autoscaler targets
 }
 
-// A note is a message about a position in a file.
-type note struct {
+// A positionedMessage is a message about a position in a file.
+type positionedMessage struct {
 	pos  position
 	text string
 }
 
-// set adds a scenario key with the value n.
-func (m *manifestImport) set(key string, n *node) {
-	m.entries = append(m.entries, mapEntry{key, n.pos, n})
+// setKey adds a scenario key with the value n.
+func (m *manifestImport) setKey(key string, n *node) {
+	m.translatedEntries = append(m.translatedEntries, mapEntry{key, n.pos, n})
 }
 
-// setText adds a scenario key with a scalar value.
-func (m *manifestImport) setText(key, text string, pos position) {
-	m.set(key, &node{kind: scalarNode, pos: pos, text: text})
+// setScalarKey adds a scenario key with a scalar value.
+func (m *manifestImport) setScalarKey(key, text string, pos position) {
+	m.setKey(key, &node{kind: scalarNode, pos: pos, text: text})
 }
 
-// notModelledSuffix ends the note about a manifest key that is ignored.
+// notModelledSuffix ends the warning about a manifest key that is ignored.
 const notModelledSuffix = " is not modelled, and left out"
 
 // A keyHandler translates the value of one manifest key. A nil keyHandler marks a key that does not
 // affect the results.
 type keyHandler func(*node)
 
-// handleKeys passes each entry of a map to its handler, and adds a note for each key that has none.
+// handleKeys passes each entry of the map n to the handler for its key. It adds a warning for each
+// key that is not in handlers.
 func (m *manifestImport) handleKeys(n *node, path string, handlers map[string]keyHandler) {
 	for _, e := range n.entries {
 		handle, known := handlers[e.key]
@@ -63,49 +64,49 @@ func (m *manifestImport) handleKeys(n *node, path string, handlers map[string]ke
 			if near := diag.Suggest(e.key, slices.Sorted(maps.Keys(handlers))); near != "" {
 				text += "; did you mean " + near + "?"
 			}
-			m.notes = append(m.notes, note{e.pos, text})
+			m.warnings = append(m.warnings, positionedMessage{e.pos, text})
 		case handle != nil && e.value.kind != emptyNode:
-			e.value.used = true
+			e.value.wasRead = true
 			handle(e.value)
 		}
 	}
 }
 
-// copyAs returns a handler that copies the value unchanged to the given scenario key.
-func (m *manifestImport) copyAs(key string) keyHandler {
+// copyToKeyHandler returns a handler that copies the value unchanged to the given scenario key.
+func (m *manifestImport) copyToKeyHandler(key string) keyHandler {
 	return func(n *node) {
 		n.markAllUsed()
-		m.set(key, n)
+		m.setKey(key, n)
 	}
 }
 
 // importAutoscaler returns the autoscaler node n merged with the keys of the manifest that its
 // from: key refers to.
 func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
-	stringDecoder(&f.from).decode(r, "from", from)
+	stringDecoder(&f.manifestPath).decode(r, "from", from)
 	fallback := &node{kind: mapNode, pos: n.pos, entries: []mapEntry{{"from", from.pos, from}}}
-	if !f.from.valid || r.readFile == nil {
+	if !f.manifestPath.valid || r.readFile == nil {
 		return fallback
 	}
-	source, err := r.readFile(f.from.val)
+	source, err := r.readFile(f.manifestPath.val)
 	if err != nil {
 		r.errorf(from.pos, "from: %v", err)
 		return fallback
 	}
 	m := &manifestImport{scenarioNode: n}
-	m.importPodResources = func(target *node) { r.importWorkloadCPU(m, f.from.val, from.pos, source, target) }
+	m.importPodResources = func(target *node) { r.importWorkloadCPU(m, f.manifestPath.val, from.pos, source, target) }
 	before := len(r.problems)
-	if found := r.findAutoscalerManifest(f.from.val, from.pos, source); found != nil {
+	if found := r.findAutoscalerManifest(f.manifestPath.val, from.pos, source); found != nil {
 		r.translateAutoscaler(m, found)
 		r.emitMetricKeys(m)
 	}
 	if len(r.problems) > before {
 		return fallback
 	}
-	for _, e := range m.entries {
+	for _, e := range m.translatedEntries {
 		e.value.normalizeNumbers()
 	}
-	f.notes, f.topic = m.notes, m.topic
+	f.importWarnings, f.lagTopic = m.warnings, m.lagTopic
 	return m.mergedNode()
 }
 
@@ -131,11 +132,14 @@ func (n *node) normalizeNumbers() {
 func (m *manifestImport) mergedNode() *node {
 	merged := *m.scenarioNode
 	merged.entries = slices.Clone(m.scenarioNode.entries)
-	kind := (&node{entries: m.entries}).get("kind")
+	kind := (&node{entries: m.translatedEntries}).get("kind")
 	kindInfo, _ := autoscale.FindKind(kind.text)
-	for _, e := range m.entries {
-		name, _ := canonicalAutoscalerKey(e.key, kindInfo.Keys)
-		if !slices.ContainsFunc(m.scenarioNode.entries, func(own mapEntry) bool { n, _ := canonicalAutoscalerKey(own.key, kindInfo.Keys); return n == name }) {
+	for _, e := range m.translatedEntries {
+		name, _ := canonicalAutoscalerKey(e.key, kindInfo.ConfigKeys)
+		if !slices.ContainsFunc(m.scenarioNode.entries, func(own mapEntry) bool {
+			n, _ := canonicalAutoscalerKey(own.key, kindInfo.ConfigKeys)
+			return n == name
+		}) {
 			merged.entries = append(merged.entries, e)
 		}
 	}
@@ -153,8 +157,8 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	}
 	if text := timeseries.Decode(source); isTerraform(text) {
 		root := parseTerraform(text)
-		root.relocate(name, 0, pos)
-		r.importedFileByName(name).recordDocument(0, root)
+		root.setImportPositions(name, 0, pos)
+		r.importedFileByName(name).addParsedManifest(0, root)
 		roots = []*node{root}
 	} else if len(roots) == 0 && strings.Contains(text, "StepAdjustments") {
 		otherKinds = append(otherKinds, "a step scaling policy, for which kind: threshold has the keys")
@@ -177,8 +181,9 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	return nil
 }
 
-// loadManifests parses the documents of a file that wanted selects, and reports any errors. The
-// other documents may use YAML that the parser rejects, so only their kinds are returned.
+// loadManifests parses the YAML documents of a file for which wanted returns true, and reports any
+// errors. The remaining documents may use YAML that the parser rejects, so only their Kubernetes
+// kinds are returned.
 func (r *parser) loadManifests(name string, pos position, source []byte, wanted func(document string, kinds []string) bool) (roots []*node, otherKinds []string, ok bool) {
 	find := regexp.MustCompile(`(?m)\bkind["']?\s*:\s*["']?(\w+)`)
 	for i, document := range splitDocuments(timeseries.Decode(source)) {
@@ -198,7 +203,7 @@ func (r *parser) loadManifests(name string, pos position, source []byte, wanted 
 			r.errorf(pos, "from: %s:%d: this is a template; save what `helm template` makes of it, or what `kubectl get %s NAME -o yaml` prints", name, line, strings.ToLower(kinds[0]))
 			return nil, nil, false
 		}
-		inner := &parser{file: name}
+		inner := &parser{fileName: name}
 		root := loadYAML(inner, []byte(stripCloudFormationTags(document.text)), position{})
 		for _, p := range inner.sortedProblems() {
 			p.Line += document.lineOffset
@@ -207,17 +212,17 @@ func (r *parser) loadManifests(name string, pos position, source []byte, wanted 
 		if root == nil || len(inner.problems) > 0 {
 			return nil, nil, false
 		}
-		root.relocate(name, document.lineOffset, pos)
-		r.importedFileByName(name).recordDocument(i, root)
+		root.setImportPositions(name, document.lineOffset, pos)
+		r.importedFileByName(name).addParsedManifest(i, root)
 		roots = append(roots, root)
 	}
 	return roots, otherKinds, true
 }
 
-// relocate sets the position of all nodes of an imported document to pos, where the scenario refers
+// setImportPositions sets the position of all nodes of an imported document to pos, where the scenario refers
 // to the file, and records their original position. lineOffset is the number of lines before the
 // document.
-func (n *node) relocate(file string, lineOffset int, pos position) {
+func (n *node) setImportPositions(file string, lineOffset int, pos position) {
 	move := func(p *position) {
 		within := fmt.Sprintf("%s:%d:%d", file, lineOffset+p.line, p.column)
 		*p = pos
@@ -226,10 +231,10 @@ func (n *node) relocate(file string, lineOffset int, pos position) {
 	move(&n.pos)
 	for i := range n.entries {
 		move(&n.entries[i].pos)
-		n.entries[i].value.relocate(file, lineOffset, pos)
+		n.entries[i].value.setImportPositions(file, lineOffset, pos)
 	}
 	for _, item := range n.items {
-		item.relocate(file, lineOffset, pos)
+		item.setImportPositions(file, lineOffset, pos)
 	}
 }
 

@@ -12,10 +12,10 @@ import (
 
 // A monitoringMetric describes what a metric of an external monitoring system measures.
 type monitoringMetric struct {
-	name        string // as the exporter spells it
-	measures    string // lag (in records), lag_time, records_per_second or cpu; "" if scaling does not affect the metric
-	unit        string // time unit, for lag_time only
-	granularity metricGranularity
+	name             string // metric name as the exporter publishes it
+	measuredQuantity string // lag (in records), lag_time, records_per_second or cpu; "" if scaling does not affect the metric
+	timeUnit         string // "s" or "ms" if the metric measures lag as a time
+	granularity      metricGranularity
 }
 
 // A metricGranularity is the entity that one value of a metric describes.
@@ -138,8 +138,9 @@ func normalizeMetricName(name string) string {
 	}, name)
 }
 
-// guessMetricFromName guesses what an unknown metric measures from the words in its name. It keeps
-// scenarios working that predate the table of known metrics. Time units must match whole words.
+// guessMetricFromName guesses what an unknown metric measures from the words in its name. Scenarios
+// written before the table of known metrics existed rely on this guess. A time unit such as "ms" is
+// recognized only as a whole word.
 func guessMetricFromName(name string) (monitoringMetric, bool) {
 	lower := strings.ToLower(name)
 	has := func(words ...string) bool {
@@ -152,17 +153,17 @@ func guessMetricFromName(name string) (monitoringMetric, bool) {
 	s := monitoringMetric{name: name, granularity: perMember}
 	switch {
 	case has("cpu"):
-		s.measures = "cpu"
+		s.measuredQuantity = "cpu"
 	case !has("lag", "backlog") && has("record", "message", "event") && has("rate", "second", "throughput"):
-		s.measures, s.granularity = "records_per_second", perMember
+		s.measuredQuantity, s.granularity = "records_per_second", perMember
 	case !has("lag", "backlog"):
 		return monitoringMetric{}, false
 	case hasWord("ms", "millis", "milliseconds"):
-		s.measures, s.unit = "lag_time", "ms"
+		s.measuredQuantity, s.timeUnit = "lag_time", "ms"
 	case hasWord("s", "sec", "seconds", "time", "age"):
-		s.measures, s.unit = "lag_time", "s"
+		s.measuredQuantity, s.timeUnit = "lag_time", "s"
 	default:
-		s.measures = "lag"
+		s.measuredQuantity = "lag"
 	}
 	return s, true
 }
@@ -172,8 +173,8 @@ func guessMetricFromName(name string) (monitoringMetric, bool) {
 // summed. It returns "" if the name is not a known lag metric.
 func LagMetric(name string) string {
 	s, known := lookupMonitoringMetric(name)
-	if !known || s.measures != "lag" && s.measures != "lag_time" {
+	if !known || s.measuredQuantity != "lag" && s.measuredQuantity != "lag_time" {
 		return ""
 	}
-	return s.scenarioMetric(aggregateSum)
+	return s.autoscalerMetricName(aggregateSum)
 }

@@ -61,18 +61,21 @@ func TestImportsHPAMetrics(t *testing.T) {
 		{`{type: Pods, pods: {metric: {name: kafka_consumer_records_consumed_rate}, target: {averageValue: "850"}}}`, "{kind: hpa, metric: records_per_second, target: 850/s, max: 4}", nil},
 		{`{type: Pods, pods: {metric: {name: kafka_consumer_fetch_manager_records_lag_max}, target: {averageValue: "20000"}}}`, lag, []string{"as prometheus-adapter's own rules add them up"}},
 		{`{type: External, external: {metric: {name: kafka_consumergroup_group_lag_seconds}, target: {value: "30"}}}`, "{kind: hpa, metric: lag_time, target: 30 s, max: 4}", []string{"!has a time for each partition"}},
-		// Regression test: "average" contains "age", but must not be read as a time.
+		// Regression test: the word "average" in a metric name contains "age", but the metric must
+		// not be read as a time.
 		{`{type: Pods, pods: {metric: {name: orders_lag_average}, target: {averageValue: 20k}}}`, lag, []string{`!"orders_lag_average" is no metric that is known here, and taken for records of lag`}},
 		{`{type: Pods, pods: {metric: {name: orders_lag_ms}, target: {averageValue: 20k}}}`, "{kind: hpa, metric: lag_time, target: 20 s, max: 4}", []string{"!taken for how long the oldest record waits"}},
 	} {
 		checkImportedAutoscaler(t, hpaManifest(c.metric), "", c.equivalent, c.warnings...)
 	}
-	// A metric: key next to from: applies to the unknown metric.
+	// The scenario's metric: key, written next to from:, defines what the manifest's unknown metric
+	// measures.
 	checkImportedAutoscaler(t, hpaManifest(`{type: Resource, resource: {name: memory, target: {type: Utilization, averageUtilization: 80}}}, {type: External, external: {metric: {name: behind}, target: {value: "90"}}}`),
 		", metric: max_lag", "{kind: hpa, metric: max_lag, target: 90, max: 4}", `!"memory" is not modelled. It is left out here`)
 }
 
-// An HPA keeps all its metrics, and CPU utilization is relative to the pod's CPU request.
+// Importing an HPA keeps all its metrics, and its CPU utilization target is relative to the pod's
+// CPU request.
 func TestImportsHPACPUTargets(t *testing.T) {
 	t.Parallel()
 	const (

@@ -15,7 +15,7 @@ import (
 
 // canonicalizeAutoscalerKeys returns a copy of an autoscaler node in which Kubernetes spellings are
 // replaced by scenario spellings.
-func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.Key) *node {
+func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.ConfigKey) *node {
 	canonical := *n
 	canonical.entries = nil
 	for _, e := range n.entries {
@@ -45,7 +45,7 @@ func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.Key)
 
 // isOverridden reports whether a later --set assigns the same autoscaler key as e, possibly under
 // an alias.
-func isOverridden(e mapEntry, n *node, parameters []autoscale.Key) bool {
+func isOverridden(e mapEntry, n *node, parameters []autoscale.ConfigKey) bool {
 	name, _ := canonicalAutoscalerKey(e.key, parameters)
 	return slices.ContainsFunc(n.entries, func(other mapEntry) bool {
 		otherName, _ := canonicalAutoscalerKey(other.key, parameters)
@@ -55,7 +55,7 @@ func isOverridden(e mapEntry, n *node, parameters []autoscale.Key) bool {
 
 // canonicalAutoscalerKey returns the scenario name and unit of a Kubernetes key. An unknown key is
 // returned unchanged.
-func canonicalAutoscalerKey(key string, parameters []autoscale.Key) (string, autoscale.ValueType) {
+func canonicalAutoscalerKey(key string, parameters []autoscale.ConfigKey) (string, autoscale.ValueType) {
 	switch key {
 	case "minReplicaCount", "minReplicas":
 		return "min", autoscale.IntValue

@@ -55,7 +55,8 @@ func TestImportsRealisticAutoscalerManifests(t *testing.T) {
 		if got, want := spec.Groups[0].Autoscaler, mustParseAutoscaler(t, c.equivalent); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", file, got, want)
 		}
-		// The stored copy of the file must give the same hash.
+		// Parsing again from the copy of the manifest stored in the Spec must give the same
+		// scenario hash.
 		if reparsed, problems := parseWithAutoscalerFile("{from: "+file+c.extraKeys+"}", []byte(spec.Files[0].Text)); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 			t.Errorf("%s is not the same when it is read again: %v\n%s", file, problems, spec.Files[0].Text)
 		}

@@ -21,7 +21,7 @@ func (r *parser) deriveClusterKeys(cluster *node) {
 	}
 	defer config.deleteKeys(quorumSettingNames()...)
 	if zookeeper := config.get("zookeeper.connect"); zookeeper != nil {
-		r.approximateZooKeeper(cluster, zookeeper.pos, countListItems(zookeeper))
+		r.convertZooKeeperToKRaft(cluster, zookeeper.pos, countCommaSeparatedItems(zookeeper))
 		return
 	}
 	controllers := cluster.get("controllers")
@@ -30,21 +30,21 @@ func (r *parser) deriveClusterKeys(cluster *node) {
 	case controllers != nil && !controllers.hasText("0"):
 	case roles != nil && strings.Contains(roles.text, "broker") && strings.Contains(roles.text, "controller"):
 		cluster.setDefault("controllers", "0", roles.pos)
-		if n := max(countListItems(voters), countListItems(servers)); n > 3 {
+		if n := max(countCommaSeparatedItems(voters), countCommaSeparatedItems(servers)); n > 3 {
 			cluster.setDefault("voters", strconv.Itoa(n), roles.pos)
 		}
 	case controllers != nil:
 	case voters != nil:
-		cluster.setDefault("controllers", strconv.Itoa(countListItems(voters)), voters.pos)
-	case countListItems(servers) >= 3:
-		cluster.setDefault("controllers", strconv.Itoa(countListItems(servers)), servers.pos)
-	case servers != nil: // one DNS name may resolve to all controllers
-		r.caveats = append(r.caveats, note{servers.pos, "controller.quorum.bootstrap.servers does not tell how many controllers there are, and one is simulated; write controllers: 3, say, beside config"})
+		cluster.setDefault("controllers", strconv.Itoa(countCommaSeparatedItems(voters)), voters.pos)
+	case countCommaSeparatedItems(servers) >= 3:
+		cluster.setDefault("controllers", strconv.Itoa(countCommaSeparatedItems(servers)), servers.pos)
+	case servers != nil: // the list gives no count, because one DNS name may resolve to all controllers
+		r.caveats = append(r.caveats, positionedMessage{servers.pos, "controller.quorum.bootstrap.servers does not tell how many controllers there are, and one is simulated; write controllers: 3, say, beside config"})
 	}
 }
 
-// countListItems returns the number of items in a comma-separated setting, or 0 if n is nil.
-func countListItems(n *node) int {
+// countCommaSeparatedItems returns the number of items in a comma-separated setting, or 0 if n is nil.
+func countCommaSeparatedItems(n *node) int {
 	if n == nil {
 		return 0
 	}
@@ -58,10 +58,10 @@ func (n *node) setDefault(key, text string, pos position) {
 	}
 }
 
-// approximateZooKeeper turns a ZooKeeper-based cluster into the closest KRaft cluster: one
+// convertZooKeeperToKRaft turns a ZooKeeper-based cluster into the closest KRaft cluster: one
 // controller per ZooKeeper server, and the ZooKeeper session timeout as the broker session timeout.
-func (r *parser) approximateZooKeeper(cluster *node, pos position, servers int) {
-	session := "18000" // default in ms (ZkConfigs.java)
+func (r *parser) convertZooKeeperToKRaft(cluster *node, pos position, servers int) {
+	session := "18000" // default zookeeper.session.timeout.ms (ZkConfigs.java)
 	config := cluster.get("config")
 	if config == nil {
 		config = &node{kind: mapNode, pos: pos}
@@ -73,6 +73,6 @@ func (r *parser) approximateZooKeeper(cluster *node, pos position, servers int) 
 	cluster.setDefault("kafka", "4.0", pos)
 	cluster.setDefault("controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
 	config.setDefault("broker.session.timeout.ms", session, pos)
-	r.caveats = append(r.caveats, note{pos, fmt.Sprintf("a cluster with ZooKeeper is simulated as one with controllers of its own (KRaft): "+
+	r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("a cluster with ZooKeeper is simulated as one with controllers of its own (KRaft): "+
 		"a dead broker is fenced there after zookeeper.session.timeout.ms, and here after broker.session.timeout.ms (%s ms)", config.get("broker.session.timeout.ms").text)})
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A node's controller settings are equivalent to the corresponding cluster keys, and explicit keys
-// take precedence.
+// KRaft settings such as process.roles and controller.quorum.voters are equivalent to the
+// scenario's controllers: and voters: keys. Keys written in the scenario take precedence.
 func TestControllerSettingsBecomeClusterKeys(t *testing.T) {
 	t.Parallel()
 	const three = "1@a:9093,2@b:9093,3@c:9093"
@@ -58,7 +58,7 @@ func TestFeatureFlagsDetermineELR(t *testing.T) {
 }
 
 // A cluster whose settings are ambiguous or only approximated gets a caveat.
-func TestWarnsAboutApproximatedClusters(t *testing.T) {
+func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		cluster, file, want string
@@ -116,7 +116,7 @@ func TestScenarioKeysOverrideClusterManifest(t *testing.T) {
 	}
 }
 
-func TestRejectsInvalidVoters(t *testing.T) {
+func TestRejectsInvalidControllerVoterCount(t *testing.T) {
 	t.Parallel()
 	for cluster, want := range map[string]string{
 		"{brokers: 3, voters: 3}":                 "voters is how many brokers are controllers too; write controllers: 0 beside it",

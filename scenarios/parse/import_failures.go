@@ -12,40 +12,41 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
-// importFailureTrace reads the failures of a fault with process: trace from its file.
-func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultRule, cluster int) []scenario.TracedFailure {
-	if !f.file.valid || f.process.val != scenario.TracedFaults || len(rule.RandomUnits) == 0 {
+// importFailureTrace reads the recorded failures that a fault with "process: trace" replays. They
+// come from the CSV file named by the fault's file: key.
+func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cluster int) []scenario.TracedFailure {
+	if !f.traceFile.valid || f.failureDistribution.val != scenario.TraceFileFaults || len(rule.AllowedFailureUnits) == 0 {
 		return nil
 	}
 	if s.readFile == nil {
-		s.markUnsupported(f.file.node, "failures from a file where files cannot be read; give each a time with at")
+		s.markUnsupported(f.traceFile.node, "failures from a file where files cannot be read; give each a time with at")
 		return nil
 	}
-	source, err := s.readFile(f.file.val)
+	source, err := s.readFile(f.traceFile.val)
 	if err != nil {
-		s.errorf(f.file.node.pos, "file: %v", err)
+		s.errorf(f.traceFile.node.pos, "file: %v", err)
 		return nil
 	}
-	failures, assumedStart, err := s.parseFailures(source, f.kind.val, rule, cluster)
+	failures, assumedStart, err := s.parseFailureTrace(source, f.kind.val, rule, cluster)
 	if err != nil {
-		s.errorf(f.file.node.pos, "file: %s, %v", f.file.val, err)
+		s.errorf(f.traceFile.node.pos, "file: %s, %v", f.traceFile.val, err)
 	}
 	if assumedStart != "" {
-		s.warnCaveat(f.file.node.pos, "%s: its times are of a clock, and the run is taken to begin at %s; write what has passed since its start, as in 3 h, for another", f.file.val, assumedStart)
+		s.warnCaveat(f.traceFile.node.pos, "%s: its times are of a clock, and the run is taken to begin at %s; write what has passed since its start, as in 3 h, for another", f.traceFile.val, assumedStart)
 	}
 	return failures
 }
 
-// parseFailures parses lines with a time and a target, in any order. If the times are wall-clock
+// parseFailureTrace parses lines with a time and a target, in any order. If the times are wall-clock
 // times and no rate trace defines the start of the run, the run starts at midnight before the first
 // failure.
-func (s *resolver) parseFailures(source []byte, kind scenario.FaultKind, rule scenario.FaultRule, cluster int) (failures []scenario.TracedFailure, assumedStart string, err error) {
+func (s *resolver) parseFailureTrace(source []byte, kind scenario.FaultKind, rule scenario.FaultSyntax, cluster int) (failures []scenario.TracedFailure, assumedStart string, err error) {
 	events, err := timeseries.ReadEvents(source)
 	if err != nil {
 		return nil, "", err
 	}
 	if len(events) > maxRandomFaults {
-		return nil, "", fmt.Errorf("line %d: more than %s failures; leave some out", events[maxRandomFaults].Line, quantity.FormatInt(maxRandomFaults))
+		return nil, "", fmt.Errorf("line %d: more than %s failures; leave some out", events[maxRandomFaults].LineNumber, quantity.FormatInt(maxRandomFaults))
 	}
 	if len(events) == 0 {
 		return nil, "", errors.New("no failure in it; write a time and a target a line, as in 3 h, broker 2")
@@ -58,11 +59,11 @@ func (s *resolver) parseFailures(source []byte, kind scenario.FaultKind, rule sc
 			at = elapsedBetween(start, *e.WallClock)
 		}
 		if at < 0 {
-			return nil, "", fmt.Errorf("line %d: the time %s is before the start; write the time since then, as in 3 h", e.Line, quantity.Quote(e.Time))
+			return nil, "", fmt.Errorf("line %d: the time %s is before the start; write the time since then, as in 3 h", e.LineNumber, quantity.Quote(e.TimeText))
 		}
-		target, err := s.failureTarget(e.Cells, kind, rule, cluster)
+		target, err := s.failureTargetFromRow(e.OtherCells, kind, rule, cluster)
 		if err != nil {
-			return nil, "", fmt.Errorf("line %d: %w", e.Line, err)
+			return nil, "", fmt.Errorf("line %d: %w", e.LineNumber, err)
 		}
 		failures = append(failures, scenario.TracedFailure{At: at, Target: target})
 	}
@@ -102,14 +103,14 @@ func elapsedBetween(start, m timeseries.ClockTime) time.Duration {
 	return elapsed
 }
 
-// failureTarget returns the first valid target among the cells of a row. Other cells, such as a
+// failureTargetFromRow returns the first valid target among the cells of a row. Other cells, such as a
 // reason, are ignored.
-func (s *resolver) failureTarget(cells []string, kind scenario.FaultKind, rule scenario.FaultRule, cluster int) (scenario.Target, error) {
+func (s *resolver) failureTargetFromRow(cells []string, kind scenario.FaultKind, rule scenario.FaultSyntax, cluster int) (scenario.Target, error) {
 	var firstErr error
 	for _, cell := range cells {
 		target, err := s.resolveTarget(cell, cluster)
-		if err == nil && !slices.Contains(rule.Targets, target.Kind) {
-			err = fmt.Errorf("cannot be hit by %s; it hits one of %s", faultKindWithArticle(kind), formatTargetKinds(rule.Targets))
+		if err == nil && !slices.Contains(rule.AllowedTargets, target.Kind) {
+			err = fmt.Errorf("cannot be hit by %s; it hits one of %s", faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets))
 		}
 		if err == nil {
 			return target, nil

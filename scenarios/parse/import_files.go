@@ -15,7 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
-// ReadFiles returns a ReadFile that serves the files stored in a Spec.
+// ReadFiles returns a ReadFile function that looks names up in files, which are the imported files
+// stored in a Spec.
 func ReadFiles(files []scenario.File) ReadFile {
 	return func(name string) ([]byte, error) {
 		i := slices.IndexFunc(files, func(f scenario.File) bool { return f.Name == name })
@@ -26,9 +27,9 @@ func ReadFiles(files []scenario.File) ReadFile {
 	}
 }
 
-// upgradeStoredSpringFile preserves the meaning of Spring settings that an older release stored
-// under Spring's names. That release simulated listeners with periodic auto-commit, so the function
-// adds enable-auto-commit=true.
+// upgradeStoredSpringFile keeps the meaning of a Spring configuration file that an older kafkasim
+// release stored with a result. That release simulated Spring listeners with periodic auto-commit,
+// so the function adds enable-auto-commit=true if the file does not set it.
 func upgradeStoredSpringFile(text string) string {
 	const commits = "spring.kafka.consumer.enable-auto-commit"
 	if !regexp.MustCompile(`(?m)^spring\.kafka\.`).MatchString(text) || strings.Contains(text, commits) {
@@ -40,13 +41,13 @@ func upgradeStoredSpringFile(text string) string {
 // An importedFile is a file that a scenario refers to, together with the parts of it that were
 // used.
 type importedFile struct {
-	name, text           string
-	properties           []property // all entries of a settings file
-	classifiedByScope    map[kafkaconfig.Scope]*classifiedProperties
-	usedSettings         map[string]string // settings that affect the results, by their name in the file
-	usedSettingsByClient map[string]string // the used settings by "client/Kafka name"
-	hasFrameworkNames    bool              // the file does not use Kafka's names, so usedSettingsByClient is stored
-	documents            map[int][]*node   // manifests by index in the file, one tree for each time the document was parsed
+	name, text                  string
+	properties                  []property // all entries of a settings file
+	classifiedPropertiesByScope map[kafkaconfig.SettingScope]*classifiedProperties
+	usedSettings                map[string]string // values of the settings that affect the results, keyed by their name in the file
+	usedSettingsByClient        map[string]string // values of the used settings, keyed by client key + "/" + Kafka setting name
+	hasFrameworkNames           bool              // true if the file uses a framework's setting names; usedSettingsByClient is then stored
+	parsedManifestsByIndex      map[int][]*node   // YAML trees by document index; a document has one tree for each time it was parsed
 }
 
 // recordUsedSetting records that a client uses a setting of the file.
@@ -55,19 +56,19 @@ func (f *importedFile) recordUsedSetting(clientKey string, h settingMatch) {
 	f.usedSettingsByClient[clientKey+"/"+h.kafkaName] = h.value
 }
 
-// recordDocument records a parsed manifest, so that its used parts can be stored with the Spec.
-func (f *importedFile) recordDocument(number int, document *node) {
-	if f.documents == nil {
-		f.documents = make(map[int][]*node)
+// addParsedManifest records a parsed manifest, so that its used parts can be stored with the Spec.
+func (f *importedFile) addParsedManifest(number int, document *node) {
+	if f.parsedManifestsByIndex == nil {
+		f.parsedManifestsByIndex = make(map[int][]*node)
 	}
-	f.documents[number] = append(f.documents[number], document)
+	f.parsedManifestsByIndex[number] = append(f.parsedManifestsByIndex[number], document)
 }
 
 // usedManifestYAML returns the used parts of the file's manifests as YAML.
 func (f *importedFile) usedManifestYAML() string {
 	var out []string
-	for _, number := range slices.Sorted(maps.Keys(f.documents)) {
-		parses := f.documents[number]
+	for _, number := range slices.Sorted(maps.Keys(f.parsedManifestsByIndex)) {
+		parses := f.parsedManifestsByIndex[number]
 		for _, other := range parses[1:] {
 			parses[0].mergeUsedMarks(other)
 		}
@@ -78,7 +79,7 @@ func (f *importedFile) usedManifestYAML() string {
 
 // markAllUsed marks n and all its descendants as used.
 func (n *node) markAllUsed() {
-	n.used = true
+	n.wasRead = true
 	for _, e := range n.entries {
 		e.value.markAllUsed()
 	}
@@ -87,9 +88,10 @@ func (n *node) markAllUsed() {
 	}
 }
 
-// mergeUsedMarks copies the used marks from other, which is another parse of the same text.
+// mergeUsedMarks marks each node of n as used if the matching node of other is used. Both trees
+// must have been parsed from the same text.
 func (n *node) mergeUsedMarks(other *node) {
-	n.used = n.used || other.used
+	n.wasRead = n.wasRead || other.wasRead
 	for i := range n.entries {
 		n.entries[i].value.mergeUsedMarks(other.entries[i].value)
 	}
@@ -117,7 +119,7 @@ func (n *node) usedYAML(indent string) string {
 
 // usedYAMLWithKey returns key followed by the used parts of n, or "" if no part is used.
 func (n *node) usedYAMLWithKey(key, indent string) string {
-	if n.kind == scalarNode && n.used {
+	if n.kind == scalarNode && n.wasRead {
 		return key + " " + formatYAMLScalar(n.text, n.quoted) + "\n"
 	}
 	if text := n.usedYAML(indent); text != "" {
@@ -136,8 +138,8 @@ func formatYAMLScalar(text string, quoted bool) string {
 	return text
 }
 
-// recordingReader wraps read so that the name and contents of each file are recorded.
-func (r *parser) recordingReader(read ReadFile) ReadFile {
+// wrapReadFileToRecord wraps read so that the name and contents of each file are recorded.
+func (r *parser) wrapReadFileToRecord(read ReadFile) ReadFile {
 	if read == nil {
 		return nil
 	}
@@ -173,7 +175,7 @@ func (r *parser) filesToStore() []scenario.File {
 			f.text = formatProperties(f.usedSettingsByClient)
 		case f.usedSettings != nil:
 			f.text = formatProperties(f.usedSettings)
-		case f.documents != nil:
+		case f.parsedManifestsByIndex != nil:
 			f.text = f.usedManifestYAML()
 		}
 		all = append(all, scenario.File{Name: f.name, Text: f.text})

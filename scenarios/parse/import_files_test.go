@@ -12,7 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Spec can be parsed again without the original files.
+// A Spec stores the files that its scenario imports, so the scenario can be parsed again without
+// the original files.
 func TestSpecStoresImportedFiles(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: files
@@ -112,8 +113,9 @@ spec:
 	}
 }
 
-// Earlier releases stored Spring's settings under Spring's names, and simulated its listeners as
-// plain consumers with auto-commit.
+// Earlier kafkasim releases stored Spring's settings under Spring's names, and simulated Spring
+// listeners as plain consumers with auto-commit. Files stored by those releases must keep that
+// meaning.
 func TestOldStoredSpringFilesKeepAutoCommit(t *testing.T) {
 	t.Parallel()
 	source := strings.Replace(smallScenario, "members: 2,", "members: 2, config: {file: app.properties},", 1)
@@ -196,8 +198,8 @@ func TestReportsErrorsInStrimziManifests(t *testing.T) {
 	}
 }
 
-// Any file is either imported or rejected, and the stored copy of an imported file gives the same
-// hash.
+// Any file is either imported or rejected with problems. Parsing again from the copy stored in the
+// Spec must give the same scenario hash.
 func FuzzImportedFiles(f *testing.F) {
 	effort.SkipIfShort(f)
 	for _, name := range []string{"server.properties", "producer.properties", "consumer.properties", "kafka.yaml", "topics.yaml"} {

@@ -8,35 +8,37 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// A framework describes how an application framework, such as Spring Boot, names the settings of
-// Kafka clients and which defaults it changes. The tables are in import_framework_tables.go.
-type framework struct {
-	name             string
-	markers          []settingMapping // names that identify this framework's files, with the client type that they imply
-	mappings         []settingMapping // if two mappings give the same setting, the later one wins
-	defaults         []settingMapping // the framework's client defaults; pattern holds an optional caveat
-	harmlessPrefixes string           // prefixes of the framework's own names under ** that do not affect the results
+// A clientFramework describes how an application framework, such as Spring Boot, names the settings
+// of Kafka clients and which defaults it changes. The tables are in import_framework_tables.go.
+type clientFramework struct {
+	name                string
+	identifyingPatterns []settingMapping // property names that identify a file as this framework's, each with its client type
+	settingMappings     []settingMapping // if two mappings yield the same Kafka setting, the later one wins
+	defaultSettings     []settingMapping // client defaults that differ from Kafka's; the pattern field holds an optional warning
+	ignoredNamePrefixes string           // space-separated prefixes of the framework's own properties that do not affect the results
 }
 
 // A settingMapping maps a framework's property names to a Kafka setting. In the pattern, {} matches
-// a channel name, which identifies one of several clients with separate settings. A pattern may end
-// with ** for any Kafka setting, with * for any text, or with =VALUE to match only that value.
+// a channel name. A channel is one of several Kafka clients in an application, each with its own
+// settings. A pattern may end with ** to match any Kafka setting, with * to match any text, or with
+// =VALUE to match only that value.
 type settingMapping struct {
 	pattern string
-	scope   kafkaconfig.Scope // client type; 0 for all clients
-	// kafkaName is the name of the Kafka setting, followed by =VALUE if the value is fixed. It is
-	// "" to use the text that ** matched, or a special value such as harmlessSetting.
+	scope   kafkaconfig.SettingScope // client type; 0 for all clients
+	// kafkaName is the name of the Kafka setting, followed by =VALUE if the value is fixed. If it
+	// is "", the name is the text that ** matched in the pattern. It can also be a special marker
+	// such as noEffectMarker.
 	kafkaName string
 }
 
 // Special values of settingMapping.kafkaName.
 const (
-	harmlessSetting   = "-"           // the property does not affect the results
-	membersKey        = "members"     // the property is the number of members in the group
-	concurrencyKey    = "concurrency" // the property is the number of members per process
-	channelTopic      = "topic"       // the property is the topic of a channel
-	channelTransport  = "via"         // the property selects a channel's transport, which may not be Kafka
-	notModelledPrefix = "!"           // the property is not modelled; a description of its effect follows
+	noEffectMarker         = "-"           // the property does not affect the results
+	membersKey             = "members"     // the property is the number of members in the group
+	concurrencyKey         = "concurrency" // the property is the number of members per process
+	channelTopicMarker     = "topic"       // the property names the topic of a channel (a named client of the application)
+	channelTransportMarker = "via"         // the property selects the messaging system that a client uses, which may not be Kafka
+	notModelledPrefix      = "!"           // marks a property that is not modelled; a description of its effect follows the prefix
 	// unknownNamePrefix marks a name that the framework does not define and silently ignores. It is
 	// followed by the correct name, or by the prefix under which the framework accepts Kafka's
 	// names.
@@ -46,24 +48,24 @@ const (
 // A settingMatch is a property together with the result of matching it against a settingMapping.
 type settingMatch struct {
 	property
-	precedence   int // index of the mapping; the higher one wins
-	scope        kafkaconfig.Scope
-	channel      string
-	kafkaName    string // as in settingMapping; "" if Kafka has no such setting
-	wildcardText string // the text that ** or * matched
+	precedence   int // index of the matching settingMapping; a higher index wins
+	scope        kafkaconfig.SettingScope
+	channelName  string
+	kafkaName    string // Kafka setting name or special marker, as in settingMapping; "" if Kafka has no such setting
+	wildcardText string // the part of the property name that the pattern's ** or * matched
 }
 
 // matchProperty looks up a property in the framework's mappings. The last matching mapping wins,
-// except that one that recognizes the name is preferred to one that does not.
-func (f *framework) matchProperty(p property) (found settingMatch, ok bool) {
-	for i := range slices.Backward(f.mappings) {
-		for _, h := range f.mappings[i].matches(p) {
+// but mappings that classify the name as unknown are used only if no other mapping matches.
+func (f *clientFramework) matchProperty(p property) (found settingMatch, ok bool) {
+	for i := range slices.Backward(f.settingMappings) {
+		for _, h := range f.settingMappings[i].findMatches(p) {
 			h.precedence = i
-			if h.kafkaName == "" && slices.ContainsFunc(strings.Fields(f.harmlessPrefixes), func(prefix string) bool {
+			if h.kafkaName == "" && slices.ContainsFunc(strings.Fields(f.ignoredNamePrefixes), func(prefix string) bool {
 				_, matched := cutRelaxedPrefix(h.wildcardText, prefix, isEnvVarName(p.name))
 				return matched
 			}) {
-				h.kafkaName = harmlessSetting
+				h.kafkaName = noEffectMarker
 			}
 			if h.kafkaName != "" && (!strings.HasPrefix(h.kafkaName, unknownNamePrefix) || h.wildcardText == "") {
 				return h, true
@@ -76,10 +78,10 @@ func (f *framework) matchProperty(p property) (found settingMatch, ok bool) {
 	return found, ok
 }
 
-// matches returns all the ways in which the mapping matches a property. There can be several,
-// because a channel name may end at any character.
-func (w *settingMapping) matches(p property) []settingMatch {
-	pattern, value, hasValue := strings.Cut(w.pattern, "=")
+// findMatches returns all the ways in which the mapping's pattern matches a property. There can be
+// several, because the {} placeholder can match channel names of different lengths.
+func (m *settingMapping) findMatches(p property) []settingMatch {
+	pattern, value, hasValue := strings.Cut(m.pattern, "=")
 	if hasValue && !strings.EqualFold(value, p.value) {
 		return nil
 	}
@@ -87,7 +89,7 @@ func (w *settingMapping) matches(p property) []settingMatch {
 	before, after, hasChannel := strings.Cut(pattern, "{}")
 	if !hasChannel {
 		if rest, matched := matchPattern(name, pattern, isEnv); matched {
-			return []settingMatch{w.newMatch(p, "", rest)}
+			return []settingMatch{m.newMatch(p, "", rest)}
 		}
 		return nil
 	}
@@ -98,24 +100,24 @@ func (w *settingMapping) matches(p property) []settingMatch {
 	var all []settingMatch
 	for end := 1; end < len(rest); end++ {
 		if tail, matched := matchPattern(rest[end:], after, isEnv); matched {
-			all = append(all, w.newMatch(p, rest[:end], tail))
+			all = append(all, m.newMatch(p, rest[:end], tail))
 		}
 	}
 	return all
 }
 
-func (w *settingMapping) newMatch(p property, channel, rest string) settingMatch {
-	h := settingMatch{property: p, scope: w.scope, channel: channel, kafkaName: w.kafkaName, wildcardText: rest}
-	switch name, value, fixed := strings.Cut(w.kafkaName, "="); {
-	case w.kafkaName == "":
-		if w.scope.Recognizes(rest) {
+func (m *settingMapping) newMatch(p property, channel, rest string) settingMatch {
+	h := settingMatch{property: p, scope: m.scope, channelName: channel, kafkaName: m.kafkaName, wildcardText: rest}
+	switch name, value, fixed := strings.Cut(m.kafkaName, "="); {
+	case m.kafkaName == "":
+		if m.scope.IsKnownSetting(rest) {
 			h.kafkaName = rest
 		}
-	case strings.HasPrefix(w.kafkaName, notModelledPrefix), strings.HasPrefix(w.kafkaName, unknownNamePrefix):
+	case strings.HasPrefix(m.kafkaName, notModelledPrefix), strings.HasPrefix(m.kafkaName, unknownNamePrefix):
 	case fixed:
 		h.kafkaName, h.value = name, value
 	default:
-		h.value = convertToKafkaUnit(w.kafkaName, p.value)
+		h.value = convertToKafkaUnit(m.kafkaName, p.value)
 	}
 	return h
 }
@@ -159,17 +161,18 @@ func cutRelaxedPrefix(name, prefix string, isEnv bool) (rest string, matched boo
 	return name, true
 }
 
-// detectFramework returns the framework whose names a file uses. It prefers markers for the given
-// client type, then markers for all clients, then any marker.
-func detectFramework(scope kafkaconfig.Scope, all []property) framework {
+// detectFramework returns the framework whose property names a file uses. It first tries each
+// framework's identifying patterns for the given client type, then its patterns for all clients,
+// and then all of its patterns.
+func detectFramework(scope kafkaconfig.SettingScope, all []property) clientFramework {
 	known := knownFrameworks(scope)
-	for _, appliesTo := range []func(mark kafkaconfig.Scope) bool{
-		func(mark kafkaconfig.Scope) bool { return mark == scope },
-		func(mark kafkaconfig.Scope) bool { return mark == 0 },
-		func(kafkaconfig.Scope) bool { return true },
+	for _, appliesTo := range []func(mark kafkaconfig.SettingScope) bool{
+		func(mark kafkaconfig.SettingScope) bool { return mark == scope },
+		func(mark kafkaconfig.SettingScope) bool { return mark == 0 },
+		func(kafkaconfig.SettingScope) bool { return true },
 	} {
 		for i := range known {
-			if slices.ContainsFunc(known[i].markers, func(mark settingMapping) bool {
+			if slices.ContainsFunc(known[i].identifyingPatterns, func(mark settingMapping) bool {
 				return appliesTo(mark.scope) && slices.ContainsFunc(all, mark.identifiesFramework)
 			}) {
 				return known[i]
@@ -179,18 +182,18 @@ func detectFramework(scope kafkaconfig.Scope, all []property) framework {
 	return plainKafkaFramework(scope)
 }
 
-// identifiesFramework reports whether a property matches this marker. Upper-case markers match
-// environment variables.
-func (w *settingMapping) identifiesFramework(p property) bool {
-	if prefix := strings.TrimSuffix(w.pattern, "*"); isEnvVarName(prefix) {
+// identifiesFramework reports whether a property matches this mapping, which is one of a
+// framework's identifying patterns. An upper-case pattern matches environment variables.
+func (m *settingMapping) identifiesFramework(p property) bool {
+	if prefix := strings.TrimSuffix(m.pattern, "*"); isEnvVarName(prefix) {
 		return strings.HasPrefix(p.name, prefix)
 	}
-	return len(w.matches(p)) > 0
+	return len(m.findMatches(p)) > 0
 }
 
 // suggestName returns the name that was most likely meant by an unknown property, or "" if none is
 // close. misplaced reports that the setting exists but has the wrong prefix.
-func (f *framework) suggestName(c *settingsClient, h settingMatch) (name string, misplaced bool) {
+func (f *clientFramework) suggestName(c *settingsOwner, h settingMatch) (name string, misplaced bool) {
 	before, fromMapping := strings.CutPrefix(h.kafkaName, unknownNamePrefix)
 	if !fromMapping {
 		before = strings.TrimSuffix(normalizePropertyName(h.name), h.wildcardText)
@@ -204,7 +207,7 @@ func (f *framework) suggestName(c *settingsClient, h settingMatch) (name string,
 	case fromMapping:
 		name = f.closestMappedName(normalizePropertyName(h.name))
 	default:
-		if near := diag.Suggest(h.wildcardText, strings.Fields(c.scope.Table().SettingNames)); near != "" {
+		if near := diag.Suggest(h.wildcardText, strings.Fields(c.scope.Settings().SettingNames)); near != "" {
 			name = before + near
 		}
 	}
@@ -214,13 +217,13 @@ func (f *framework) suggestName(c *settingsClient, h settingMatch) (name string,
 	return name, misplaced
 }
 
-// closestMappedName returns the most similar name with the same parent in the framework's mappings,
-// or "".
-func (f *framework) closestMappedName(name string) string {
+// closestMappedName returns the property name in the framework's mappings that is most similar to
+// name and has the same prefix up to the last dot. It returns "" if none is similar.
+func (f *clientFramework) closestMappedName(name string) string {
 	parent := name[:strings.LastIndexByte(name, '.')+1]
 	var names []string
-	for _, w := range f.mappings {
-		if suffix, sibling := strings.CutPrefix(w.pattern, parent); sibling && !strings.ContainsAny(suffix, "*{=") {
+	for _, m := range f.settingMappings {
+		if suffix, sibling := strings.CutPrefix(m.pattern, parent); sibling && !strings.ContainsAny(suffix, "*{=") {
 			names = append(names, suffix)
 		}
 	}

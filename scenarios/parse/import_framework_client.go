@@ -10,54 +10,54 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// A settingsClient is the broker, topic or client whose settings are being looked up in a file.
-type settingsClient struct {
-	scope            kafkaconfig.Scope
-	storageKey       string       // prefix of the client's settings in stored files
-	names            []string     // names that a file may use for the client: its name, then its topics
-	modelledSettings []string     // settings that the models use
-	kafkaSettings    settingIndex // all settings that Kafka defines
+// A settingsOwner is the broker, topic or client whose settings are being looked up in a file.
+type settingsOwner struct {
+	scope            kafkaconfig.SettingScope
+	storageKey       string           // prefix of the client's settings in stored files
+	identifyingNames []string         // names that a file may use for the client: its name, then its topics
+	modelledSettings []string         // settings that the models use
+	kafkaSettings    settingNameIndex // all settings that Kafka defines
 }
 
 // clientSettings holds the settings that a file contains for one client.
 type clientSettings struct {
-	settings          []settingMatch // at most one per Kafka setting
-	unknown           []settingMatch // names under a Kafka prefix that neither Kafka nor the framework defines
-	ambiguous         []settingMatch // application-specific names that may or may not apply to this client
-	conflicting       []settingMatch // settings that appear more than once with different values
-	ambiguousChannels []string       // candidate channels whose settings differ; the first is used
+	settings              []settingMatch // at most one per Kafka setting
+	unknownProperties     []settingMatch // names under a Kafka prefix that neither Kafka nor the framework defines
+	ambiguousProperties   []settingMatch // application-specific names that may or may not apply to this client
+	conflictingProperties []settingMatch // settings that appear more than once with different values
+	ambiguousChannels     []string       // channels (named clients in the file) that may be this client but differ; the first is used
 }
 
 // extractSettings returns the settings in a file that apply to the client.
-func (c *settingsClient) extractSettings(file *classifiedProperties) clientSettings {
+func (c *settingsOwner) extractSettings(file *classifiedProperties) clientSettings {
 	var s clientSettings
-	chosen, channels := c.chooseChannel(file.matches)
+	chosen, channels := c.chooseChannel(file.knownProperties)
 	isIrrelevant := func(h settingMatch) bool {
-		return h.channel != "" && h.channel != chosen || h.kafkaName == channelTopic || h.kafkaName == channelTransport
+		return h.channelName != "" && h.channelName != chosen || h.kafkaName == channelTopicMarker || h.kafkaName == channelTransportMarker
 	}
-	custom, ambiguous := c.findInCustomNames(file.custom)
-	s.ambiguousChannels, s.unknown = channels, slices.DeleteFunc(slices.Clone(file.unknown), isIrrelevant)
-	for _, h := range append(custom, file.matches...) {
+	custom, ambiguous := c.findSettingsInCustomProperties(file.customProperties)
+	s.ambiguousChannels, s.unknownProperties = channels, slices.DeleteFunc(slices.Clone(file.unknownProperties), isIrrelevant)
+	for _, h := range append(custom, file.knownProperties...) {
 		if isIrrelevant(h) {
 			continue
 		}
 		if before := s.addSetting(h); before != h.value && slices.Contains(c.modelledSettings, h.kafkaName) {
-			s.conflicting = append(s.conflicting, h)
+			s.conflictingProperties = append(s.conflictingProperties, h)
 		}
 	}
-	s.ambiguous = slices.DeleteFunc(ambiguous, func(h settingMatch) bool {
+	s.ambiguousProperties = slices.DeleteFunc(ambiguous, func(h settingMatch) bool {
 		return slices.ContainsFunc(s.settings, func(existing settingMatch) bool { return existing.kafkaName == h.kafkaName })
 	})
 	return s
 }
 
 // addDefaults appends the framework's default for each setting of the client type that is not yet
-// in settings. Defaults have line number 0.
-func (f *framework) addDefaults(scope kafkaconfig.Scope, settings []settingMatch) []settingMatch {
+// in settings. A default has line number 0, because it does not come from the file.
+func (f *clientFramework) addDefaults(scope kafkaconfig.SettingScope, settings []settingMatch) []settingMatch {
 	isSet := func(name string) bool {
 		return slices.ContainsFunc(settings, func(h settingMatch) bool { return h.kafkaName == name })
 	}
-	for _, d := range f.defaults {
+	for _, d := range f.defaultSettings {
 		name, value, _ := strings.Cut(d.kafkaName, "=")
 		// A transactional producer cannot use an acks value other than all (ProducerConfig.java).
 		if d.scope == scope && !isSet(name) && (name != "acks" || !isSet("transactional.id")) {
@@ -69,15 +69,15 @@ func (f *framework) addDefaults(scope kafkaconfig.Scope, settings []settingMatch
 
 // classifiedProperties holds the properties of a file, classified for one client type.
 type classifiedProperties struct {
-	framework        framework
-	matches          []settingMatch // properties that the framework or Kafka defines
-	unknown          []settingMatch // undefined names under a framework or Kafka prefix
-	custom           []property     // properties with application-specific names
-	knownCount       int            // number of defined properties, for any client type
-	customKafkaCount int            // number of custom properties that look like Kafka client settings
+	framework            clientFramework
+	knownProperties      []settingMatch // properties that the framework or Kafka defines
+	unknownProperties    []settingMatch // undefined names under a framework or Kafka prefix
+	customProperties     []property     // properties with application-specific names
+	knownPropertyCount   int            // number of properties that Kafka or the framework defines, for any client type
+	kafkaLikeCustomCount int            // number of custom properties that look like Kafka client settings
 }
 
-func classifyProperties(scope kafkaconfig.Scope, all []property, names settingIndex) *classifiedProperties {
+func classifyProperties(scope kafkaconfig.SettingScope, all []property, names settingNameIndex) *classifiedProperties {
 	s := &classifiedProperties{framework: detectFramework(scope, all)}
 	broker := scope != kafkaconfig.BrokerScope && slices.ContainsFunc(all, isBrokerEnvVar)
 	for _, p := range all {
@@ -85,17 +85,17 @@ func classifyProperties(scope kafkaconfig.Scope, all []property, names settingIn
 		before, setting := names.cutSettingSuffix(normalizePropertyName(p.name))
 		inScope := h.scope == 0 || h.scope == scope
 		switch {
-		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"): // skip a broker's variable in a client's file
+		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"): // skip a broker's environment variable when importing client settings
 		case !ok || h.kafkaName == "" && s.framework.name == "" && before != "" && kafkaconfig.ExplainAlias(scope, p.name) == "":
-			if s.custom = append(s.custom, p); kafkaconfig.Scope(0).Recognizes(setting) && (mentionsKafka(before) || isKafkaSpecific(setting)) {
-				s.customKafkaCount++
+			if s.customProperties = append(s.customProperties, p); kafkaconfig.SettingScope(0).IsKnownSetting(setting) && (mentionsKafka(before) || isKafkaSpecific(setting)) {
+				s.kafkaLikeCustomCount++
 			}
 		case h.kafkaName != "" && !strings.HasPrefix(h.kafkaName, unknownNamePrefix):
-			if s.knownCount++; inScope {
-				s.matches = append(s.matches, h)
+			if s.knownPropertyCount++; inScope {
+				s.knownProperties = append(s.knownProperties, h)
 			}
 		case inScope:
-			s.unknown = append(s.unknown, h)
+			s.unknownProperties = append(s.unknownProperties, h)
 		}
 	}
 	return s
@@ -104,14 +104,14 @@ func classifyProperties(scope kafkaconfig.Scope, all []property, names settingIn
 // isBrokerEnvVar reports whether p is an environment variable of a broker container.
 func isBrokerEnvVar(p property) bool {
 	name, ok := strings.CutPrefix(normalizePropertyName(p.name), "kafka.")
-	return ok && isEnvVarName(p.name) && kafkaconfig.BrokerScope.Defines(name) && !kafkaconfig.Scope(0).Recognizes(name)
+	return ok && isEnvVarName(p.name) && kafkaconfig.BrokerScope.DefinesSetting(name) && !kafkaconfig.SettingScope(0).IsKnownSetting(name)
 }
 
 // addSetting adds a setting, replacing one of equal or lower precedence. It returns the previous
 // value if the same property name was already set, and otherwise the new value.
 func (s *clientSettings) addSetting(h settingMatch) (before string) {
 	i := slices.IndexFunc(s.settings, func(existing settingMatch) bool {
-		return existing.kafkaName == h.kafkaName && h.kafkaName != harmlessSetting
+		return existing.kafkaName == h.kafkaName && h.kafkaName != noEffectMarker
 	})
 	if i < 0 {
 		s.settings = append(s.settings, h)
@@ -127,23 +127,24 @@ func (s *clientSettings) addSetting(h settingMatch) (before string) {
 	return h.value
 }
 
-// chooseChannel selects the channel whose settings apply to the client. If no name matches and the
-// candidates differ in a modelled setting, others lists all candidates.
-func (c *settingsClient) chooseChannel(matches []settingMatch) (chosen string, others []string) {
+// chooseChannel selects the channel (one of the named clients in a framework's file) whose settings
+// apply to c. It first matches channels by name and topic. If none matches and the candidates
+// differ in a modelled setting, it picks the first candidate and lists all of them in others.
+func (c *settingsOwner) chooseChannel(matches []settingMatch) (chosen string, others []string) {
 	valueOf := func(channel, kafkaName string) (value string) {
 		for _, h := range matches {
-			if h.channel == channel && h.kafkaName == kafkaName {
+			if h.channelName == channel && h.kafkaName == kafkaName {
 				value = h.value
 			}
 		}
 		return value
 	}
 	all, configured := c.candidateChannels(matches, valueOf)
-	for _, name := range c.names {
+	for _, name := range c.identifyingNames {
 		for _, channel := range all {
 			function, _ := splitChannelName(channel)
 			if rest, same := cutRelaxedPrefix(channel, name, true); same && rest == "" || function == name || valueOf(channel, "group.id") == name ||
-				slices.Contains(strings.Split(valueOf(channel, channelTopic), ","), name) {
+				slices.Contains(strings.Split(valueOf(channel, channelTopicMarker), ","), name) {
 				return channel, nil
 			}
 		}
@@ -153,7 +154,7 @@ func (c *settingsClient) chooseChannel(matches []settingMatch) (chosen string, o
 	}
 	differ := func(channel string) bool {
 		return slices.ContainsFunc(matches, func(h settingMatch) bool {
-			return (h.channel == channel || h.channel == configured[0]) && slices.Contains(c.modelledSettings, h.kafkaName) && valueOf(channel, h.kafkaName) != valueOf(configured[0], h.kafkaName)
+			return (h.channelName == channel || h.channelName == configured[0]) && slices.Contains(c.modelledSettings, h.kafkaName) && valueOf(channel, h.kafkaName) != valueOf(configured[0], h.kafkaName)
 		})
 	}
 	if slices.ContainsFunc(configured, differ) {
@@ -162,19 +163,19 @@ func (c *settingsClient) chooseChannel(matches []settingMatch) (chosen string, o
 	return configured[0], nil
 }
 
-// candidateChannels returns the Kafka channels that could belong to the client, and the subset that
-// has settings for its client type.
-func (c *settingsClient) candidateChannels(matches []settingMatch, valueOf func(channel, kafkaName string) string) (all, configured []string) {
+// candidateChannels returns the channels (the named clients in a framework's file) that use Kafka
+// and could belong to c. configured lists those that have settings for c's client type.
+func (c *settingsOwner) candidateChannels(matches []settingMatch, valueOf func(channel, kafkaName string) string) (all, configured []string) {
 	for _, h := range matches {
-		transport := strings.ToLower(valueOf(h.channel, channelTransport))
-		if _, scope := splitChannelName(h.channel); h.channel == "" || transport != "" && !strings.Contains(transport, "kafka") || scope != 0 && scope != c.scope {
+		transport := strings.ToLower(valueOf(h.channelName, channelTransportMarker))
+		if _, scope := splitChannelName(h.channelName); h.channelName == "" || transport != "" && !strings.Contains(transport, "kafka") || scope != 0 && scope != c.scope {
 			continue
 		}
-		if !slices.Contains(all, h.channel) {
-			all = append(all, h.channel)
+		if !slices.Contains(all, h.channelName) {
+			all = append(all, h.channelName)
 		}
-		if h.scope == c.scope && !slices.Contains(configured, h.channel) {
-			configured = append(configured, h.channel)
+		if h.scope == c.scope && !slices.Contains(configured, h.channelName) {
+			configured = append(configured, h.channelName)
 		}
 	}
 	return all, configured
@@ -182,7 +183,7 @@ func (c *settingsClient) candidateChannels(matches []settingMatch, valueOf func(
 
 // splitChannelName splits a channel name such as orders-out or orders-out-0. The numbered form is a
 // Spring Cloud Stream function binding, which also determines the client type.
-func splitChannelName(channel string) (function string, scope kafkaconfig.Scope) {
+func splitChannelName(channel string) (function string, scope kafkaconfig.SettingScope) {
 	parts := regexp.MustCompile(`^(.+)-(in|out)(-\d+)?$`).FindStringSubmatch(channel)
 	switch {
 	case parts == nil:
@@ -215,10 +216,10 @@ func convertToKafkaUnit(kafkaName, value string) string {
 	return value
 }
 
-// findInCustomNames finds Kafka settings in application-specific names such as
+// findSettingsInCustomProperties finds Kafka settings in application-specific names such as
 // app.kafka.producer.acks. Settings that may or may not belong to this client are returned as
 // ambiguous.
-func (c *settingsClient) findInCustomNames(all []property) (found, ambiguous []settingMatch) {
+func (c *settingsOwner) findSettingsInCustomProperties(all []property) (found, ambiguous []settingMatch) {
 	otherRole, role := regexp.MustCompile(`(?i)consumer|listener|subscriber`), regexp.MustCompile(`(?i)producer|publisher`)
 	if c.scope == kafkaconfig.ConsumerScope {
 		otherRole, role = role, otherRole
@@ -232,7 +233,7 @@ func (c *settingsClient) findInCustomNames(all []property) (found, ambiguous []s
 		confidence := 0 // higher if the property more likely belongs to this client
 		for i, evidence := range []bool{
 			isKafkaSpecific(name), role.MatchString(before), mentionsKafka(before),
-			slices.ContainsFunc(c.names, func(clientName string) bool { return strings.Contains("."+before+".", "."+clientName+".") }),
+			slices.ContainsFunc(c.identifyingNames, func(clientName string) bool { return strings.Contains("."+before+".", "."+clientName+".") }),
 		} {
 			if evidence {
 				confidence += 1 << i
@@ -267,15 +268,15 @@ func isKafkaSpecific(name string) bool {
 	return !regexp.MustCompile(`^(batch|compression|heartbeat|isolation|re\w+|s[ae]\w+)\b`).MatchString(name)
 }
 
-// A settingIndex maps setting names without separators to their Kafka spelling.
-type settingIndex map[string]string
+// A settingNameIndex maps setting names without separators to their Kafka spelling.
+type settingNameIndex map[string]string
 
-func newSettingIndex(names ...string) settingIndex {
-	w := make(settingIndex)
+func newSettingNameIndex(names ...string) settingNameIndex {
+	index := make(settingNameIndex)
 	for name := range strings.FieldsSeq(strings.Join(names, " ")) {
-		w[stripSeparators(name)] = name
+		index[stripSeparators(name)] = name
 	}
-	return w
+	return index
 }
 
 // stripSeparators returns name in lower case, without dots, hyphens and underscores.
@@ -292,12 +293,12 @@ func stripSeparators(name string) string {
 }
 
 // cutSettingSuffix splits name into a prefix and the longest Kafka setting that it ends with.
-func (w settingIndex) cutSettingSuffix(name string) (before, setting string) {
+func (index settingNameIndex) cutSettingSuffix(name string) (before, setting string) {
 	for i := range len(name) {
 		if i > 0 && strings.IndexByte(".-_", name[i-1]) < 0 {
 			continue
 		}
-		if setting := w[stripSeparators(name[i:])]; setting != "" {
+		if setting := index[stripSeparators(name[i:])]; setting != "" {
 			return name[:i], setting
 		}
 	}

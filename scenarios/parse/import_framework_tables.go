@@ -8,22 +8,22 @@ import (
 )
 
 // knownFrameworks returns the frameworks that have their own names for the settings of a scope.
-func knownFrameworks(scope kafkaconfig.Scope) []framework {
+func knownFrameworks(scope kafkaconfig.SettingScope) []clientFramework {
 	if scope == kafkaconfig.BrokerScope {
-		return []framework{brokerContainerEnv()}
+		return []clientFramework{brokerEnvVarFramework()}
 	}
-	return []framework{
-		springCloudStream("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreams(), springCloudStream("*"), springStreams(), springBoot(), smallRye(), quarkusStreams(), micronaut(), mirrorMaker(), kafkaConnect(), flink(), kafkaStreams(),
+	return []clientFramework{
+		springCloudStream("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreams(), springCloudStream("*"), springStreams(), springBoot(), smallRyeFramework(), quarkusStreams(), micronautFramework(), mirrorMakerFramework(), kafkaConnect(), flinkFramework(), kafkaStreams(),
 	}
 }
 
 // plainKafkaFramework describes a file that uses Kafka's own names. A file shared by several
 // clients may prefix them with the client type, as StreamsConfig.getClientPropsWithPrefix expects.
-func plainKafkaFramework(scope kafkaconfig.Scope) framework {
+func plainKafkaFramework(scope kafkaconfig.SettingScope) clientFramework {
 	if scope == kafkaconfig.BrokerScope || scope == kafkaconfig.TopicScope {
-		return framework{mappings: []settingMapping{{"**", scope, ""}}}
+		return clientFramework{settingMappings: []settingMapping{{"**", scope, ""}}}
 	}
-	return framework{mappings: append([]settingMapping{{"**", 0, ""}, {"properties.**", 0, ""}, {"admin.*", 0, harmlessSetting}}, clientPrefixMappings("")...)}
+	return clientFramework{settingMappings: append([]settingMapping{{"**", 0, ""}, {"properties.**", 0, ""}, {"admin.*", 0, noEffectMarker}}, clientPrefixMappings("")...)}
 }
 
 // clientPrefixMappings returns the mappings for producer.* and consumer.* settings under prefix.
@@ -38,15 +38,15 @@ func clientPrefixMappings(prefix string) []settingMapping {
 	}
 }
 
-// brokerContainerEnv describes the environment variables of a broker container: the Apache and
+// brokerEnvVarFramework describes the environment variables of a broker container: the Apache and
 // Confluent images (KafkaDockerWrapper.scala) and the Bitnami image
 // (kafka_configure_from_environment_variables).
-func brokerContainerEnv() framework {
-	return framework{
-		name:     "Kafka",
-		markers:  []settingMapping{{"KAFKA_*", kafkaconfig.BrokerScope, ""}},
-		mappings: []settingMapping{{"kafka.**", kafkaconfig.BrokerScope, ""}, {"kafka.cfg.**", kafkaconfig.BrokerScope, ""}},
-		harmlessPrefixes: `opts heap.opts jvm log4j gc.log.opts jmx tools version home user uid gid data volume base.dir conf.dir certs.dir mounted extra.flags
+func brokerEnvVarFramework() clientFramework {
+	return clientFramework{
+		name:                "Kafka",
+		identifyingPatterns: []settingMapping{{"KAFKA_*", kafkaconfig.BrokerScope, ""}},
+		settingMappings:     []settingMapping{{"kafka.**", kafkaconfig.BrokerScope, ""}, {"kafka.cfg.**", kafkaconfig.BrokerScope, ""}},
+		ignoredNamePrefixes: `opts heap.opts jvm log4j gc.log.opts jmx tools version home user uid gid data volume base.dir conf.dir certs.dir mounted extra.flags
 			rest. connect. kraft.cluster.id cluster.id enable.kraft client.users client.passwords inter.broker.user inter.broker.password controller.user
 			controller.password tls certificate interbroker initscripts.dir skip.kraft.storage.init`,
 	}
@@ -54,17 +54,17 @@ func brokerContainerEnv() framework {
 
 // springBoot describes the properties of Spring Boot 3 and 4 (KafkaProperties.java). Its listeners
 // commit after each poll (KafkaMessageListenerContainer.determineAutoCommit, AckMode.BATCH).
-func springBoot() framework {
-	return framework{
+func springBoot() clientFramework {
+	return clientFramework{
 		name: "Spring Boot",
-		markers: []settingMapping{
+		identifyingPatterns: []settingMapping{
 			{"spring.kafka.producer.*", kafkaconfig.ProducerScope, ""},
 			{"spring.kafka.consumer.*", kafkaconfig.ConsumerScope, ""},
 			{"spring.kafka.listener.*", kafkaconfig.ConsumerScope, ""},
 			{"spring.kafka.*", 0, ""},
 		},
-		mappings: springMappings(),
-		defaults: []settingMapping{{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"}},
+		settingMappings: springMappings(),
+		defaultSettings: []settingMapping{{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"}},
 	}
 }
 
@@ -76,7 +76,7 @@ func springMappings() []settingMapping {
 		listener.change-consumer-thread-name listener.client-id listener.idle-event-interval listener.idle-partition-event-interval
 		listener.immediate-stop listener.log-container-config listener.missing-topics-fatal listener.monitor-interval
 		listener.no-poll-threshold listener.observation-enabled listener.poll-timeout`) {
-		mappings = append(mappings, settingMapping{"spring.kafka." + name, 0, harmlessSetting})
+		mappings = append(mappings, settingMapping{"spring.kafka." + name, 0, noEffectMarker})
 	}
 	return append(
 		mappings,
@@ -88,13 +88,13 @@ func springMappings() []settingMapping {
 		settingMapping{"spring.kafka.security.protocol", 0, "security.protocol"},
 		settingMapping{"spring.kafka.properties.**", 0, ""},
 		settingMapping{"spring.kafka.producer.*", kafkaconfig.ProducerScope, unknownNamePrefix + "spring.kafka.producer.properties."},
-		settingMapping{"spring.kafka.producer.ssl.*", kafkaconfig.ProducerScope, harmlessSetting},
-		settingMapping{"spring.kafka.producer.security.*", kafkaconfig.ProducerScope, harmlessSetting},
+		settingMapping{"spring.kafka.producer.ssl.*", kafkaconfig.ProducerScope, noEffectMarker},
+		settingMapping{"spring.kafka.producer.security.*", kafkaconfig.ProducerScope, noEffectMarker},
 		settingMapping{"spring.kafka.producer.security.protocol", kafkaconfig.ProducerScope, "security.protocol"},
-		settingMapping{"spring.kafka.producer.bootstrap-servers", kafkaconfig.ProducerScope, harmlessSetting},
-		settingMapping{"spring.kafka.producer.client-id", kafkaconfig.ProducerScope, harmlessSetting},
-		settingMapping{"spring.kafka.producer.key-serializer", kafkaconfig.ProducerScope, harmlessSetting},
-		settingMapping{"spring.kafka.producer.value-serializer", kafkaconfig.ProducerScope, harmlessSetting},
+		settingMapping{"spring.kafka.producer.bootstrap-servers", kafkaconfig.ProducerScope, noEffectMarker},
+		settingMapping{"spring.kafka.producer.client-id", kafkaconfig.ProducerScope, noEffectMarker},
+		settingMapping{"spring.kafka.producer.key-serializer", kafkaconfig.ProducerScope, noEffectMarker},
+		settingMapping{"spring.kafka.producer.value-serializer", kafkaconfig.ProducerScope, noEffectMarker},
 		settingMapping{"spring.kafka.producer.acks", kafkaconfig.ProducerScope, "acks"},
 		settingMapping{"spring.kafka.producer.batch-size", kafkaconfig.ProducerScope, "batch.size"},
 		settingMapping{"spring.kafka.producer.buffer-memory", kafkaconfig.ProducerScope, "buffer.memory"},
@@ -103,14 +103,14 @@ func springMappings() []settingMapping {
 		settingMapping{"spring.kafka.producer.transaction-id-prefix", kafkaconfig.ProducerScope, "transactional.id"},
 		settingMapping{"spring.kafka.producer.properties.**", kafkaconfig.ProducerScope, ""},
 		settingMapping{"spring.kafka.consumer.*", kafkaconfig.ConsumerScope, unknownNamePrefix + "spring.kafka.consumer.properties."},
-		settingMapping{"spring.kafka.consumer.ssl.*", kafkaconfig.ConsumerScope, harmlessSetting},
-		settingMapping{"spring.kafka.consumer.security.*", kafkaconfig.ConsumerScope, harmlessSetting},
+		settingMapping{"spring.kafka.consumer.ssl.*", kafkaconfig.ConsumerScope, noEffectMarker},
+		settingMapping{"spring.kafka.consumer.security.*", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{"spring.kafka.consumer.security.protocol", kafkaconfig.ConsumerScope, "security.protocol"},
-		settingMapping{"spring.kafka.consumer.bootstrap-servers", kafkaconfig.ConsumerScope, harmlessSetting},
-		settingMapping{"spring.kafka.consumer.client-id", kafkaconfig.ConsumerScope, harmlessSetting},
-		settingMapping{"spring.kafka.consumer.key-deserializer", kafkaconfig.ConsumerScope, harmlessSetting},
-		settingMapping{"spring.kafka.consumer.value-deserializer", kafkaconfig.ConsumerScope, harmlessSetting},
-		settingMapping{"spring.kafka.consumer.group-id", kafkaconfig.ConsumerScope, harmlessSetting},
+		settingMapping{"spring.kafka.consumer.bootstrap-servers", kafkaconfig.ConsumerScope, noEffectMarker},
+		settingMapping{"spring.kafka.consumer.client-id", kafkaconfig.ConsumerScope, noEffectMarker},
+		settingMapping{"spring.kafka.consumer.key-deserializer", kafkaconfig.ConsumerScope, noEffectMarker},
+		settingMapping{"spring.kafka.consumer.value-deserializer", kafkaconfig.ConsumerScope, noEffectMarker},
+		settingMapping{"spring.kafka.consumer.group-id", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{"spring.kafka.consumer.auto-commit-interval", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
 		settingMapping{"spring.kafka.consumer.auto-offset-reset", kafkaconfig.ConsumerScope, "auto.offset.reset"},
 		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, "enable.auto.commit"},
@@ -126,9 +126,9 @@ func springMappings() []settingMapping {
 
 // springCloudStream describes the Kafka binder of Spring Cloud Stream on top of Spring Boot. The
 // order of the mappings follows BindingUtils.createProducerConfigs and createConsumerConfigs.
-func springCloudStream(markers ...string) framework {
+func springCloudStream(markers ...string) clientFramework {
 	const binder, allBindings, oneBinding = "spring.cloud.stream.kafka.binder.", "spring.cloud.stream.kafka.default.", "spring.cloud.stream.kafka.bindings.{}."
-	mappings := []settingMapping{{"spring.cloud.stream.*", 0, harmlessSetting}, {binder + "required-acks", kafkaconfig.ProducerScope, "acks"}}
+	mappings := []settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}, {binder + "required-acks", kafkaconfig.ProducerScope, "acks"}}
 	for _, prefix := range []string{allBindings, oneBinding} {
 		mappings = append(
 			mappings,
@@ -138,19 +138,19 @@ func springCloudStream(markers ...string) framework {
 		)
 	}
 	mappings = append(append(mappings, springMappings()...),
-		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, harmlessSetting}, // removed by the binder's filterStreamManagedConfiguration
+		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, noEffectMarker}, // Spring's Kafka binder drops this setting (filterStreamManagedConfiguration)
 		settingMapping{binder + "configuration.**", 0, ""},
 		settingMapping{binder + "producer-properties.**", kafkaconfig.ProducerScope, ""},
 		settingMapping{binder + "consumer-properties.**", kafkaconfig.ConsumerScope, ""},
 		settingMapping{binder + "transaction.transaction-id-prefix", kafkaconfig.ProducerScope, "transactional.id"},
 		settingMapping{binder + "transaction.producer.configuration.**", kafkaconfig.ProducerScope, ""},
-		settingMapping{binder + "configuration.enable.auto.commit", kafkaconfig.ConsumerScope, harmlessSetting},
-		settingMapping{binder + "consumer-properties.enable.auto.commit", kafkaconfig.ConsumerScope, harmlessSetting},
+		settingMapping{binder + "configuration.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
+		settingMapping{binder + "consumer-properties.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{"spring.cloud.stream.default.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
 		settingMapping{"spring.cloud.stream.bindings.{}.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
-		settingMapping{"spring.cloud.stream.bindings.{}.destination", 0, channelTopic},
+		settingMapping{"spring.cloud.stream.bindings.{}.destination", 0, channelTopicMarker},
 		settingMapping{"spring.cloud.stream.bindings.{}.group", 0, "group.id"},
-		settingMapping{"spring.cloud.stream.bindings.{}.binder", 0, channelTransport},
+		settingMapping{"spring.cloud.stream.bindings.{}.binder", 0, channelTransportMarker},
 	)
 	for _, prefix := range []string{allBindings, oneBinding} {
 		mappings = append(
@@ -160,27 +160,27 @@ func springCloudStream(markers ...string) framework {
 			settingMapping{prefix + "consumer.start-offset", kafkaconfig.ConsumerScope, "auto.offset.reset"},
 		)
 	}
-	f := framework{
-		name: "Spring Cloud Stream", mappings: mappings,
-		defaults: []settingMapping{
-			{"Spring Cloud Stream takes 1 before its version 5.0.2, and all since then", kafkaconfig.ProducerScope, "acks=1"}, // see KafkaBinderConfigurationProperties
-			{"", kafkaconfig.ProducerScope, "linger.ms=0"},                                                                    // see KafkaProducerProperties
+	f := clientFramework{
+		name: "Spring Cloud Stream", settingMappings: mappings,
+		defaultSettings: []settingMapping{
+			{"Spring Cloud Stream takes 1 before its version 5.0.2, and all since then", kafkaconfig.ProducerScope, "acks=1"}, // default from KafkaBinderConfigurationProperties
+			{"", kafkaconfig.ProducerScope, "linger.ms=0"},                                                                    // default from KafkaProducerProperties
 			{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"},
 			{"", kafkaconfig.ConsumerScope, "auto.offset.reset=earliest"},
 		},
 	}
 	for _, marker := range markers {
-		f.markers = append(f.markers, settingMapping{"spring.cloud.stream." + marker, kafkaconfig.ProducerScope, ""}, settingMapping{"spring.cloud.stream." + marker, kafkaconfig.ConsumerScope, ""})
+		f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{"spring.cloud.stream." + marker, kafkaconfig.ProducerScope, ""}, settingMapping{"spring.cloud.stream." + marker, kafkaconfig.ConsumerScope, ""})
 	}
 	return f
 }
 
 // springCloudKafkaStreams describes the Kafka Streams binder of Spring Cloud Stream.
-func springCloudKafkaStreams() framework {
+func springCloudKafkaStreams() clientFramework {
 	const binder = "spring.cloud.stream.kafka.streams.binder."
-	f := streamsWithPrefix(binder + "configuration.")
-	f.markers = []settingMapping{{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ProducerScope, ""}, {"spring.cloud.stream.kafka.streams.*", kafkaconfig.ConsumerScope, ""}}
-	f.mappings = slices.Concat([]settingMapping{{"spring.cloud.stream.*", 0, harmlessSetting}}, springMappings(), f.mappings, []settingMapping{
+	f := kafkaStreamsWithPrefix(binder + "configuration.")
+	f.identifyingPatterns = []settingMapping{{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ProducerScope, ""}, {"spring.cloud.stream.kafka.streams.*", kafkaconfig.ConsumerScope, ""}}
+	f.settingMappings = slices.Concat([]settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}}, springMappings(), f.settingMappings, []settingMapping{
 		{binder + "functions.{}.configuration.**", 0, ""},
 		{"spring.cloud.stream.kafka.streams.bindings.{}.consumer.configuration.**", kafkaconfig.ConsumerScope, ""},
 		{"spring.cloud.stream.kafka.streams.bindings.{}.producer.configuration.**", kafkaconfig.ProducerScope, ""},
@@ -189,26 +189,26 @@ func springCloudKafkaStreams() framework {
 	return f
 }
 
-// smallRye describes the Kafka connector of SmallRye Reactive Messaging, which Quarkus uses
+// smallRyeFramework describes the Kafka connector of SmallRye Reactive Messaging, which Quarkus uses
 // (KafkaConnector.java, ReactiveKafkaProducer, KafkaThrottledLatestProcessedCommit). A channel's
 // settings override those of the connector and kafka.* (default-configuration.md).
-func smallRye() framework {
+func smallRyeFramework() clientFramework {
 	const out, in = "mp.messaging.outgoing.{}.", "mp.messaging.incoming.{}."
 	mappings := []settingMapping{{"kafka.**", 0, ""}, {"mp.messaging.connector.smallrye-kafka.**", 0, ""}, {out + "**", kafkaconfig.ProducerScope, ""}, {in + "**", kafkaconfig.ConsumerScope, ""}}
-	for _, prefix := range []string{"kafka.", "mp.messaging.connector.smallrye-kafka.", in} { // without auto-commit, the connector itself commits periodically
-		mappings = append(mappings, settingMapping{prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, harmlessSetting})
+	for _, prefix := range []string{"kafka.", "mp.messaging.connector.smallrye-kafka.", in} { // enable.auto.commit has no effect here: without it, SmallRye itself commits periodically
+		mappings = append(mappings, settingMapping{prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker})
 	}
-	return framework{
-		name:    "SmallRye",
-		markers: []settingMapping{{"mp.messaging.outgoing.*", kafkaconfig.ProducerScope, ""}, {"mp.messaging.incoming.*", kafkaconfig.ConsumerScope, ""}, {"mp.messaging.connector.smallrye-kafka.*", 0, ""}},
-		mappings: append(
+	return clientFramework{
+		name:                "SmallRye",
+		identifyingPatterns: []settingMapping{{"mp.messaging.outgoing.*", kafkaconfig.ProducerScope, ""}, {"mp.messaging.incoming.*", kafkaconfig.ConsumerScope, ""}, {"mp.messaging.connector.smallrye-kafka.*", 0, ""}},
+		settingMappings: append(
 			mappings,
-			settingMapping{out + "topic", kafkaconfig.ProducerScope, channelTopic},
-			settingMapping{in + "topic", kafkaconfig.ConsumerScope, channelTopic},
-			settingMapping{in + "topics", kafkaconfig.ConsumerScope, channelTopic},
+			settingMapping{out + "topic", kafkaconfig.ProducerScope, channelTopicMarker},
+			settingMapping{in + "topic", kafkaconfig.ConsumerScope, channelTopicMarker},
+			settingMapping{in + "topics", kafkaconfig.ConsumerScope, channelTopicMarker},
 			settingMapping{in + "group.id", kafkaconfig.ConsumerScope, "group.id"},
-			settingMapping{out + "connector", kafkaconfig.ProducerScope, channelTransport},
-			settingMapping{in + "connector", kafkaconfig.ConsumerScope, channelTransport},
+			settingMapping{out + "connector", kafkaconfig.ProducerScope, channelTransportMarker},
+			settingMapping{in + "connector", kafkaconfig.ConsumerScope, channelTransportMarker},
 			settingMapping{in + "partitions", kafkaconfig.ConsumerScope, concurrencyKey},
 			settingMapping{in + "concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
 			settingMapping{in + "commit-strategy=latest", kafkaconfig.ConsumerScope, "enable.auto.commit=false"},
@@ -217,8 +217,8 @@ func smallRye() framework {
 			settingMapping{out + "kafka-configuration", kafkaconfig.ProducerScope, notModelledPrefix + "it names settings that stand in the program"},
 			settingMapping{in + "kafka-configuration", kafkaconfig.ConsumerScope, notModelledPrefix + "it names settings that stand in the program"},
 		),
-		defaults: []settingMapping{{"", kafkaconfig.ProducerScope, "acks=1"}, {"", kafkaconfig.ProducerScope, "reconnect.backoff.max.ms=10000"}},
-		harmlessPrefixes: `assign-seek auto-commit batch broadcast channel-name checkpoint. client-id-prefix close-timeout cloud-events commit-strategy
+		defaultSettings: []settingMapping{{"", kafkaconfig.ProducerScope, "acks=1"}, {"", kafkaconfig.ProducerScope, "reconnect.backoff.max.ms=10000"}},
+		ignoredNamePrefixes: `assign-seek auto-commit batch broadcast channel-name checkpoint. client-id-prefix close-timeout cloud-events commit-strategy
 			consumer-rebalance-listener. dead-letter-queue. delayed-retry-topic. enabled fail-on-deserialization-failure failure-strategy
 			graceful-shutdown health- interceptor-bean key- lazy-client max-inflight-messages max-queue-size-factor merge ordered partition
 			pattern pause-if-no-requests poll-timeout pooled-producer propagate- reply requests retry retry-attempts retry-max-wait share-group
@@ -226,24 +226,25 @@ func smallRye() framework {
 	}
 }
 
-// micronaut describes Micronaut's KafkaProducerConfiguration and KafkaConsumerConfiguration. The
-// settings for a client ID or group, or else those under "default", override the shared settings.
-func micronaut() framework {
-	return framework{
-		name:             "Micronaut",
-		markers:          []settingMapping{{"kafka.producers.*", kafkaconfig.ProducerScope, ""}, {"kafka.consumers.*", kafkaconfig.ConsumerScope, ""}, {"micronaut.*", 0, ""}},
-		mappings:         []settingMapping{{"kafka.**", 0, ""}, {"kafka.producers.{}.**", kafkaconfig.ProducerScope, ""}, {"kafka.consumers.{}.**", kafkaconfig.ConsumerScope, ""}},
-		harmlessPrefixes: "enabled embedded. health topics. streams. metrics default-listener-exception-handler. health-timeout producers. consumers. schema.",
+// micronautFramework describes Micronaut's KafkaProducerConfiguration and
+// KafkaConsumerConfiguration. Settings under a client ID or group name override the shared kafka.*
+// settings. A client without such settings uses the ones under "default".
+func micronautFramework() clientFramework {
+	return clientFramework{
+		name:                "Micronaut",
+		identifyingPatterns: []settingMapping{{"kafka.producers.*", kafkaconfig.ProducerScope, ""}, {"kafka.consumers.*", kafkaconfig.ConsumerScope, ""}, {"micronaut.*", 0, ""}},
+		settingMappings:     []settingMapping{{"kafka.**", 0, ""}, {"kafka.producers.{}.**", kafkaconfig.ProducerScope, ""}, {"kafka.consumers.{}.**", kafkaconfig.ConsumerScope, ""}},
+		ignoredNamePrefixes: "enabled embedded. health topics. streams. metrics default-listener-exception-handler. health-timeout producers. consumers. schema.",
 	}
 }
 
 // kafkaConnect describes the settings of a Kafka Connect worker or connector
 // (Worker.baseProducerConfigs and baseConsumerConfigs). WorkerSinkTask commits every
 // offset.flush.interval.ms.
-func kafkaConnect() framework {
-	f := framework{
+func kafkaConnect() clientFramework {
+	f := clientFramework{
 		name: "Kafka Connect",
-		defaults: []settingMapping{
+		defaultSettings: []settingMapping{
 			{"", kafkaconfig.ProducerScope, "enable.idempotence=false"},
 			{"", kafkaconfig.ProducerScope, "max.in.flight.requests.per.connection=1"},
 			{"", kafkaconfig.ProducerScope, "delivery.timeout.ms=2147483647"},
@@ -253,54 +254,54 @@ func kafkaConnect() framework {
 			{"", kafkaconfig.ConsumerScope, "scheduled.rebalance.max.delay.ms=300000"},
 		},
 	}
-	for _, prefix := range []string{"", "connect.", "config.", "spec.config."} { // prefixes in a file, the environment, connector JSON and Strimzi
+	for _, prefix := range []string{"", "connect.", "config.", "spec.config."} { // the prefixes used in worker files, environment variables, connector JSON and Strimzi manifests
 		for name := range strings.FieldsSeq(`connector.class config.storage.topic offset.storage.topic offset.storage.file.filename status.storage.topic
 			offset.flush.interval.ms plugin.path key.converter producer.override.* consumer.override.*`) {
-			f.markers = append(f.markers, settingMapping{prefix + name, 0, ""})
+			f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{prefix + name, 0, ""})
 		}
-		f.mappings = append(f.mappings, settingMapping{prefix + "*", 0, harmlessSetting})
+		f.settingMappings = append(f.settingMappings, settingMapping{prefix + "*", 0, noEffectMarker})
 		for name := range strings.FieldsSeq("acks batch.size buffer.memory compression.type delivery.timeout.ms enable.idempotence linger.ms max.in.flight.requests.per.connection retries") {
-			f.mappings = append(f.mappings, settingMapping{prefix + name, kafkaconfig.ProducerScope, unknownNamePrefix + prefix + "producer." + name})
+			f.settingMappings = append(f.settingMappings, settingMapping{prefix + name, kafkaconfig.ProducerScope, unknownNamePrefix + prefix + "producer." + name})
 		}
 		for name := range strings.FieldsSeq("auto.offset.reset fetch.max.bytes fetch.max.wait.ms fetch.min.bytes max.partition.fetch.bytes max.poll.interval.ms max.poll.records") {
-			f.mappings = append(f.mappings, settingMapping{prefix + name, kafkaconfig.ConsumerScope, unknownNamePrefix + prefix + "consumer." + name})
+			f.settingMappings = append(f.settingMappings, settingMapping{prefix + name, kafkaconfig.ConsumerScope, unknownNamePrefix + prefix + "consumer." + name})
 		}
-		f.mappings = append(f.mappings, clientPrefixMappings(prefix)...)
-		f.mappings = append(
-			f.mappings,
-			settingMapping{prefix + "consumer.enable.auto.commit", kafkaconfig.ConsumerScope, harmlessSetting},
+		f.settingMappings = append(f.settingMappings, clientPrefixMappings(prefix)...)
+		f.settingMappings = append(
+			f.settingMappings,
+			settingMapping{prefix + "consumer.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
 			settingMapping{prefix + "tasks.max", kafkaconfig.ConsumerScope, membersKey},
 			settingMapping{prefix + "offset.flush.interval.ms", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
 			settingMapping{prefix + "scheduled.rebalance.max.delay.ms", kafkaconfig.ConsumerScope, "scheduled.rebalance.max.delay.ms"},
 			settingMapping{prefix + "exactly.once.source.support=enabled", kafkaconfig.ProducerScope, notModelledPrefix + "a source's records and positions are one transaction"},
 		)
 	}
-	f.markers = append(f.markers, settingMapping{"CONNECT_*", 0, ""}, settingMapping{"spec.tasksMax", 0, ""})
-	f.mappings = append(f.mappings, settingMapping{"spec.tasksMax", kafkaconfig.ConsumerScope, membersKey})
+	f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{"CONNECT_*", 0, ""}, settingMapping{"spec.tasksMax", 0, ""})
+	f.settingMappings = append(f.settingMappings, settingMapping{"spec.tasksMax", kafkaconfig.ConsumerScope, membersKey})
 	return f
 }
 
-// mirrorMaker describes MirrorMaker 2, which is Kafka Connect with client settings prefixed by a
+// mirrorMakerFramework describes MirrorMaker 2, which is Kafka Connect with client settings prefixed by a
 // cluster alias.
-func mirrorMaker() framework {
+func mirrorMakerFramework() clientFramework {
 	f := kafkaConnect()
-	f.name, f.markers = "MirrorMaker", []settingMapping{{"clusters", 0, ""}}
-	f.mappings = append(f.mappings, settingMapping{"{}.producer.**", kafkaconfig.ProducerScope, ""}, settingMapping{"{}.consumer.**", kafkaconfig.ConsumerScope, ""})
+	f.name, f.identifyingPatterns = "MirrorMaker", []settingMapping{{"clusters", 0, ""}}
+	f.settingMappings = append(f.settingMappings, settingMapping{"{}.producer.**", kafkaconfig.ProducerScope, ""}, settingMapping{"{}.consumer.**", kafkaconfig.ConsumerScope, ""})
 	return f
 }
 
-// streamsWithPrefix describes Kafka Streams settings under a prefix (StreamsConfig.java). The
+// kafkaStreamsWithPrefix describes Kafka Streams settings under a prefix (StreamsConfig.java). The
 // defaults come from PRODUCER_DEFAULT_OVERRIDES and CONSUMER_DEFAULT_OVERRIDES. A stream thread
 // commits its work every commit.interval.ms, and groups rebalance cooperatively
 // (AssignorConfiguration).
-func streamsWithPrefix(prefix string, markers ...string) framework {
-	f := framework{
+func kafkaStreamsWithPrefix(prefix string, markers ...string) clientFramework {
+	f := clientFramework{
 		name: "Kafka Streams",
-		mappings: append(
-			append([]settingMapping{{prefix + "**", 0, ""}, {prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, harmlessSetting}}, clientPrefixMappings(prefix)...),
+		settingMappings: append(
+			append([]settingMapping{{prefix + "**", 0, ""}, {prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker}}, clientPrefixMappings(prefix)...),
 			settingMapping{prefix + "main.consumer.**", kafkaconfig.ConsumerScope, ""},
-			settingMapping{prefix + "consumer.enable.auto.commit", kafkaconfig.ConsumerScope, harmlessSetting},
-			settingMapping{prefix + "main.consumer.enable.auto.commit", kafkaconfig.ConsumerScope, harmlessSetting},
+			settingMapping{prefix + "consumer.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
+			settingMapping{prefix + "main.consumer.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
 			settingMapping{prefix + "num.stream.threads", kafkaconfig.ConsumerScope, concurrencyKey},
 			settingMapping{prefix + "commit.interval.ms", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
 			settingMapping{prefix + "acceptable.recovery.lag", kafkaconfig.ConsumerScope, "acceptable.recovery.lag"},
@@ -310,7 +311,7 @@ func streamsWithPrefix(prefix string, markers ...string) framework {
 			settingMapping{prefix + "task.assignor.class", kafkaconfig.ConsumerScope, notModelledPrefix + "it replaces the default task assignor, which is simulated"},
 			settingMapping{prefix + "processing.guarantee", kafkaconfig.ConsumerScope, "processing.guarantee"},
 		),
-		defaults: []settingMapping{
+		defaultSettings: []settingMapping{
 			{"", kafkaconfig.ProducerScope, "linger.ms=100"},
 			{"", kafkaconfig.ProducerScope, "transaction.timeout.ms=10000"},
 			{"", kafkaconfig.ConsumerScope, "max.poll.records=1000"},
@@ -323,44 +324,44 @@ func streamsWithPrefix(prefix string, markers ...string) framework {
 			{"", kafkaconfig.ConsumerScope, "num.standby.replicas=0"},
 			{"", kafkaconfig.ConsumerScope, "probing.rebalance.interval.ms=600000"},
 		},
-		harmlessPrefixes: `application. buffered.records.per.partition built.in.metrics.version cache.max.bytes.buffering client.tag.
+		ignoredNamePrefixes: `application. buffered.records.per.partition built.in.metrics.version cache.max.bytes.buffering client.tag.
 			default. deserialization.exception.handler dsl.store. log.summary.interval.ms max.task.idle.ms poll.ms
 			processing. production.exception.handler rack.aware. repartition.purge.interval.ms replication.factor
 			rocksdb. state. statestore. task. topology. upgrade.from window. windowstore. admin. restore.consumer. global.consumer. topic.`,
 	}
 	for _, marker := range markers {
-		f.markers = append(f.markers, settingMapping{marker, 0, ""})
+		f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{marker, 0, ""})
 	}
 	return f
 }
 
-func kafkaStreams() framework {
-	return streamsWithPrefix("", "application.id", "num.stream.threads", "processing.guarantee", "default.key.serde", "default.value.serde", "main.consumer.*", "state.dir",
+func kafkaStreams() clientFramework {
+	return kafkaStreamsWithPrefix("", "application.id", "num.stream.threads", "processing.guarantee", "default.key.serde", "default.value.serde", "main.consumer.*", "state.dir",
 		"acceptable.recovery.lag", "max.warmup.replicas", "num.standby.replicas", "probing.rebalance.interval.ms")
 }
 
 // quarkusStreams describes Kafka Streams in Quarkus, whose KafkaStreamsProducer passes on all
 // kafka-streams.* properties.
-func quarkusStreams() framework {
-	return streamsWithPrefix("kafka-streams.", "kafka-streams.*", "quarkus.kafka-streams.*")
+func quarkusStreams() clientFramework {
+	return kafkaStreamsWithPrefix("kafka-streams.", "kafka-streams.*", "quarkus.kafka-streams.*")
 }
 
 // springStreams describes a Spring Boot application whose only Kafka client is Kafka Streams.
-func springStreams() framework {
-	f := streamsWithPrefix("spring.kafka.streams.properties.", "spring.kafka.streams.application-id", "spring.kafka.streams.properties.*")
-	f.mappings = slices.Concat(springMappings(), f.mappings)
+func springStreams() clientFramework {
+	f := kafkaStreamsWithPrefix("spring.kafka.streams.properties.", "spring.kafka.streams.application-id", "spring.kafka.streams.properties.*")
+	f.settingMappings = slices.Concat(springMappings(), f.settingMappings)
 	return f
 }
 
-// flink describes the configuration of Flink and the options of its Kafka table connector. At each
+// flinkFramework describes the configuration of Flink and the options of its Kafka table connector. At each
 // checkpoint, sources commit their offsets and sinks commit their transaction
 // (KafkaSourceReader.notifyCheckpointComplete, KafkaConnectorOptions).
-func flink() framework {
-	return framework{
-		name:    "Flink",
-		markers: []settingMapping{{"execution.checkpointing.*", 0, ""}, {"jobmanager.*", 0, ""}, {"taskmanager.*", 0, ""}, {"sink.delivery-guarantee", 0, ""}},
-		mappings: []settingMapping{
-			{"*", 0, harmlessSetting},
+func flinkFramework() clientFramework {
+	return clientFramework{
+		name:                "Flink",
+		identifyingPatterns: []settingMapping{{"execution.checkpointing.*", 0, ""}, {"jobmanager.*", 0, ""}, {"taskmanager.*", 0, ""}, {"sink.delivery-guarantee", 0, ""}},
+		settingMappings: []settingMapping{
+			{"*", 0, noEffectMarker},
 			{"properties.**", 0, ""},
 			{"parallelism.default", kafkaconfig.ConsumerScope, membersKey},
 			{"execution.checkpointing.interval", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},

@@ -64,7 +64,7 @@ func checkGoldenArchives(t *testing.T, folder string, describe func(*testing.T, 
 }
 
 // describeImport returns the settings and messages that result from importing a config file. It
-// also checks that the stored copy of the file gives the same hash.
+// also checks that parsing again from the copy stored in the Spec gives the same scenario hash.
 func describeImport(t *testing.T, config string, files map[string]string) string {
 	t.Helper()
 	source := "scenario: frameworks\nduration: 1 min\ntopics: [{name: orders, partitions: 4, replication_factor: 3}]\n" + config

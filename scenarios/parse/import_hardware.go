@@ -12,7 +12,7 @@ import (
 // from the shipped profile named by its profile key. If there are problems, they are returned in
 // file order and the profile is nil.
 func ParseHardware(name string, source []byte) (h *scenario.Hardware, calibration string, problems []scenario.Problem) {
-	r := &parser{file: name}
+	r := &parser{fileName: name}
 	root := loadYAML(r, source, position{})
 	if root == nil {
 		return nil, "", r.sortedProblems()
@@ -25,7 +25,7 @@ func ParseHardware(name string, source []byte) (h *scenario.Hardware, calibratio
 	parameters := &node{kind: mapNode, pos: root.pos}
 	for _, e := range root.entries {
 		switch {
-		case e.key == scenario.CalibrationKey && e.value.kind == scalarNode:
+		case e.key == scenario.CalibrationNotesKey && e.value.kind == scalarNode:
 			calibration = e.value.text
 		case e.key == "profile" && e.value.kind == scalarNode:
 			base = r.lookupBaseProfile(e.value)

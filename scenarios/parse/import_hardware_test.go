@@ -43,9 +43,10 @@ func TestHardwareProfilesRoundTrip(t *testing.T) {
 	}
 }
 
-// A profile without clean_load_p99 has a fixed load time, as it did before that key existed. A
-// profile that overrides only the median keeps its base profile's ratio of p99 to median.
-func TestCleanLoadWithoutP99IsFixed(t *testing.T) {
+// A hardware profile without clean_load_p99 has a constant log load time after a clean shutdown, as
+// it did before that key existed. A profile that overrides only the median keeps its base profile's
+// ratio of p99 to median.
+func TestCleanLogLoadTimeIsConstantWithoutP99(t *testing.T) {
 	t.Parallel()
 	source, _ := scenario.HardwareSource("container")
 	var old []string
@@ -66,7 +67,7 @@ func TestCleanLoadWithoutP99IsFixed(t *testing.T) {
 	}
 }
 
-// A scenario can use a profile file, such as a calibration writes, as its hardware.
+// A scenario can take its hardware from a profile file, such as the output of a calibration.
 func TestScenarioLoadsHardwareProfileFile(t *testing.T) {
 	t.Parallel()
 	read := func(name string) ([]byte, error) {

@@ -24,7 +24,7 @@ func (n *node) targetTrackingConfig() *node {
 // translateAWSPolicy translates a target tracking policy of Application Auto Scaling or EC2 Auto
 // Scaling.
 func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
-	m.setText("kind", "target_tracking", n.pos)
+	m.setScalarKey("kind", "target_tracking", n.pos)
 	config := n.targetTrackingConfig()
 	if config != n {
 		handlers := map[string]keyHandler{"TargetTrackingScalingPolicyConfiguration": nil, "TargetTrackingConfiguration": nil}
@@ -34,10 +34,10 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		} {
 			handlers[key] = nil
 		}
-		handlers["MaxCapacity"] = m.copyAs("max")
+		handlers["MaxCapacity"] = m.copyToKeyHandler("max")
 		handlers["MinCapacity"] = func(n *node) {
-			if n.text != "0" { // with 0 members, no metric could trigger a scale-out
-				m.set("min", n)
+			if n.text != "0" { // a minimum of 0 is dropped, because without members no metric could trigger a scale-out
+				m.setKey("min", n)
 			}
 		}
 		m.handleKeys(n, "", handlers)
@@ -46,11 +46,11 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 	isPerMember := false // set if a metric math expression divides by the number of members
 	m.handleKeys(config, "", map[string]keyHandler{
 		"TargetValue":      func(n *node) { value = n },
-		"ScaleOutCooldown": m.copyAsSeconds("scale_out_cooldown"),
-		"ScaleInCooldown":  m.copyAsSeconds("scale_in_cooldown"),
+		"ScaleOutCooldown": m.copySecondsToKeyHandler("scale_out_cooldown"),
+		"ScaleInCooldown":  m.copySecondsToKeyHandler("scale_in_cooldown"),
 		"DisableScaleIn": func(n *node) {
 			if n.text == "true" {
-				m.setText("low_points", "1000000000", n.pos) // more data points than any run has, which disables scale-in
+				m.setScalarKey("low_points", "1000000000", n.pos) // disables scale-in by requiring more low data points than any run has
 			}
 		},
 		"PredefinedMetricSpecification": func(metric *node) {
@@ -78,10 +78,10 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		}
 		switch {
 		case !known:
-		case s.measures == "cpu":
+		case s.measuredQuantity == "cpu":
 			m.addMetric("cpu", value.text+" %", "", name.pos, value.pos)
 			if statistic != nil && statistic.text != "Average" {
-				m.notes = append(m.notes, note{statistic.pos, "the statistic " + quantity.Quote(statistic.text) + " is not modelled: the average of all members counts"})
+				m.warnings = append(m.warnings, positionedMessage{statistic.pos, "the statistic " + quantity.Quote(statistic.text) + " is not modelled: the average of all members counts"})
 			}
 		default:
 			r.addMonitoringMetric(m, s, name, value, aggregateAverage, 0)
@@ -125,6 +125,6 @@ func (n *node) parseAWSMetricMath() (name *node, isPerMember bool) {
 	return metrics[parts[1]], true
 }
 
-func (m *manifestImport) copyAsSeconds(key string) keyHandler {
-	return func(n *node) { m.setText(key, n.text+" s", n.pos) }
+func (m *manifestImport) copySecondsToKeyHandler(key string) keyHandler {
+	return func(n *node) { m.setScalarKey(key, n.text+" s", n.pos) }
 }

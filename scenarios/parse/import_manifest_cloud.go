@@ -25,15 +25,15 @@ func isTerraform(text string) bool {
 	return regexp.MustCompile(`(?m)^\s*resource\s+"aws_(app)?autoscaling_policy"`).MatchString(text)
 }
 
-// completeAWSPolicies adds the minimum and maximum capacity and the parameter defaults of a
-// template to its scaling policies. If only one of several policies uses a modelled metric, it
-// drops the others.
+// completeAWSPolicies copies the minimum capacity, the maximum capacity and the parameter defaults
+// of a CloudFormation or Terraform template into the template's scaling policies. If exactly one of
+// several policies tracks a modelled metric, only that policy is returned.
 func (r *parser) completeAWSPolicies(found, roots []*node) []*node {
 	if len(found) == 0 || found[0].get("kind") != nil {
 		return found
 	}
 	if modelled := slices.DeleteFunc(slices.Clone(found), (*node).usesUnmodelledMetric); len(modelled) == 1 && len(found) > 1 {
-		r.caveats = append(r.caveats, note{found[0].pos, "another policy of the file is left out, as what it follows is not modelled: Application Auto Scaling removes members only if all policies would"})
+		r.caveats = append(r.caveats, positionedMessage{found[0].pos, "another policy of the file is left out, as what it follows is not modelled: Application Auto Scaling removes members only if all policies would"})
 		found = modelled
 	}
 	parameters := make(map[string]*node)
@@ -92,7 +92,7 @@ func (n *node) substituteParameters(parameters map[string]*node) {
 	}
 	if defaultValue := parameters[name]; defaultValue != nil {
 		n.kind, n.text, n.entries = defaultValue.kind, defaultValue.text, nil
-		defaultValue.used = true
+		defaultValue.wasRead = true
 	}
 	for _, e := range n.entries {
 		e.value.substituteParameters(parameters)
@@ -110,7 +110,7 @@ func (n *node) usesUnmodelledMetric() bool {
 		return false
 	}
 	s, known := lookupMonitoringMetric(predefined.get("PredefinedMetricType").text)
-	return known && s.measures == ""
+	return known && s.measuredQuantity == ""
 }
 
 // parseTerraform converts the blocks and literal values of a Terraform file into a tree with

@@ -7,7 +7,8 @@ import (
 )
 
 // A manifestDocument is one YAML document of a file, or one item of a list such as `kubectl get`
-// prints. Each is parsed separately, so the parser's size limit does not restrict their number.
+// prints. Each document is parsed separately, so the YAML parser's size limit applies per document
+// and not to the whole file.
 type manifestDocument struct {
 	text       string
 	lineOffset int // number of lines in the file before the document

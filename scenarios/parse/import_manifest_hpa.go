@@ -10,16 +10,16 @@ import (
 
 // translateHPA translates a HorizontalPodAutoscaler (autoscaling/v2, v2beta2, v2beta1 or v1).
 func (r *parser) translateHPA(m *manifestImport, n *node) {
-	m.setText("kind", "hpa", n.pos)
+	m.setScalarKey("kind", "hpa", n.pos)
 	spec := n.get("spec")
 	if spec == nil || spec.kind != mapNode {
 		r.errorf(n.pos, "the HorizontalPodAutoscaler has no spec")
 		return
 	}
 	var all []hpaMetric
-	var cpuPercent *node // only in autoscaling/v1
+	var cpuPercent *node // target CPU utilization; only autoscaling/v1 has this field
 	m.handleKeys(spec, "spec.", map[string]keyHandler{
-		"scaleTargetRef": nil, "minReplicas": m.copyAs("min"), "maxReplicas": m.copyAs("max"), "behavior": m.copyAs("behavior"),
+		"scaleTargetRef": nil, "minReplicas": m.copyToKeyHandler("min"), "maxReplicas": m.copyToKeyHandler("max"), "behavior": m.copyToKeyHandler("behavior"),
 		"targetCPUUtilizationPercentage": func(n *node) { cpuPercent = n },
 		"metrics": func(metrics *node) {
 			for _, metric := range metrics.items {
@@ -50,7 +50,7 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 
 // hpaMetric is one metric of a HorizontalPodAutoscaler.
 type hpaMetric struct {
-	kind         string
+	sourceType   string
 	name, target *node // nil if missing from the manifest
 	targetType   hpaTargetType
 }
@@ -61,7 +61,7 @@ func (r *parser) parseHPAMetric(n *node) hpaMetric {
 		r.errorf(n.pos, "a metric has no type")
 		return hpaMetric{}
 	}
-	x := hpaMetric{kind: kind.text}
+	x := hpaMetric{sourceType: kind.text}
 	if source := n.get(strings.ToLower(kind.text[:1]) + kind.text[1:]); source != nil {
 		x.name = source.get("name")
 		if old := source.get("metricName"); old != nil { // the field name in autoscaling/v2beta1
@@ -85,14 +85,14 @@ func (r *parser) parseHPAMetric(n *node) hpaMetric {
 // hpaMetricTarget returns the target type and target value of an HPA metric.
 func (n *node) hpaMetricTarget() (hpaTargetType, *node) {
 	for _, k := range []struct {
-		name, old string // field names in autoscaling/v2 and v2beta1
-		is        hpaTargetType
+		name, v2beta1Name string // field names in autoscaling/v2 and v2beta1
+		targetType        hpaTargetType
 	}{{"averageUtilization", "targetAverageUtilization", targetUtilization}, {"averageValue", "targetAverageValue", targetAverageValue}, {"value", "targetValue", targetValue}} {
 		if target := n.get("target"); target != nil && target.get(k.name) != nil {
-			return k.is, target.get(k.name)
+			return k.targetType, target.get(k.name)
 		}
-		if old := n.get(k.old); old != nil {
-			return k.is, old
+		if v2beta1Name := n.get(k.v2beta1Name); v2beta1Name != nil {
+			return k.targetType, v2beta1Name
 		}
 	}
 	return 0, nil
@@ -105,17 +105,17 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 	case !known:
 	case x.targetType == targetUtilization:
 		r.addCPUUtilizationTarget(m, x.target.text, x.target.pos)
-	case x.kind == "Resource" || x.kind == "ContainerResource":
+	case x.sourceType == "Resource" || x.sourceType == "ContainerResource":
 		r.addCPUCoresTarget(m, x.target)
 	default:
-		aggregation := aggregateSum // the HPA sums external metrics, and prometheus-adapter's rules sum the others
-		if x.kind == "External" && strings.HasPrefix(x.name.text, "kafka.") {
+		aggregation := aggregateSum // the HPA sums external metrics, and prometheus-adapter's rules sum all other metric types
+		if x.sourceType == "External" && strings.HasPrefix(x.name.text, "kafka.") {
 			aggregation = aggregateAverage
-			if s.granularity == perPartition && m.overriddenMetric == nil { // see external_metrics.aggregator in Datadog's configuration
-				m.notes = append(m.notes, note{x.name.pos, quantity.Quote(x.name.text) + " is averaged over the partitions, as Datadog's cluster agent does by itself; if yours adds them up, write metric: lag beside from"})
+			if s.granularity == perPartition && m.overriddenMetric == nil { // Datadog averages by default (external_metrics.aggregator in its configuration)
+				m.warnings = append(m.warnings, positionedMessage{x.name.pos, quantity.Quote(x.name.text) + " is averaged over the partitions, as Datadog's cluster agent does by itself; if yours adds them up, write metric: lag beside from"})
 			}
 		}
-		if x.kind == "Pods" {
+		if x.sourceType == "Pods" {
 			x.targetType = targetPerPod
 		}
 		r.addMonitoringMetric(m, s, x.name, x.target, aggregation, x.targetType)
@@ -126,7 +126,7 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos position) {
 	m.addMetric("cpu", percent+" %", "", pos, pos)
 	if !m.hasKey("requests") {
-		r.caveats = append(r.caveats, note{pos, "cpu: " + percent + " % is a share of the processor that a pod requests, and the file does not say how much that is. " +
+		r.caveats = append(r.caveats, positionedMessage{pos, "cpu: " + percent + " % is a share of the processor that a pod requests, and the file does not say how much that is. " +
 			"Here it is a share of the time in which a member works. Write requests: 500m, say, beside from, or put the Deployment into the same file"})
 	}
 }
@@ -140,7 +140,7 @@ func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
 	}
 	requests := 1.0 // with a request of 1 core, utilization equals the number of cores
 	if !m.hasKey("requests") {
-		m.setText("requests", "1", target.pos)
+		m.setScalarKey("requests", "1", target.pos)
 	} else if parsed, err := parseKubernetesQuantity(m.effectiveValue("requests").text); err == nil && parsed > 0 {
 		requests = parsed
 	}
@@ -152,24 +152,24 @@ func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
 func parseKubernetesQuantity(text string) (float64, error) {
 	factor := 1.0
 	for _, suffix := range []quantity.Unit{
-		{Name: "Ki", Factor: 1 << 10},
-		{Name: "Mi", Factor: 1 << 20},
-		{Name: "Gi", Factor: 1 << 30},
-		{Name: "Ti", Factor: 1 << 40},
-		{Name: "Pi", Factor: 1 << 50},
-		{Name: "Ei", Factor: 1 << 60},
-		{Name: "n", Factor: 1e-9},
-		{Name: "u", Factor: 1e-6},
-		{Name: "m", Factor: 1e-3},
-		{Name: "k", Factor: 1e3},
-		{Name: "M", Factor: 1e6},
-		{Name: "G", Factor: 1e9},
-		{Name: "T", Factor: 1e12},
-		{Name: "P", Factor: 1e15},
-		{Name: "E", Factor: 1e18},
+		{Name: "Ki", BaseUnitMultiplier: 1 << 10},
+		{Name: "Mi", BaseUnitMultiplier: 1 << 20},
+		{Name: "Gi", BaseUnitMultiplier: 1 << 30},
+		{Name: "Ti", BaseUnitMultiplier: 1 << 40},
+		{Name: "Pi", BaseUnitMultiplier: 1 << 50},
+		{Name: "Ei", BaseUnitMultiplier: 1 << 60},
+		{Name: "n", BaseUnitMultiplier: 1e-9},
+		{Name: "u", BaseUnitMultiplier: 1e-6},
+		{Name: "m", BaseUnitMultiplier: 1e-3},
+		{Name: "k", BaseUnitMultiplier: 1e3},
+		{Name: "M", BaseUnitMultiplier: 1e6},
+		{Name: "G", BaseUnitMultiplier: 1e9},
+		{Name: "T", BaseUnitMultiplier: 1e12},
+		{Name: "P", BaseUnitMultiplier: 1e15},
+		{Name: "E", BaseUnitMultiplier: 1e18},
 	} {
 		if number, has := strings.CutSuffix(text, suffix.Name); has {
-			text, factor = number, suffix.Factor
+			text, factor = number, suffix.BaseUnitMultiplier
 			break
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // translateScaledObject translates a KEDA ScaledObject (keda.sh/v1alpha1). Most of its keys are
 // also valid scenario keys.
 func (r *parser) translateScaledObject(m *manifestImport, n *node) {
-	m.setText("kind", "keda", n.pos)
+	m.setScalarKey("kind", "keda", n.pos)
 	spec := n.get("spec")
 	if spec == nil || spec.kind != mapNode {
 		r.errorf(n.pos, "the ScaledObject has no spec")
@@ -22,16 +22,16 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 	triggers := spec.get("triggers")
 	m.handleKeys(spec, "spec.", map[string]keyHandler{
 		"scaleTargetRef": nil, "triggers": nil,
-		"pollingInterval": m.copyAs("pollingInterval"), "cooldownPeriod": m.copyAs("cooldownPeriod"),
-		"idleReplicaCount": m.copyAs("idleReplicaCount"), "minReplicaCount": m.copyAs("min"), "maxReplicaCount": m.copyAs("max"),
+		"pollingInterval": m.copyToKeyHandler("pollingInterval"), "cooldownPeriod": m.copyToKeyHandler("cooldownPeriod"),
+		"idleReplicaCount": m.copyToKeyHandler("idleReplicaCount"), "minReplicaCount": m.copyToKeyHandler("min"), "maxReplicaCount": m.copyToKeyHandler("max"),
 		"advanced": func(advanced *node) {
 			m.handleKeys(advanced, "spec.advanced.", map[string]keyHandler{
 				"restoreToOriginalReplicaCount": nil, // applies only when the ScaledObject is deleted
 				"scalingModifiers": func(n *node) {
-					r.caveats = append(r.caveats, note{n.pos, "a formula over triggers is not modelled: here each of them counts as it is"})
+					r.caveats = append(r.caveats, positionedMessage{n.pos, "a formula over triggers is not modelled: here each of them counts as it is"})
 				},
 				"horizontalPodAutoscalerConfig": func(config *node) {
-					m.handleKeys(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]keyHandler{"name": nil, "behavior": m.copyAs("behavior")})
+					m.handleKeys(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]keyHandler{"name": nil, "behavior": m.copyToKeyHandler("behavior")})
 				},
 			})
 		},
@@ -44,8 +44,9 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 	}
 }
 
-// translateTriggers translates the triggers of a ScaledObject: a kafka trigger, for which KEDA
-// reads the lag itself, and triggers that query a monitoring system. The HPA evaluates all of them.
+// translateTriggers translates the triggers of a KEDA ScaledObject. For a kafka trigger, KEDA reads
+// the lag from Kafka itself. Other triggers use CPU or query a monitoring system. The HPA evaluates
+// all triggers.
 func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node) {
 	isKafkaTrigger := func(t *node) bool {
 		kind := t.get("type")
@@ -62,7 +63,7 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 		case kind == nil:
 			r.errorf(t.pos, "a trigger has no type")
 		case isKafkaTrigger(t):
-			r.caveats = append(r.caveats, note{t.pos, "a second trigger of type kafka is not modelled, and left out: KEDA takes the largest answer of all triggers"})
+			r.caveats = append(r.caveats, positionedMessage{t.pos, "a second trigger of type kafka is not modelled, and left out: KEDA takes the largest answer of all triggers"})
 		case kind.text == "cpu":
 			m.importPodResources(target)
 			if value := t.triggerMetadata("value"); value != nil && t.get("metricType") != nil && t.get("metricType").text == "AverageValue" {
@@ -102,12 +103,12 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		"datadog":        {"query", "queryValue", "activationQueryValue"},
 	}[kind]
 	if !known {
-		m.skippedMetrics = append(m.skippedMetrics, note{t.pos, "the trigger of type " + kind + " is not modelled; one of type kafka is"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " is not modelled; one of type kafka is"})
 		return
 	}
 	query, threshold := t.triggerMetadata(keys.query), t.triggerMetadata(keys.threshold)
 	if query == nil || threshold == nil {
-		m.skippedMetrics = append(m.skippedMetrics, note{t.pos, "the trigger of type " + kind + " has no " + keys.query + " with a " + keys.threshold})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " has no " + keys.query + " with a " + keys.threshold})
 		return
 	}
 	name := *query
@@ -120,7 +121,7 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 	}
 	if _, found := lookupMonitoringMetric(name.text); !found && m.overriddenMetric != &name {
 		keda, _ := autoscale.FindKind("keda")
-		m.skippedMetrics = append(m.skippedMetrics, note{query.pos, "this query asks for no metric that is known here; say what it measures in the scenario, beside from, as in metric: total_lag (one of " + strings.Join(keda.Metrics, ", ") + ")"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{query.pos, "this query asks for no metric that is known here; say what it measures in the scenario, beside from, as in metric: total_lag (one of " + strings.Join(keda.SupportedMetrics, ", ") + ")"})
 		return
 	}
 	s, found := r.identifyMetric(m, &name)
@@ -136,7 +137,7 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 	}
 	if activation := t.triggerMetadata(keys.activation); activation != nil && !m.hasKafkaTrigger {
 		unit := strings.TrimLeft(m.metrics[len(m.metrics)-1].entries[1].value.text, "0123456789.")
-		m.setText("activationLagThreshold", activation.text+unit, activation.pos)
+		m.setScalarKey("activationLagThreshold", activation.text+unit, activation.pos)
 	}
 }
 
@@ -146,14 +147,14 @@ func (f *importedMetric) convertToKEDATrigger() {
 	for i := range f.entries {
 		switch e := &f.entries[i]; e.key {
 		case "metric":
-			if e.value.text == "lag" { // lag from an exporter is not capped by the partition count
+			if e.value.text == "lag" { // total_lag, because KEDA does not cap an exporter's lag by the partition count
 				e.value.text = "total_lag"
 			}
 		case "target":
 			e.key = "lag_threshold"
 		}
 	}
-	if f.targetType == targetValue && len(f.entries) == 2 { // KEDA needs the metric type Value to be explicit
+	if f.targetType == targetValue && len(f.entries) == 2 { // KEDA defaults to AverageValue, so the metric type Value must be set explicitly
 		at := f.entries[0].pos
 		f.entries = append(f.entries, mapEntry{"metric_type", at, &node{kind: scalarNode, pos: at, text: "value"}})
 	}
@@ -162,14 +163,14 @@ func (f *importedMetric) convertToKEDATrigger() {
 func (m *manifestImport) translateKafkaTrigger(t *node) {
 	m.handleKeys(t, "the trigger's ", map[string]keyHandler{
 		"type": nil, "name": nil, "authenticationRef": nil,
-		"metricType": m.copyAs("metricType"), "useCachedMetrics": m.copyAs("useCachedMetrics"),
+		"metricType": m.copyToKeyHandler("metricType"), "useCachedMetrics": m.copyToKeyHandler("useCachedMetrics"),
 		"metadata": func(metadata *node) {
-			handlers := map[string]keyHandler{"topic": func(n *node) { m.topic = n.text }}
+			handlers := map[string]keyHandler{"topic": func(n *node) { m.lagTopic = n.text }}
 			for _, key := range []string{
 				"lagThreshold", "activationLagThreshold", "offsetResetPolicy", "allowIdleConsumers", "scaleToZeroOnInvalidOffset",
 				"excludePersistentLag", "limitToPartitionsWithLag", "ensureEvenDistributionOfPartitions",
 			} {
-				handlers[key] = m.copyAs(key)
+				handlers[key] = m.copyToKeyHandler(key)
 			}
 			for _, connection := range []string{
 				"bootstrapServers", "bootstrapServersFromEnv", "consumerGroup", "consumerGroupFromEnv", "topicFromEnv", "version",
@@ -189,7 +190,7 @@ func (r *parser) warnAboutKEDAAnnotations(annotations *node) {
 	}
 	for _, e := range annotations.entries {
 		if name, keda := strings.CutPrefix(e.key, "autoscaling.keda.sh/"); keda && e.value.text != "false" {
-			r.caveats = append(r.caveats, note{e.pos, "the annotation " + name + " is not modelled: the group is scaled all the same"})
+			r.caveats = append(r.caveats, positionedMessage{e.pos, "the annotation " + name + " is not modelled: the group is scaled all the same"})
 		}
 	}
 }

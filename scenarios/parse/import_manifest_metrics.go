@@ -31,20 +31,20 @@ type hpaTargetType uint8
 
 const (
 	targetUtilization  hpaTargetType = iota + 1
-	targetAverageValue               // the value is divided by the number of members
+	targetAverageValue               // the metric's value is divided by the number of members before the comparison
 	targetValue                      // the value is compared with the target directly
 	targetPerPod                     // each member has its own value, and the values are averaged
 )
 
-// scenarioMetric returns the autoscaler metric that results from aggregating this monitoring metric
+// autoscalerMetricName returns the autoscaler metric that results from aggregating this monitoring metric
 // over partitions.
-func (s monitoringMetric) scenarioMetric(aggregation partitionAggregation) string {
+func (m monitoringMetric) autoscalerMetricName(aggregation partitionAggregation) string {
 	switch {
-	case s.measures != "lag" || s.granularity == perMember:
-		return s.measures
-	case s.granularity == worstPartition || s.granularity == perPartition && aggregation == aggregateMax:
+	case m.measuredQuantity != "lag" || m.granularity == perMember:
+		return m.measuredQuantity
+	case m.granularity == worstPartition || m.granularity == perPartition && aggregation == aggregateMax:
 		return "max_lag"
-	case s.granularity == perPartition && aggregation == aggregateAverage:
+	case m.granularity == perPartition && aggregation == aggregateAverage:
 		return "average_lag"
 	}
 	return "total_lag"
@@ -56,10 +56,10 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 	s, known = lookupMonitoringMetric(name.text)
 	if name == m.overriddenMetric {
 		guess, _ := guessMetricFromName(name.text)
-		return monitoringMetric{name: name.text, measures: m.scenarioNode.get("metric").text, unit: cmp.Or(s.unit, guess.unit), granularity: perMember}, true
+		return monitoringMetric{name: name.text, measuredQuantity: m.scenarioNode.get("metric").text, timeUnit: cmp.Or(s.timeUnit, guess.timeUnit), granularity: perMember}, true
 	}
-	if known && s.measures == "" {
-		m.skippedMetrics = append(m.skippedMetrics, note{name.pos, quantity.Quote(name.text) + " is not modelled"})
+	if known && s.measuredQuantity == "" {
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{name.pos, quantity.Quote(name.text) + " is not modelled"})
 		return s, false
 	}
 	if known {
@@ -67,12 +67,12 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 	}
 	guess, guessed := guessMetricFromName(name.text)
 	if !guessed {
-		m.skippedMetrics = append(m.skippedMetrics, note{name.pos, quantity.Quote(name.text) + " is no metric that is known here; say what it measures in the scenario, beside from, as in metric: lag (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{name.pos, quantity.Quote(name.text) + " is no metric that is known here; say what it measures in the scenario, beside from, as in metric: lag (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
 		return s, false
 	}
 	for _, candidate := range autoscale.SupportedMetrics() {
-		if candidate.Name == guess.measures {
-			r.caveats = append(r.caveats, note{name.pos, quantity.Quote(name.text) + " is no metric that is known here, and taken for " + candidate.Doc +
+		if candidate.Name == guess.measuredQuantity {
+			r.caveats = append(r.caveats, positionedMessage{name.pos, quantity.Quote(name.text) + " is no metric that is known here, and taken for " + candidate.Doc +
 				". Write what it is beside from, as in metric: " + candidate.Name + " (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
 		}
 	}
@@ -86,19 +86,19 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 		r.errorf(target.pos, "the target of %s: %s %v", name.text, quantity.Quote(target.text), err)
 		return
 	}
-	metric, text := s.scenarioMetric(aggregation), formatDecimal(amount)
+	metric, text := s.autoscalerMetricName(aggregation), formatDecimal(amount)
 	switch metric {
 	case "lag_time":
-		text += " " + cmp.Or(s.unit, "s")
+		text += " " + cmp.Or(s.timeUnit, "s")
 		if s.granularity == perPartition && aggregation != aggregateMax {
-			r.caveats = append(r.caveats, note{name.pos, quantity.Quote(name.text) + " has a time for each partition, and what is added up or averaged is none. " +
+			r.caveats = append(r.caveats, positionedMessage{name.pos, quantity.Quote(name.text) + " has a time for each partition, and what is added up or averaged is none. " +
 				"Here it is the time of the partition that is furthest behind, which other metrics tell, such as kafka_consumergroup_group_max_lag_seconds"})
 		}
 	case "records_per_second":
 		text += "/s"
 	case "total_lag":
 		if strings.HasSuffix(normalizeMetricName(name.text), "lagmax") && aggregation == aggregateSum && !m.hasKey("metric") {
-			m.notes = append(m.notes, note{name.pos, quantity.Quote(name.text) + " is taken for the lag of all partitions, as prometheus-adapter's own rules add them up; if yours takes the largest, write metric: max_lag beside from"})
+			m.warnings = append(m.warnings, positionedMessage{name.pos, quantity.Quote(name.text) + " is taken for the lag of all partitions, as prometheus-adapter's own rules add them up; if yours takes the largest, write metric: max_lag beside from"})
 		}
 	}
 	if metric == "total_lag" && valueType != 0 {
@@ -119,12 +119,12 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 // addMetric adds a metric, given by the values of its scenario keys.
 func (m *manifestImport) addMetric(metric, target, kind string, namePos, targetPos position) {
 	keys := manifestImport{}
-	keys.setText("metric", metric, namePos)
-	keys.setText("target", target, targetPos)
+	keys.setScalarKey("metric", metric, namePos)
+	keys.setScalarKey("target", target, targetPos)
 	if kind != "" {
-		keys.setText("metric_type", kind, targetPos)
+		keys.setScalarKey("metric_type", kind, targetPos)
 	}
-	m.metrics = append(m.metrics, importedMetric{entries: keys.entries})
+	m.metrics = append(m.metrics, importedMetric{entries: keys.translatedEntries})
 }
 
 // emitMetricKeys turns the collected metrics into scenario keys: one main metric, and the others
@@ -135,7 +135,7 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 			r.errorf(n.pos, "%s", n.text)
 			continue
 		}
-		r.caveats = append(r.caveats, note{n.pos, n.text + ". It is left out here, and an HPA takes the largest answer of all metrics"})
+		r.caveats = append(r.caveats, positionedMessage{n.pos, n.text + ". It is left out here, and an HPA takes the largest answer of all metrics"})
 	}
 	if len(m.metrics) == 0 {
 		return
@@ -143,7 +143,7 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 	first := -1
 	if !m.hasKafkaTrigger {
 		first = max(0, slices.IndexFunc(m.metrics, func(f importedMetric) bool { return f.definedByScenario }))
-		m.entries = append(m.entries, m.metrics[first].entries...)
+		m.translatedEntries = append(m.translatedEntries, m.metrics[first].entries...)
 	}
 	also := &node{kind: listNode, pos: m.metrics[0].entries[0].pos}
 	for i, f := range m.metrics {
@@ -152,7 +152,7 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 		}
 	}
 	if len(also.items) > 0 {
-		m.set("also", also)
+		m.setKey("also", also)
 	}
 }
 
@@ -162,20 +162,21 @@ func (m *manifestImport) effectiveValue(key string) *node {
 	if own := m.scenarioNode.get(key); own != nil {
 		return own
 	}
-	return (&node{entries: m.entries}).get(key)
+	return (&node{entries: m.translatedEntries}).get(key)
 }
 
 func (m *manifestImport) hasKey(key string) bool { return m.effectiveValue(key) != nil }
 
-// selectOverriddenMetric chooses which metric of the manifest the scenario's metric: key refers to:
-// the first unknown one, or else the first modelled one other than cpu.
+// selectOverriddenMetric chooses the manifest metric whose meaning the scenario's metric: key
+// defines. It picks the first metric with an unknown name, or else the first modelled metric other
+// than cpu.
 func (m *manifestImport) selectOverriddenMetric(names []*node) {
 	if m.scenarioNode.get("metric") == nil {
 		return
 	}
 	for _, isCandidate := range []func(s monitoringMetric, known bool) bool{
 		func(_ monitoringMetric, known bool) bool { return !known },
-		func(s monitoringMetric, _ bool) bool { return s.measures != "cpu" && s.measures != "" },
+		func(s monitoringMetric, _ bool) bool { return s.measuredQuantity != "cpu" && s.measuredQuantity != "" },
 	} {
 		for _, name := range names {
 			if name != nil && m.overriddenMetric == nil && isCandidate(lookupMonitoringMetric(name.text)) {

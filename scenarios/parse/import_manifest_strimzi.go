@@ -35,20 +35,20 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	case kafka != nil:
 		m.translateKafkaResource(kafka)
 	case cluster.get("kafka") == nil && cluster.get("config") == nil:
-		m.notes = append(m.notes, note{found[0].pos, "there is no Kafka beside these node pools, so the cluster has the newest version with Kafka's own defaults"})
+		m.warnings = append(m.warnings, positionedMessage{found[0].pos, "there is no Kafka beside these node pools, so the cluster has the newest version with Kafka's own defaults"})
 	}
 	pools, otherClusters := selectNodePools(found, kafka)
 	r.checkReplicaCounts(append(pools, kafka.getPath("spec", "kafka")))
 	m.translateNodePools(pools, kafka)
-	if r.strimziNames == nil {
-		r.strimziNames = map[string]*scenario.StrimziNames{}
+	if r.strimziNamesByCluster == nil {
+		r.strimziNamesByCluster = map[string]*scenario.StrimziNames{}
 	}
-	r.strimziNames[name] = readStrimziNames(kafka, pools)
+	r.strimziNamesByCluster[name] = readStrimziNames(kafka, pools)
 	r.reportUnmodelledKeys(m, from)
-	merged := cluster.withDefaults(m.entries)
+	merged := cluster.withDefaults(m.translatedEntries)
 	if zookeeper := kafka.zooKeeperReplicas(); zookeeper != nil && zookeeper.kind == scalarNode {
-		servers, _ := strconv.Atoi(zookeeper.text) // an invalid number results in one server
-		r.approximateZooKeeper(merged, zookeeper.pos, servers)
+		servers, _ := strconv.Atoi(zookeeper.text) // an invalid replica count is treated as one ZooKeeper server
+		r.convertZooKeeperToKRaft(merged, zookeeper.pos, servers)
 	}
 	switch {
 	case merged.get("brokers") != nil:
@@ -94,9 +94,9 @@ func (r *parser) checkReplicaCounts(manifests []*node) {
 	}
 }
 
-// selectKafkaResource returns the Kafka resource with the given name, or else the first one. If the
-// choice is ambiguous, another is the second candidate.
-func selectKafkaResource(manifests []*node, name string) (kafka, another *node) {
+// selectKafkaResource returns the Kafka resource with the given name, or else the first one. If no
+// name matches and there are several Kafka resources, secondCandidate is the second one.
+func selectKafkaResource(manifests []*node, name string) (kafka, secondCandidate *node) {
 	for _, n := range manifests {
 		switch {
 		case !n.get("kind").hasText("Kafka"):
@@ -104,11 +104,11 @@ func selectKafkaResource(manifests []*node, name string) (kafka, another *node) 
 			return n, nil
 		case kafka == nil:
 			kafka = n
-		case another == nil:
-			another = n
+		case secondCandidate == nil:
+			secondCandidate = n
 		}
 	}
-	return kafka, another
+	return kafka, secondCandidate
 }
 
 // loadStrimziResources returns the resources of the given kinds in the file that from refers to.
@@ -120,7 +120,7 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 	wanted := func(kind string) bool { return slices.Contains(kinds, kind) }
 	roots, others, ok := r.loadManifests(name, from.pos, source, func(_ string, documentKinds []string) bool { return slices.ContainsFunc(documentKinds, wanted) })
 	for _, root := range roots {
-		found = root.collectByKind(found, wanted)
+		found = root.appendManifestsOfKind(found, wanted)
 	}
 	if ok && len(found) == 0 {
 		suffix := ""
@@ -131,23 +131,23 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 	}
 	for _, other := range others {
 		if i := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold("a "+kind, other) }); i >= 0 {
-			r.caveats = append(r.caveats, note{from.pos, fmt.Sprintf("%s: %s is left out, as Kubernetes has no such kind; it is written %s", name, other, kinds[i])})
+			r.caveats = append(r.caveats, positionedMessage{from.pos, fmt.Sprintf("%s: %s is left out, as Kubernetes has no such kind; it is written %s", name, other, kinds[i])})
 		}
 	}
 	r.importFailed = r.importFailed || len(found) == 0
 	return found, len(found) > 0
 }
 
-// collectByKind appends the manifests whose kind is wanted to found, descending into lists.
-func (n *node) collectByKind(found []*node, wanted func(string) bool) []*node {
+// appendManifestsOfKind appends the manifests whose kind is wanted to found, descending into lists.
+func (n *node) appendManifestsOfKind(found []*node, wanted func(string) bool) []*node {
 	if n.kind == listNode {
 		for _, item := range n.items {
-			found = item.collectByKind(found, wanted)
+			found = item.appendManifestsOfKind(found, wanted)
 		}
 		return found
 	}
 	if items := n.get("items"); items != nil {
-		return items.collectByKind(found, wanted)
+		return items.appendManifestsOfKind(found, wanted)
 	}
 	if kind := n.get("kind"); kind != nil && wanted(kind.text) {
 		found = append(found, n)
@@ -199,9 +199,9 @@ func (n *node) withDefaults(defaults []mapEntry) *node {
 	return &merged
 }
 
-// ignoreKeys adds a nil handler for each of the space-separated manifest keys, which do not affect
+// addIgnoredKeys adds a nil handler for each of the space-separated manifest keys, which do not affect
 // the results.
-func ignoreKeys(handlers map[string]keyHandler, keys string) map[string]keyHandler {
+func addIgnoredKeys(handlers map[string]keyHandler, keys string) map[string]keyHandler {
 	for key := range strings.FieldsSeq(keys) {
 		handlers[key] = nil
 	}
@@ -212,7 +212,7 @@ func ignoreKeys(handlers map[string]keyHandler, keys string) map[string]keyHandl
 func (m *manifestImport) copyConfig(config *node) {
 	clone := *config
 	clone.entries = slices.Clone(config.entries)
-	m.set("config", &clone)
+	m.setKey("config", &clone)
 }
 
 // handleOptionalMap calls handleKeys unless n is nil.
@@ -222,27 +222,27 @@ func (m *manifestImport) handleOptionalMap(n *node, path string, handlers map[st
 	}
 }
 
-// hardwareKeys are the manifest keys that describe hardware. They are ignored in favor of the
+// ignoredHardwareKeys are the manifest keys that describe hardware. They are ignored in favor of the
 // scenario's hardware: key.
-const hardwareKeys = " resources jvmOptions "
+const ignoredHardwareKeys = " resources jvmOptions "
 
 // translateKafkaResource translates the versions and settings of a Strimzi Kafka resource.
 func (m *manifestImport) translateKafkaResource(n *node) {
-	version, metadata := n.getPath("status", "kafkaVersion"), n.getPath("status", "kafkaMetadataVersion") // fallbacks if the spec has no versions
-	m.handleOptionalMap(n.get("spec"), "spec.", ignoreKeys(map[string]keyHandler{
+	version, metadata := n.getPath("status", "kafkaVersion"), n.getPath("status", "kafkaMetadataVersion") // the versions in status are used if spec has none
+	m.handleOptionalMap(n.get("spec"), "spec.", addIgnoredKeys(map[string]keyHandler{
 		"kafka": func(kafka *node) {
-			m.handleKeys(kafka, "spec.kafka.", ignoreKeys(map[string]keyHandler{
+			m.handleKeys(kafka, "spec.kafka.", addIgnoredKeys(map[string]keyHandler{
 				"version":         func(n *node) { version = n },
 				"metadataVersion": func(n *node) { metadata = n },
 				"config":          m.copyConfig,
-			}, "replicas storage rack template listeners authorization logging jmxOptions metricsConfig metrics image livenessProbe readinessProbe brokerRackInitImage"+hardwareKeys))
+			}, "replicas storage rack template listeners authorization logging jmxOptions metricsConfig metrics image livenessProbe readinessProbe brokerRackInitImage"+ignoredHardwareKeys))
 		},
 	}, `clusterCa clientsCa entityOperator kafkaExporter maintenanceTimeWindows zookeeper cruiseControl jmxTrans`))
 	if version != nil {
-		m.setText("kafka", version.text, version.pos)
+		m.setScalarKey("kafka", version.text, version.pos)
 	}
 	if metadata != nil {
-		m.set("features", &node{kind: mapNode, pos: metadata.pos, entries: []mapEntry{{"metadata.version", metadata.pos, metadata}}})
+		m.setKey("features", &node{kind: mapNode, pos: metadata.pos, entries: []mapEntry{{"metadata.version", metadata.pos, metadata}}})
 	}
 }
 
@@ -256,12 +256,12 @@ func (n *node) zooKeeperReplicas() *node {
 	return n.getPath("spec", "zookeeper", "replicas")
 }
 
-// noteEphemeralStorage notes, once, that the simulation does not lose ephemeral storage on a
-// restart.
-func (m *manifestImport) noteEphemeralStorage(n *node) {
+// warnAboutEphemeralStorage warns, at most once, that a simulated broker keeps its logs across a
+// restart even if the manifest gives it ephemeral storage.
+func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 	const lost = "ephemeral storage is lost when Strimzi restarts a broker, which keeps its logs here; a fault of kind disk_loss takes them"
-	if n != nil && n.isEphemeralStorage() && !slices.ContainsFunc(m.notes, func(n note) bool { return n.text == lost }) {
-		m.notes = append(m.notes, note{n.pos, lost})
+	if n != nil && n.isEphemeralStorage() && !slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
+		m.warnings = append(m.warnings, positionedMessage{n.pos, lost})
 	}
 }
 
@@ -290,27 +290,27 @@ type strimziNodePool struct {
 	nodeCount              int
 	pos                    position
 	isBroker, isController bool
-	racks                  []string // assigned round-robin; empty if the manifest names no zones
-	minDomains             *node    // minimum number of zones; nil if unspecified
+	racks                  []string // zones assigned to the nodes round-robin; empty if the manifest names none
+	minZoneCount           *node    // minimum number of zones; nil if unspecified
 }
 
 // parseNodePool reads one KafkaNodePool resource.
 func (m *manifestImport) parseNodePool(n, kafka *node) strimziNodePool {
 	p := strimziNodePool{pos: n.pos}
 	spec := n.get("spec")
-	m.handleOptionalMap(spec, "spec.", ignoreKeys(map[string]keyHandler{
+	m.handleOptionalMap(spec, "spec.", addIgnoredKeys(map[string]keyHandler{
 		"replicas": func(n *node) {
 			p.pos = n.pos
-			p.nodeCount, _ = strconv.Atoi(n.text) // an invalid number results in 0 nodes
+			p.nodeCount, _ = strconv.Atoi(n.text) // an invalid replica count is treated as 0 nodes
 		},
 		"roles": func(roles *node) {
 			for _, role := range roles.items {
-				role.used = true
+				role.wasRead = true
 				p.isBroker, p.isController = p.isBroker || role.text == "broker", p.isController || role.text == "controller"
 			}
 		},
-		"storage": m.noteEphemeralStorage,
-	}, "template"+hardwareKeys))
+		"storage": m.warnAboutEphemeralStorage,
+	}, "template"+ignoredHardwareKeys))
 	p.assignRacks(spec, kafka)
 	return p
 }
@@ -336,7 +336,7 @@ func (p *strimziNodePool) assignRacks(spec, kafka *node) {
 		}
 	}
 	if label := rack.get("topologyKey"); label != nil {
-		p.racks, p.minDomains = template("pod").affinityZones(label.text), template("pod").minTopologyDomains(label.text)
+		p.racks, p.minZoneCount = template("pod").affinityZones(label.text), template("pod").minTopologyDomains(label.text)
 	}
 }
 
@@ -351,7 +351,7 @@ func (m *manifestImport) translateNodePools(manifests []*node, kafka *node) {
 		implicit := strimziNodePool{pos: replicas.pos, isBroker: true}
 		implicit.nodeCount, _ = strconv.Atoi(replicas.text)
 		implicit.assignRacks(nil, kafka)
-		m.noteEphemeralStorage(kafka.getPath("spec", "kafka", "storage"))
+		m.warnAboutEphemeralStorage(kafka.getPath("spec", "kafka", "storage"))
 		pools = append(pools, implicit)
 	}
 	if m.scenarioNode.get("racks") != nil || !slices.ContainsFunc(pools, func(p strimziNodePool) bool { return p.isBroker && len(p.racks) > 0 }) {
@@ -370,24 +370,24 @@ func (m *manifestImport) translateNodePools(manifests []*node, kafka *node) {
 	switch dedicated := slices.ContainsFunc(pools, func(p strimziNodePool) bool { return p.isController && !p.isBroker }); {
 	case dedicated:
 		if combinedCount > 0 {
-			m.notes = append(m.notes, note{pools[0].pos, "some controllers are brokers too, and others are not; all are simulated as nodes of their own"})
+			m.warnings = append(m.warnings, positionedMessage{pools[0].pos, "some controllers are brokers too, and others are not; all are simulated as nodes of their own"})
 		}
 		m.setNodesOfRole("controllers", pools, func(p strimziNodePool) bool { return p.isController })
 	case combinedCount > 0:
-		m.setText("controllers", "0", pools[0].pos)
-		m.setText("voters", strconv.Itoa(combinedCount), pools[0].pos)
+		m.setScalarKey("controllers", "0", pools[0].pos)
+		m.setScalarKey("voters", strconv.Itoa(combinedCount), pools[0].pos)
 	}
 }
 
 // setRackCount sets the number of racks from a topology spread constraint, for clusters whose
 // broker pools are not pinned to zones.
 func (m *manifestImport) setRackCount(pools []strimziNodePool, rack *node) {
-	i := slices.IndexFunc(pools, func(p strimziNodePool) bool { return p.isBroker && p.minDomains != nil })
+	i := slices.IndexFunc(pools, func(p strimziNodePool) bool { return p.isBroker && p.minZoneCount != nil })
 	switch {
 	case i >= 0:
-		m.set("racks", pools[i].minDomains)
+		m.setKey("racks", pools[i].minZoneCount)
 	case rack != nil && m.scenarioNode.get("racks") == nil:
-		m.notes = append(m.notes, note{rack.pos, "the brokers stand in several zones, and no pool says in which; write racks: 3, say, beside from"})
+		m.warnings = append(m.warnings, positionedMessage{rack.pos, "the brokers stand in several zones, and no pool says in which; write racks: 3, say, beside from"})
 	}
 	for i := range pools {
 		pools[i].racks = nil
@@ -405,7 +405,7 @@ func (m *manifestImport) setNodesOfRole(key string, pools []strimziNodePool, has
 		}
 	}
 	if !racks || total > maxBrokers {
-		m.setText(key, strconv.Itoa(total), pos)
+		m.setScalarKey(key, strconv.Itoa(total), pos)
 		return
 	}
 	list := &node{kind: listNode, pos: pos}
@@ -420,7 +420,7 @@ func (m *manifestImport) setNodesOfRole(key string, pools []strimziNodePool, has
 			}
 		}
 	}
-	m.set(key, list)
+	m.setKey(key, list)
 }
 
 // affinityZones returns the values that the required node affinity of a pod template allows for a
@@ -452,11 +452,11 @@ func (n *node) minTopologyDomains(label string) *node {
 	return nil
 }
 
-// reportUnmodelledKeys turns the notes of a manifest into caveats, which are printed before the
-// results. All ignored keys of a file are combined into one message.
+// reportUnmodelledKeys turns the warnings from a manifest import into caveats, which are printed
+// before the results. All ignored keys of a file are combined into one message.
 func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 	var unknown []string
-	for _, n := range m.notes {
+	for _, n := range m.warnings {
 		name, isKey := strings.CutSuffix(n.text, notModelledSuffix)
 		if !isKey {
 			r.caveats = append(r.caveats, n)
@@ -468,9 +468,9 @@ func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 	pos.importedFrom = from.text
 	const prefix = "not modelled, and left out: "
 	for _, name := range unknown {
-		i := slices.IndexFunc(r.caveats, func(n note) bool { return n.pos == pos && strings.HasPrefix(n.text, prefix) })
+		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool { return n.pos == pos && strings.HasPrefix(n.text, prefix) })
 		if i < 0 {
-			r.caveats = append(r.caveats, note{pos, prefix + name})
+			r.caveats = append(r.caveats, positionedMessage{pos, prefix + name})
 		} else if !strings.Contains(r.caveats[i].text+",", " "+name+",") {
 			r.caveats[i].text += ", " + name
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// readStrimziNames returns the cluster, namespace and pod names of a Kafka resource, which may be
-// nil, and its node pools.
+// readStrimziNames returns the cluster name, namespace and pod names defined by a Strimzi Kafka
+// resource and its node pools. kafka may be nil.
 func readStrimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
 	names := &scenario.StrimziNames{Cluster: kafka.resourceName(), Namespace: textOrEmpty(kafka.getPath("metadata", "namespace"))}
 	if len(pools) == 0 {
@@ -62,7 +62,7 @@ func assignNodeIDs(pools []*node) [][]int {
 	for i, pool := range pools {
 		order[i] = i
 		for _, item := range pool.getPath("status", "nodeIds").itemsOrNil() {
-			item.used = true
+			item.wasRead = true
 			if id, err := strconv.Atoi(item.text); err == nil && id >= 0 {
 				take(i, id)
 			}

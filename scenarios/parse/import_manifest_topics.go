@@ -32,8 +32,8 @@ func (r *parser) importResourceList(root *node, noun, kind string, translate fun
 			m := &manifestImport{scenarioNode: item}
 			translate(m, resource)
 			r.reportUnmodelledKeys(m, from)
-			if name := (&node{entries: m.entries}).get("name"); name == nil || !strings.HasPrefix(name.text, "__") { // skip Kafka's internal topics
-				merged := item.clone().withDefaults(m.entries)
+			if name := (&node{entries: m.translatedEntries}).get("name"); name == nil || !strings.HasPrefix(name.text, "__") { // skip Kafka's internal topics
+				merged := item.clone().withDefaults(m.translatedEntries)
 				merged.pos = resource.pos
 				merged.deleteKeys("from")
 				items = append(items, merged)
@@ -49,11 +49,11 @@ func (m *manifestImport) translateKafkaTopic(n *node) {
 	name := n.getPath("metadata", "name")
 	if spec := n.get("spec"); spec != nil {
 		m.handleKeys(spec, "spec.", map[string]keyHandler{
-			"topicName": func(n *node) { name = n }, "partitions": m.copyAs("partitions"), "replicas": m.copyAs("replication_factor"), "config": m.copyConfig,
+			"topicName": func(n *node) { name = n }, "partitions": m.copyToKeyHandler("partitions"), "replicas": m.copyToKeyHandler("replication_factor"), "config": m.copyConfig,
 		})
 	}
 	if name != nil {
-		m.set("name", name)
+		m.setKey("name", name)
 	}
 }
 
@@ -66,7 +66,7 @@ func (r *parser) kafkaResourceOf(root, topic *node) *node {
 		}
 		problems, importFailed := len(r.problems), r.importFailed
 		found, _ := r.loadStrimziResources(c.value.get("from"), "Kafka", "KafkaNodePool")
-		r.problems, r.importFailed = r.problems[:problems], importFailed // importStrimziCluster reports these problems
+		r.problems, r.importFailed = r.problems[:problems], importFailed // discard the problems of this load, because importStrimziCluster reports them
 		kafka, _ := selectKafkaResource(found, c.key)
 		return kafka
 	}
@@ -74,8 +74,8 @@ func (r *parser) kafkaResourceOf(root, topic *node) *node {
 }
 
 // filterByCluster returns the topics or users whose strimzi.io/cluster label matches the Kafka
-// resource. It also filters by namespace, unless that would leave nothing, because an operator may
-// watch another namespace than its own.
+// resource. It also filters by the Kafka resource's namespace, unless nothing would remain. The
+// exception is needed because a Strimzi operator may watch a namespace other than its own.
 func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string) []*node {
 	var clusters []string
 	for _, topic := range topics {
@@ -87,7 +87,7 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	pos.importedFrom = from.text
 	if kafka == nil || kafka.resourceName() == "" {
 		if len(clusters) > 1 {
-			r.caveats = append(r.caveats, note{pos, fmt.Sprintf("the %ss are of several clusters (%s), and all are simulated in one; keep those of one, or write cluster: {from: …} with its Kafka", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "))})
+			r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("the %ss are of several clusters (%s), and all are simulated in one; keep those of one, or write cluster: {from: …} with its Kafka", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "))})
 		}
 		return topics
 	}
@@ -104,13 +104,13 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	}
 	if !slices.ContainsFunc(topics, belongs) {
 		if len(topics) > 0 {
-			r.caveats = append(r.caveats, note{pos, fmt.Sprintf("the %ss are of the cluster %s, and are simulated in %s", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), kafka.resourceName())})
+			r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("the %ss are of the cluster %s, and are simulated in %s", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), kafka.resourceName())})
 		}
 		return topics
 	}
 	selected := slices.DeleteFunc(slices.Clone(topics), func(topic *node) bool { return !belongs(topic) })
 	if others := len(topics) - len(selected); others > 0 {
-		r.notes = append(r.notes, note{pos, fmt.Sprintf("left out: %s of other clusters than %s", quantity.FormatCount(others, noun), kafka.resourceName())})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, fmt.Sprintf("left out: %s of other clusters than %s", quantity.FormatCount(others, noun), kafka.resourceName())})
 	}
 	return selected
 }

@@ -15,14 +15,14 @@ func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position,
 	}
 	anchors, aliases := regexp.MustCompile(`([:-] +)&\w+`), regexp.MustCompile(`([:-] +)\*(\w+)`)
 	for i, document := range splitDocuments(timeseries.Decode(source)) {
-		inner := &parser{file: file}
+		inner := &parser{fileName: file}
 		text := aliases.ReplaceAllString(anchors.ReplaceAllString(document.text, "$1"), "$1$2")
 		root := loadYAML(inner, []byte(text), position{})
 		if root == nil || len(inner.problems) > 0 || !root.isWorkload(target.get("name").text) {
 			continue
 		}
-		root.relocate(file, document.lineOffset, pos)
-		r.importedFileByName(file).recordDocument(i, root)
+		root.setImportPositions(file, document.lineOffset, pos)
+		r.importedFileByName(file).addParsedManifest(i, root)
 		r.sumContainerCPU(m, root)
 		return
 	}
@@ -53,7 +53,7 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 			request = limit
 		}
 		if request == 0 {
-			r.caveats = append(r.caveats, note{c.pos, "this container has no cpu request: Kubernetes does not scale by cpu until it has one, and here the group is scaled all the same"})
+			r.caveats = append(r.caveats, positionedMessage{c.pos, "this container has no cpu request: Kubernetes does not scale by cpu until it has one, and here the group is scaled all the same"})
 			return
 		}
 		requests, limits, bounded = requests+request, limits+limit, bounded && limit > 0
@@ -61,9 +61,9 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 	if requests == 0 {
 		return
 	}
-	m.setText("requests", formatDecimal(requests), containers.pos)
+	m.setScalarKey("requests", formatDecimal(requests), containers.pos)
 	if bounded {
-		m.setText("limits", formatDecimal(limits), containers.pos)
+		m.setScalarKey("limits", formatDecimal(limits), containers.pos)
 	}
 }
 

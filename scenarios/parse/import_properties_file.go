@@ -49,7 +49,7 @@ func (r *parser) loadProperties(name string, source []byte, pos position) (all [
 	all, skippedProfiles := selectProductionProfile(all)
 	if len(skippedProfiles) > 0 {
 		pos.importedFrom = name
-		r.notes = append(r.notes, note{pos, "what the file says for other profiles than production's is left out: " + strings.Join(skippedProfiles, ", ")})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, "what the file says for other profiles than production's is left out: " + strings.Join(skippedProfiles, ", ")})
 	}
 	return all, true
 }
@@ -81,7 +81,7 @@ func (r *parser) parsePropertiesDocument(name, text string, pos position) ([]pro
 func (r *parser) parseYAMLDocument(name, text string, pos position) ([]property, bool) {
 	// Quote Maven's @name@ placeholders, which are not valid YAML.
 	text = regexp.MustCompile(`(?m)(:\s+)(@[\w.-]+@)\s*$`).ReplaceAllString(text, `$1"$2"`)
-	inner := &parser{file: name}
+	inner := &parser{fileName: name}
 	root := loadYAML(inner, []byte(text), position{})
 	for _, p := range inner.sortedProblems() {
 		r.errorf(pos, "%s", p.Error())
@@ -89,11 +89,12 @@ func (r *parser) parseYAMLDocument(name, text string, pos position) ([]property,
 	if root == nil || len(inner.problems) > 0 {
 		return nil, false
 	}
-	return root.flatten("", nil), true
+	return root.flattenToProperties("", nil), true
 }
 
 // isYAML reports whether a file is YAML or JSON. It checks the contents as well as the name,
-// because a result stores application.yml in .properties format.
+// because an application.yml that was stored with a simulation result keeps its name but is in
+// .properties format.
 func isYAML(name, text string) bool {
 	text = regexp.MustCompile(`(?m)^\s*([#!].*)?$\n?`).ReplaceAllString(text, "")
 	hasYAMLExtension := regexp.MustCompile(`(?i)\.(ya?ml|json)$`).MatchString(name)
@@ -107,9 +108,9 @@ func isYAML(name, text string) bool {
 	return hasYAMLExtension && strings.Contains(text, ":") || nested.MatchString(text)
 }
 
-// flatten appends the values of a tree to all, under their dotted names. Environment variables of a
-// container keep their own names, regardless of nesting.
-func (n *node) flatten(name string, all []property) []property {
+// flattenToProperties appends each value of the YAML tree n to the slice all, as a property with a
+// dotted name. A container's environment variable keeps its own name, regardless of nesting.
+func (n *node) flattenToProperties(name string, all []property) []property {
 	switch n.kind {
 	case scalarNode:
 		if variable, value, ok := strings.Cut(n.text, "="); ok && isEnvVarName(variable) && strings.HasSuffix(name, "]") {
@@ -122,21 +123,21 @@ func (n *node) flatten(name string, all []property) []property {
 		return append(all, property{name, value, n.pos.line})
 	case mapNode:
 		if variable, value := n.get("name"), n.get("value"); variable != nil && value != nil && isEnvVarName(variable.text) {
-			return value.flatten(variable.text, all) // a Kubernetes env entry
+			return value.flattenToProperties(variable.text, all) // a Kubernetes env entry
 		}
 		for _, e := range n.entries {
 			fullName := strings.TrimPrefix(name+"."+e.key, ".")
 			if isEnvVarName(e.key) && strings.Contains(e.key, "_") {
 				fullName = e.key
 			}
-			all = e.value.flatten(fullName, all)
+			all = e.value.flattenToProperties(fullName, all)
 		}
 	case listNode:
 		if words, ok := n.scalarItems(); ok {
 			return append(all, property{name, strings.Join(words, ","), n.pos.line})
 		}
 		for i, item := range n.items {
-			all = item.flatten(name+"["+strconv.Itoa(i)+"]", all)
+			all = item.flattenToProperties(name+"["+strconv.Itoa(i)+"]", all)
 		}
 	case emptyNode:
 	}

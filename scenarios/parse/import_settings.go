@@ -38,7 +38,7 @@ func (r *parser) preprocessSettings(root *node) {
 	for i := range clusters {
 		r.importStrimziCluster(clusters[i].value, clusters[i].key)
 		r.preprocessConfig(brokers, clusters[i].value, clusters[i].key)
-		r.checkClusterValues(clusters[i].value.get("config"))
+		r.warnAboutInvalidClusterSettings(clusters[i].value.get("config"))
 		r.deriveClusterKeys(clusters[i].value)
 	}
 	r.importTopicsAndUsers(root)
@@ -46,7 +46,7 @@ func (r *parser) preprocessSettings(root *node) {
 		r.preprocessConfig(topics, topic, name)
 		r.applyCleanupPolicy(name, topic.get("config"))
 		if i := slices.IndexFunc(clusters, func(c mapEntry) bool { return c.key == "" || topic.get("cluster").hasText(c.key) }); i >= 0 {
-			topic.applyTopicSizeDefaults(clusters[i].value.get("config"))
+			topic.applyPartitionAndReplicaDefaults(clusters[i].value.get("config"))
 		}
 	})
 	for i := range clusters {
@@ -56,9 +56,9 @@ func (r *parser) preprocessSettings(root *node) {
 	forEachListEntry(root.get("consumers"), func(group *node, name string) {
 		r.applyFrameworkDefaults(group)
 		r.preprocessConfig(consumers, group, name)
-		r.deriveGroupKeys(group)
+		r.deriveConsumerGroupKeys(group)
 	})
-	r.listIgnored()
+	r.attachIgnoredSettings()
 }
 
 // clusterNodes returns the scenario's clusters, keyed by name. A single cluster: has an empty key.
@@ -73,16 +73,16 @@ func clusterNodes(root *node) []mapEntry {
 	return all
 }
 
-// forEachListEntry visits each entry of a list, and each individually overridden instance of an
-// entry that has a count.
+// forEachListEntry calls visit for each entry of a list. If an entry is repeated with count:, it
+// also calls visit for each copy that has its own override.
 func forEachListEntry(list *node, visit func(entry *node, name string)) {
 	if list == nil {
 		return
 	}
 	for _, item := range list.items {
 		visit(item, item.entryName())
-		for _, overridden := range item.overriddenInstances {
-			visit(overridden.entry, instanceName(overridden.entry.entryName(), overridden.number))
+		for _, overridden := range item.overriddenCopies {
+			visit(overridden.entry, nameOfCopy(overridden.entry.entryName(), overridden.copyNumber))
 		}
 	}
 }
@@ -132,20 +132,21 @@ func (r *parser) preprocessConfig(filter settingFilter, owner *node, name string
 }
 
 // acceptSetting reports whether an entry of a config: map should be decoded. Ignored settings, and
-// settings that become scenario keys, are recorded separately for listing.
+// settings that become scenario keys, are recorded separately so that `kafkasim settings` can list
+// them.
 func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) bool {
-	switch c, unusable := filter.classifyUnusable(e.key, e.value.text); {
+	switch c, unusable := filter.classifyUnusableValue(e.key, e.value.text); {
 	case unusable && e.value.kind == scalarNode:
-		r.recordIgnored(filter.scope, config, e, c)
+		r.recordIgnoredSetting(filter.scope, config, e, c)
 	case e.value.kind != scalarNode || filter.affectsResults(e.key, e.value.text, e.pos.importedFrom != ""):
-		e.value.used = true
+		e.value.wasRead = true
 		r.acceptedSettings[e.key] = true
 		if _, modelled := kafkaconfig.FindRule(filter.rules, e.key); !modelled && e.value.kind == scalarNode {
 			config.extraSettings = append(config.extraSettings, e.toSetting())
 		}
 		return true
-	case filter.scope.Recognizes(e.key):
-		r.recordIgnored(filter.scope, config, e, filter.scope.Classify(e.key, e.value.text))
+	case filter.scope.IsKnownSetting(e.key):
+		r.recordIgnoredSetting(filter.scope, config, e, filter.scope.Classify(e.key, e.value.text))
 	default:
 		r.addCaveat(e.pos, "%s is not a %s setting of Kafka 4.3 and is ignored", e.key, filter.scope)
 	}
@@ -153,7 +154,7 @@ func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) b
 }
 
 // frameworkByName returns the framework that a group's framework key selects.
-func frameworkByName(name string) framework {
+func frameworkByName(name string) clientFramework {
 	switch name {
 	case "streams":
 		return kafkaStreams()
@@ -162,7 +163,7 @@ func frameworkByName(name string) framework {
 	case "spring":
 		return springBoot()
 	}
-	return framework{}
+	return clientFramework{}
 }
 
 // applyFrameworkDefaults adds the defaults of a group's framework to its config. Settings from the
@@ -183,7 +184,7 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 		group.entries = append(group.entries, mapEntry{"config", key.pos, config})
 	}
 	pos := key.pos
-	pos.importedFrom, pos.framework = selected.name, selected.name
+	pos.importedFrom, pos.defaultOfFramework = selected.name, selected.name
 	for _, h := range selected.addDefaults(kafkaconfig.ConsumerScope, nil) {
 		if h.kafkaName == "partition.assignment.strategy" && group.get("protocol") != nil {
 			continue
@@ -194,8 +195,8 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 
 // addCaveat records, once, a warning that the simulation may differ from what a file specifies.
 func (r *parser) addCaveat(pos position, format string, args ...any) {
-	n := note{pos, fmt.Sprintf(format, args...)}
-	if !slices.ContainsFunc(r.caveats, func(existing note) bool {
+	n := positionedMessage{pos, fmt.Sprintf(format, args...)}
+	if !slices.ContainsFunc(r.caveats, func(existing positionedMessage) bool {
 		return existing.text == n.text && existing.pos.importedFrom == pos.importedFrom
 	}) {
 		r.caveats = append(r.caveats, n)
@@ -222,9 +223,9 @@ func (r *parser) readReferencedFile(key string, from *node) (name string, source
 	return fileName.val, source, err == nil
 }
 
-// applyTopicSizeDefaults fills in a topic's missing partition count and replication factor from the
+// applyPartitionAndReplicaDefaults fills in a topic's missing partition count and replication factor from the
 // cluster's config. A topic from a manifest falls back to Kafka's default of 1.
-func (n *node) applyTopicSizeDefaults(config *node) {
+func (n *node) applyPartitionAndReplicaDefaults(config *node) {
 	if n.kind != mapNode || n.get("assignment") != nil {
 		return
 	}
@@ -272,9 +273,9 @@ func (r *parser) applyCleanupPolicy(name string, config *node) {
 	}
 }
 
-// deriveGroupKeys converts consumer settings into the group keys protocol, delivery and commit,
+// deriveConsumerGroupKeys converts consumer settings into the group keys protocol, delivery and commit,
 // unless the scenario already sets those keys.
-func (r *parser) deriveGroupKeys(group *node) {
+func (r *parser) deriveConsumerGroupKeys(group *node) {
 	config := group.get("config")
 	if config == nil || group.kind != mapNode {
 		return
@@ -292,7 +293,7 @@ func (r *parser) deriveGroupKeys(group *node) {
 	}
 	if strategy := config.get("partition.assignment.strategy"); strategy != nil && group.get("protocol") == nil {
 		switch _, eager, err := kafkaconfig.ParseAssignors(strategy.text); {
-		case err != nil: // reported when the setting is decoded
+		case err != nil: // an invalid strategy is reported later, when the setting is decoded
 		case eager:
 			add("protocol", "eager", strategy.pos)
 		default:
@@ -312,7 +313,7 @@ func (r *parser) deriveGroupKeys(group *node) {
 	case autoCommit == nil || !strings.EqualFold(autoCommit.text, "false") || group.get("state") != nil:
 	case commit == nil:
 		add("commit", "after_each_poll", autoCommit.pos)
-	case commit.hasText("after_processing") && autoCommit.pos.importedFrom == "": // a conflict is an error only if the setting is not imported
+	case commit.hasText("after_processing") && autoCommit.pos.importedFrom == "": // the conflict is an error only if enable.auto.commit is in the scenario, not in an imported file
 		r.errorf(autoCommit.pos, "enable.auto.commit is false, and commit: after_processing is what members do where it is true; write commit: after_each_poll, or keep one")
 	}
 	config.deleteKeys("group.protocol", "enable.auto.commit", "processing.guarantee")

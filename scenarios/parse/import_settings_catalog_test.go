@@ -10,28 +10,28 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func allScopes() []kafkaconfig.Scope {
-	return []kafkaconfig.Scope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope}
+func allScopes() []kafkaconfig.SettingScope {
+	return []kafkaconfig.SettingScope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope}
 }
 
 // classificationTables returns, for each setting of a scope, the names of the tables that classify
 // it.
-func classificationTables(scope kafkaconfig.Scope) map[string][]string {
+func classificationTables(scope kafkaconfig.SettingScope) map[string][]string {
 	tables := make(map[string][]string)
 	used := newSettingFilter(scope).modelledSettings
 	slices.Sort(used)
-	for _, name := range slices.Compact(used) { // log.flush.scheduler.interval.ms has two rules
+	for _, name := range slices.Compact(used) { // remove duplicates, because log.flush.scheduler.interval.ms has two rules
 		tables[name] = append(tables[name], "modelled")
 	}
 	for _, u := range scope.RejectedSettings() {
 		tables[u.Name] = append(tables[u.Name], "rejected")
 	}
-	for _, g := range kafkaconfig.HarmlessGroups() {
+	for _, g := range kafkaconfig.HarmlessSettingGroups() {
 		for e := range g.Entries(scope) {
 			tables[e.Name] = append(tables[e.Name], "harmless")
 		}
 	}
-	for _, g := range kafkaconfig.UnmodelledGroups() {
+	for _, g := range kafkaconfig.UnmodelledSettingGroups() {
 		for e := range g.Entries(scope) {
 			tables[e.Name] = append(tables[e.Name], "not modelled")
 		}
@@ -49,19 +49,19 @@ func TestEverySettingOfKafkaIsClassifiedOnce(t *testing.T) {
 	for _, scope := range allScopes() {
 		for line := range strings.Lines(string(list)) {
 			if name, ok := strings.CutPrefix(strings.TrimSpace(line), scope.String()+" "); ok {
-				if checked++; !scope.Defines(name) {
+				if checked++; !scope.DefinesSetting(name) {
 					t.Errorf("the %s setting %s is missing from the known names", scope, name)
 				}
 			}
 		}
 		tables := classificationTables(scope)
-		for name := range strings.FieldsSeq(scope.Table().SettingNames) {
+		for name := range strings.FieldsSeq(scope.Settings().SettingNames) {
 			if len(tables[name]) != 1 {
 				t.Errorf("the %s setting %s is in the tables %q, want exactly one", scope, name, tables[name])
 			}
 		}
 		for name, in := range tables {
-			if !scope.Defines(name) && in[0] != "modelled" { // quotas and ZooKeeper settings are modelled, although Kafka 4.3 does not define them here
+			if !scope.DefinesSetting(name) && in[0] != "modelled" { // modelled settings are exempt: Kafka 4.3 does not list quotas and ZooKeeper settings in this scope
 				t.Errorf("%s is listed as %s, but Kafka has no such %s setting", name, in[0], scope)
 			}
 		}
@@ -72,20 +72,20 @@ func TestEverySettingOfKafkaIsClassifiedOnce(t *testing.T) {
 }
 
 // parseWithConfig parses smallScenario with the given settings in the config: map of a scope.
-func parseWithConfig(t *testing.T, scope kafkaconfig.Scope, config string) *scenario.Spec {
+func parseWithConfig(t *testing.T, scope kafkaconfig.SettingScope, config string) *scenario.Spec {
 	t.Helper()
 	anchor := [...]string{kafkaconfig.BrokerScope: "brokers: 3,", kafkaconfig.TopicScope: "partitions:", kafkaconfig.ProducerScope: "rate: 10/s,", kafkaconfig.ConsumerScope: "members: 2,"}[scope]
 	return mustParse(t, strings.Replace(smallScenario, anchor, "config: {"+config+"}, "+anchor, 1))
 }
 
-func TestAssumedValuesGiveNoWarning(t *testing.T) {
+func TestUnmodelledSettingsAtAssumedValuesGiveNoWarning(t *testing.T) {
 	t.Parallel()
 	for _, scope := range allScopes() {
 		var settings []string
 		for _, u := range scope.RejectedSettings() {
 			settings = append(settings, fmt.Sprintf("%s: %q", u.Name, u.Default))
 		}
-		for _, g := range kafkaconfig.UnmodelledGroups() {
+		for _, g := range kafkaconfig.UnmodelledSettingGroups() {
 			for e := range g.Entries(scope) {
 				if value, _, _ := strings.Cut(e.AssumedValues, "|"); value != "" {
 					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, strings.TrimSuffix(value, "+")))
@@ -98,29 +98,30 @@ func TestAssumedValuesGiveNoWarning(t *testing.T) {
 	}
 }
 
-// nonAssumedValue returns a valid value of a setting that differs from the value that the models
+// valueOtherThanModelAssumes returns a valid value of a setting that differs from the value that the models
 // assume.
-func nonAssumedValue(e kafkaconfig.CatalogEntry) string {
+func valueOtherThanModelAssumes(e kafkaconfig.UnusedSetting) string {
 	candidates := strings.FieldsFunc(e.ValueType, func(c rune) bool { return strings.ContainsRune("(,)", c) })
 	for _, value := range append(candidates, "0", "7", "true", "false", "/a,/b") {
-		if kafkaconfig.UnmetRequirement(e.ValueType, value) == "" && !e.IsAssumed(value) {
+		if kafkaconfig.UnmetValueRequirement(e.ValueType, value) == "" && !e.MatchesAssumedValue(value) {
 			return value
 		}
 	}
 	return ""
 }
 
-// No limit on the number or the length of warnings may hide a setting or its effect.
-func TestEveryUnmodelledSettingGetsCaveat(t *testing.T) {
+// Every unmodelled setting must appear in a warning with its effect, despite the limits on the
+// number and length of warnings.
+func TestEveryUnmodelledSettingGetsWarning(t *testing.T) {
 	t.Parallel()
 	for _, scope := range allScopes() {
 		var settings []string
 		want := make(map[string]string)
-		for _, g := range kafkaconfig.UnmodelledGroups() {
+		for _, g := range kafkaconfig.UnmodelledSettingGroups() {
 			for e := range g.Entries(scope) {
-				if !g.CompactedOnly {
-					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, nonAssumedValue(e)))
-					want[e.Name+"="+nonAssumedValue(e)] = g.Reason
+				if !g.MattersOnlyIfCompacted {
+					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, valueOtherThanModelAssumes(e)))
+					want[e.Name+"="+valueOtherThanModelAssumes(e)] = g.Reason
 				}
 			}
 		}
@@ -138,8 +139,8 @@ func TestEveryUnmodelledSettingGetsCaveat(t *testing.T) {
 func TestWarnsAboutInvalidAndUnmodelledSettings(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		scope        kafkaconfig.Scope
-		config, want string // want is a substring of the only caveat; "" if none is expected
+		scope        kafkaconfig.SettingScope
+		config, want string // want is a substring of the only expected warning; "" if none is expected
 	}{
 		{kafkaconfig.BrokerScope, "socket.send.buffer.bytes: 8388608, replica.socket.receive.buffer.bytes: -1", "socket.send.buffer.bytes=8388608 and replica.socket.receive.buffer.bytes=-1 are not modelled"},
 		{kafkaconfig.ConsumerScope, "receive.buffer.bytes: 8388608", "64 KiB"},
@@ -175,7 +176,8 @@ func TestWarnsAboutInvalidAndUnmodelledSettings(t *testing.T) {
 	}
 }
 
-// The warning does not depend on where the setting is written, on the client, or on the group's own protocol key.
+// The warning about an invalid or unmodelled consumer setting does not depend on the file that
+// contains the setting, on the client library, or on the group's protocol: key.
 func TestSettingWarningsDoNotDependOnSource(t *testing.T) {
 	t.Parallel()
 	for _, setting := range []string{"group.protocol=banana", "group.protocol=share", "receive.buffer.bytes=8388608", "client.rack=a"} {
@@ -201,7 +203,7 @@ func TestSettingWarningsDoNotDependOnSource(t *testing.T) {
 	}
 }
 
-func TestCompactedTopicGetsCaveat(t *testing.T) {
+func TestCompactedTopicGetsWarning(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: compacted
 duration: 7 d
@@ -221,8 +223,9 @@ producers: [{name: tracker, topic: positions, rate: 1000/s, record_size: 500 B, 
 	}
 }
 
-// Retention keeps at most 8 GiB, plus a 1 GiB segment, plus 0.5 GB between two checks, which is 95
-// % of the disk. Keeping deleted files for a minute adds 3 GB.
+// The log holds at most 8 GiB of retained data, a 1 GiB active segment, and 0.5 GB written between
+// two retention checks. Together they fill 95 % of the disk. Keeping deleted files for a minute
+// adds 3 GB, which overflows it.
 func TestFullDiskWarningCountsDeletedFiles(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: small-volume

@@ -11,7 +11,8 @@ import (
 )
 
 // importConfigFile returns the settings in the file that a config: map refers to, as map entries.
-// The caller calls recordUsed after it has marked the entries that it uses.
+// The caller must mark the entries that it uses and then call recordUsed, which stores them with
+// the Spec.
 func (r *parser) importConfigFile(filter settingFilter, owner *node, name string) (entries []mapEntry, recordUsed func()) {
 	recordUsed = func() {}
 	from := owner.get("config").get("file")
@@ -27,30 +28,30 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 		if s.file.properties, ok = r.loadProperties(file, source, from.pos); !ok {
 			return nil, recordUsed
 		}
-		s.file.usedSettings, s.file.usedSettingsByClient, s.file.classifiedByScope = make(map[string]string), make(map[string]string), make(map[kafkaconfig.Scope]*classifiedProperties)
+		s.file.usedSettings, s.file.usedSettingsByClient, s.file.classifiedPropertiesByScope = make(map[string]string), make(map[string]string), make(map[kafkaconfig.SettingScope]*classifiedProperties)
 	}
-	s.client = settingsClient{scope: filter.scope, storageKey: strings.TrimSuffix(filter.scope.String()+"."+name, "."), names: append([]string{name}, owner.topicNames()...)}
+	s.owner = settingsOwner{scope: filter.scope, storageKey: strings.TrimSuffix(filter.scope.String()+"."+name, "."), identifyingNames: append([]string{name}, owner.topicNames()...)}
 	found, stored := s.storedSettings()
 	if s.file.hasFrameworkNames = s.file.hasFrameworkNames || stored; !stored {
 		found = s.importSettings(owner)
 	}
 	found = s.applyGroupSize(owner, found, stored)
 	for _, h := range found {
-		entries = append(entries, s.newEntry(h))
+		entries = append(entries, s.newConfigEntry(h))
 	}
 	return entries, func() {
 		for i := range entries {
-			if entries[i].value.used {
-				s.file.recordUsedSetting(s.client.storageKey, found[i])
+			if entries[i].value.wasRead {
+				s.file.recordUsedSetting(s.owner.storageKey, found[i])
 			}
 		}
 	}
 }
 
-func (s *settingsImporter) newEntry(h settingMatch) mapEntry {
+func (s *settingsImporter) newConfigEntry(h settingMatch) mapEntry {
 	pos := s.positionOf(h.property)
 	if h.line == 0 {
-		pos.framework = s.classify().framework.name
+		pos.defaultOfFramework = s.classifiedFileProperties().framework.name
 	}
 	return mapEntry{key: h.kafkaName, pos: pos, value: &node{kind: scalarNode, pos: pos, text: h.value}}
 }
@@ -71,7 +72,7 @@ func (n *node) topicNames() (names []string) {
 type settingsImporter struct {
 	*parser
 	filter settingFilter
-	client settingsClient
+	owner  settingsOwner
 	pos    position // where the scenario refers to the file
 	file   *importedFile
 }
@@ -86,15 +87,16 @@ func (s *settingsImporter) positionOf(p property) position {
 	return pos
 }
 
-// storedSettings returns the client's settings from a file that was stored with a result, in which
-// each name is prefixed by its client. ok is false for any other file.
+// storedSettings returns the client's settings from a file that was stored with a simulation
+// result. In such a file, each setting name has a prefix that identifies its client. ok is false
+// for any other file.
 func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
 	clientPrefix := regexp.MustCompile(`^(broker|topic|producer|consumer)\b[^/]*/`)
 	for _, p := range s.file.properties {
 		if !clientPrefix.MatchString(p.name) {
 			return nil, false
 		}
-		if clientKey, name, _ := strings.Cut(p.name, "/"); clientKey == s.client.storageKey {
+		if clientKey, name, _ := strings.Cut(p.name, "/"); clientKey == s.owner.storageKey {
 			found = append(found, settingMatch{property: p, kafkaName: name})
 		}
 	}
@@ -104,9 +106,9 @@ func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
 // importSettings returns the file's settings for the client. It warns about ambiguous settings,
 // unless the scenario sets them inline.
 func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch) {
-	file, inline := s.classify(), owner.get("config")
-	s.client.modelledSettings = slices.DeleteFunc(slices.Clone(s.filter.modelledSettings), func(name string) bool { return inline.get(name) != nil })
-	extracted := s.client.extractSettings(file)
+	file, inline := s.classifiedFileProperties(), owner.get("config")
+	s.owner.modelledSettings = slices.DeleteFunc(slices.Clone(s.filter.modelledSettings), func(name string) bool { return inline.get(name) != nil })
+	extracted := s.owner.extractSettings(file)
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || file.framework.name != "" || slices.ContainsFunc(extracted.settings, func(h settingMatch) bool { return h.precedence < 0 })
 	for _, h := range extracted.settings {
 		if inline.get(h.kafkaName) == nil && s.validateSetting(&h) {
@@ -114,26 +116,26 @@ func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch)
 		}
 	}
 	if !owner.get("client").hasText("franz-go") { // frameworks apply only to the Java client
-		settings = file.framework.addDefaults(s.client.scope, settings)
+		settings = file.framework.addDefaults(s.owner.scope, settings)
 	}
 	settings = slices.DeleteFunc(settings, func(h settingMatch) bool {
 		return inline.get(h.kafkaName) != nil || s.isOverriddenByProtocol(h, owner.get("protocol"))
 	})
 	s.warnAboutAmbiguities(&extracted, settings)
-	misspelled, unrecognized := s.reportUnknownNames(file, extracted.unknown)
-	s.reportFileIssues(file, unrecognized, len(misspelled)+len(extracted.ambiguous) > 0)
+	misspelled, unrecognized := s.reportUnknownNames(file, extracted.unknownProperties)
+	s.reportFileIssues(file, unrecognized, len(misspelled)+len(extracted.ambiguousProperties) > 0)
 	return append(settings, misspelled...)
 }
 
-// classify returns the file's properties classified for this client type. The result is cached.
-func (s *settingsImporter) classify() *classifiedProperties {
+// classifiedFileProperties returns the file's properties classified for this client type. The result is cached.
+func (s *settingsImporter) classifiedFileProperties() *classifiedProperties {
 	if s.kafkaSettings == nil {
-		s.kafkaSettings = newSettingIndex(kafkaconfig.TopicSettingNames, kafkaconfig.BrokerSettingNames, kafkaconfig.ProducerSettingNames, kafkaconfig.ConsumerSettingNames)
+		s.kafkaSettings = newSettingNameIndex(kafkaconfig.TopicSettingNames, kafkaconfig.BrokerSettingNames, kafkaconfig.ProducerSettingNames, kafkaconfig.ConsumerSettingNames)
 	}
-	if s.client.kafkaSettings = s.kafkaSettings; s.file.classifiedByScope[s.client.scope] == nil {
-		s.file.classifiedByScope[s.client.scope] = classifyProperties(s.client.scope, s.file.properties, s.kafkaSettings)
+	if s.owner.kafkaSettings = s.kafkaSettings; s.file.classifiedPropertiesByScope[s.owner.scope] == nil {
+		s.file.classifiedPropertiesByScope[s.owner.scope] = classifyProperties(s.owner.scope, s.file.properties, s.kafkaSettings)
 	}
-	return s.file.classifiedByScope[s.client.scope]
+	return s.file.classifiedPropertiesByScope[s.owner.scope]
 }
 
 // reportFileIssues reports a file that is empty, contains no relevant settings, or contains
@@ -143,17 +145,17 @@ func (s *settingsImporter) reportFileIssues(file *classifiedProperties, unrecogn
 	switch {
 	case strings.TrimSpace(s.file.text) == "":
 		s.addCaveat(s.positionOf(property{}), "the file is empty; Kafka's defaults are simulated")
-	case framework == "" && len(s.file.properties) > 0 && file.knownCount+file.customKafkaCount == 0 && !hasOtherFindings:
+	case framework == "" && len(s.file.properties) > 0 && file.knownPropertyCount+file.kafkaLikeCustomCount == 0 && !hasOtherFindings:
 		if slices.ContainsFunc(unrecognized, mentionsKafka) {
-			s.addCaveat(s.positionOf(property{}), "nothing in the file is a setting of a %s; Kafka's defaults are simulated", s.client.scope)
+			s.addCaveat(s.positionOf(property{}), "nothing in the file is a setting of a %s; Kafka's defaults are simulated", s.owner.scope)
 			return
 		}
 		known := "those of Spring, Quarkus, Micronaut, Connect and Streams"
-		if s.client.scope == kafkaconfig.BrokerScope {
+		if s.owner.scope == kafkaconfig.BrokerScope {
 			known = "the variables of a broker's container"
 		}
-		s.errorf(s.pos, "file: nothing in %s is a setting of a %s; it may have Kafka's own names, or %s", s.file.name, s.client.scope, known)
-	case len(unrecognized) > 0 && (framework != "" || file.knownCount >= len(unrecognized)): // otherwise most of the file is unrelated application settings
+		s.errorf(s.pos, "file: nothing in %s is a setting of a %s; it may have Kafka's own names, or %s", s.file.name, s.owner.scope, known)
+	case len(unrecognized) > 0 && (framework != "" || file.knownPropertyCount >= len(unrecognized)): // unknown names are not reported if most of the file is unrelated to Kafka
 		s.addCaveat(s.positionOf(property{}), "left out, as %s does not know them: %s", cmp.Or(framework, "Kafka 4.3"), strings.Join(unrecognized, ", "))
 	}
 }
@@ -163,15 +165,15 @@ func (s *settingsImporter) reportFileIssues(file *classifiedProperties, unrecogn
 // which there is no suggestion.
 func (s *settingsImporter) reportUnknownNames(file *classifiedProperties, unknown []settingMatch) (misspelled []settingMatch, unrecognized []string) {
 	for _, h := range unknown {
-		suggestion, misplaced := file.framework.suggestName(&s.client, h)
-		_, setting := s.client.kafkaSettings.cutSettingSuffix(suggestion)
-		isModelled := slices.Contains(s.client.modelledSettings, setting) || setting == ""
-		isError := !s.isLenient(h) && (h.kafkaName == "" || h.scope != 0) && s.filter.affectsResults(strings.ReplaceAll(h.wildcardText, "-", "."), h.value, true)
+		suggestion, misplaced := file.framework.suggestName(&s.owner, h)
+		_, setting := s.owner.kafkaSettings.cutSettingSuffix(suggestion)
+		isModelled := slices.Contains(s.owner.modelledSettings, setting) || setting == ""
+		isError := !s.isErrorOnlyWarning(h) && (h.kafkaName == "" || h.scope != 0) && s.filter.affectsResults(strings.ReplaceAll(h.wildcardText, "-", "."), h.value, true)
 		switch {
-		case misplaced && !isModelled: // the setting would not affect the results under its correct name either
+		case misplaced && !isModelled: // no warning: the setting would not affect the results even under its correct name
 		case misplaced && h.kafkaName != "":
 			s.addCaveat(s.positionOf(h.property), "%s has no effect in %s; %s has", h.name, file.framework.name, suggestion)
-		case isError && h.kafkaName == "" && (isModelled || file.knownCount >= len(unknown)):
+		case isError && h.kafkaName == "" && (isModelled || file.knownPropertyCount >= len(unknown)):
 			h.kafkaName = h.wildcardText
 			misspelled = append(misspelled, h)
 		case isError && suggestion != "" && h.kafkaName != "":
@@ -185,12 +187,13 @@ func (s *settingsImporter) reportUnknownNames(file *classifiedProperties, unknow
 	return misspelled, unrecognized
 }
 
-// isLenient reports whether an error in a setting is only a warning. This applies to the forms of
-// settings that earlier releases ignored, so that existing scenarios keep working.
-func (s *settingsImporter) isLenient(h settingMatch) bool {
+// isErrorOnlyWarning reports whether an error in a setting is reported as a warning. This is the
+// case for property names that earlier kafkasim releases ignored, so that existing scenarios keep
+// working.
+func (s *settingsImporter) isErrorOnlyWarning(h settingMatch) bool {
 	section, _, _ := strings.Cut(strings.TrimPrefix(h.name, "spring.kafka."), ".")
 	isStrict := h.wildcardText == h.name || slices.Contains([]string{"producer", "consumer", "properties"}, section) ||
-		strings.HasPrefix(h.name, "KAFKA_") && regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text) // lines that start with export do not match
+		strings.HasPrefix(h.name, "KAFKA_") && regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text) // a variable on a line that starts with "export" is not checked strictly
 	return !isStrict || h.precedence < 0
 }
 
@@ -199,13 +202,13 @@ func (s *settingsImporter) isLenient(h settingMatch) bool {
 func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 	effect, isUnmodelled := strings.CutPrefix(h.kafkaName, notModelledPrefix)
 	switch {
-	case h.kafkaName == harmlessSetting:
+	case h.kafkaName == noEffectMarker:
 		return false
 	case isUnmodelled:
 		s.addCaveat(s.positionOf(h.property), "%s is not modelled: %s", h.name, effect)
 		return false
 	}
-	if s.expandPlaceholders(h); s.isLenient(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
+	if s.expandPlaceholders(h); s.isErrorOnlyWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
 		if message := s.filter.validationError(h.kafkaName, h.value); message != "" {
 			s.addCaveat(s.positionOf(h.property), "left out: %s", message)
 			return false
@@ -214,17 +217,18 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 	return true
 }
 
-// isOverriddenByProtocol reports whether the group's protocol key supersedes a setting, or makes it
-// a broker-side setting.
+// isOverriddenByProtocol reports whether an imported setting is dropped because of the group's
+// protocol: key. The key replaces the protocol and assignor settings, and the consumer protocol
+// takes its timeouts from the broker.
 func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node) bool {
-	if protocol == nil || h.line > 0 && !s.isLenient(h) {
+	if protocol == nil || h.line > 0 && !s.isErrorOnlyWarning(h) {
 		return false
 	}
 	switch h.kafkaName {
 	case "partition.assignment.strategy":
 		return true
-	case "group.protocol": // a value that is invalid or not modelled must still be reported
-		_, unusable := s.filter.classifyUnusable(h.kafkaName, h.value)
+	case "group.protocol": // keep an invalid or unmodelled group.protocol, so that it is still reported
+		_, unusable := s.filter.classifyUnusableValue(h.kafkaName, h.value)
 		return !unusable
 	case "session.timeout.ms", "heartbeat.interval.ms":
 		if protocol.hasText("consumer") {
@@ -264,7 +268,7 @@ func (s *settingsImporter) expandPlaceholders(h *settingMatch) {
 // warnAboutAmbiguities adds a caveat for each setting whose value the file does not determine
 // uniquely.
 func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, settings []settingMatch) {
-	kind := s.client.scope.String()
+	kind := s.owner.scope.String()
 	for _, h := range settings {
 		if h.line == 0 && h.name != "" {
 			s.addCaveat(s.positionOf(h.property), "the file does not say %s. %s; %s is simulated, and %s beside file comes first", h.kafkaName, h.name, h.value, h.kafkaName)
@@ -274,11 +278,11 @@ func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, setti
 		s.addCaveat(s.positionOf(property{}), "the file has settings of several %ss, which differ: %s. Those of %s are simulated; to choose, call the %s in the scenario like one of them, or like its topic",
 			kind, strings.Join(extracted.ambiguousChannels, ", "), extracted.ambiguousChannels[0], kind)
 	}
-	for _, h := range extracted.conflicting {
+	for _, h := range extracted.conflictingProperties {
 		s.addCaveat(s.positionOf(h.property), "%s stands in the file with several values; %s is simulated, unless %s stands beside file", h.name, h.value, h.kafkaName)
 	}
-	for i, h := range extracted.ambiguous {
-		if !slices.ContainsFunc(extracted.ambiguous[:i], func(before settingMatch) bool { return before.kafkaName == h.kafkaName }) {
+	for i, h := range extracted.ambiguousProperties {
+		if !slices.ContainsFunc(extracted.ambiguousProperties[:i], func(before settingMatch) bool { return before.kafkaName == h.kafkaName }) {
 			s.addCaveat(s.positionOf(h.property), "%s may be this %s's %s, and is left out; write %s: %s beside file if it is", h.name, kind, h.kafkaName, h.kafkaName, h.value)
 		}
 	}

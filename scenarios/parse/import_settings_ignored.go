@@ -14,28 +14,30 @@ import (
 
 // An ignoredSetting is an entry of a config: map that the simulation does not use.
 type ignoredSetting struct {
-	kafkaconfig.Classification
+	kafkaconfig.SettingClassification
 
-	scope   kafkaconfig.Scope
+	scope   kafkaconfig.SettingScope
 	config  *node
 	pos     position
 	setting scenario.Setting
 }
 
-// recordIgnored records a setting that the simulation does not use.
-func (r *parser) recordIgnored(p kafkaconfig.Scope, config *node, e mapEntry, c kafkaconfig.Classification) {
+// recordIgnoredSetting records a setting that the simulation does not use.
+func (r *parser) recordIgnoredSetting(scope kafkaconfig.SettingScope, config *node, e mapEntry, c kafkaconfig.SettingClassification) {
 	s := e.toSetting()
-	// Plugins choose their own names, so any of their values may be a secret.
-	if !p.Defines(s.Name) && (c.Status == kafkaconfig.Harmless || kafkaconfig.IsPluginSetting(s.Name)) || diag.IsSecret(s.Name) || strings.Contains(s.Value, "@") {
-		s.Value = diag.Redacted
+	// The names of plugin settings are arbitrary and do not reveal which values are secrets, so all
+	// their values are redacted.
+	if !scope.DefinesSetting(s.Name) && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name)) || diag.IsSecret(s.Name) || strings.Contains(s.Value, "@") {
+		s.Value = diag.RedactedPlaceholder
 	}
-	r.ignored = append(r.ignored, ignoredSetting{c, p, config, e.pos, s})
+	r.ignoredSettings = append(r.ignoredSettings, ignoredSetting{c, scope, config, e.pos, s})
 }
 
-// classifyUnusable classifies a value that a modelled setting cannot use, for the settings where that is a warning
-// and not an error. ok is false for other settings and for usable values.
-func (j settingFilter) classifyUnusable(name, value string) (c kafkaconfig.Classification, ok bool) {
-	if !slices.Contains(j.modelledSettings, name) {
+// classifyUnusableValue classifies an invalid or unmodelled value of a modelled setting. It covers
+// only the settings for which such a value causes a warning rather than an error. ok is false for
+// other settings and for usable values.
+func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
+	if !slices.Contains(f.modelledSettings, name) {
 		return c, false
 	}
 	value = strings.TrimSpace(value)
@@ -43,7 +45,7 @@ func (j settingFilter) classifyUnusable(name, value string) (c kafkaconfig.Class
 	switch name {
 	case "group.protocol":
 		if reason := unmodelledGroupTypeReason(value); reason != "" {
-			return kafkaconfig.Classification{Status: kafkaconfig.NotModelled, Reason: reason}, true
+			return kafkaconfig.SettingClassification{Status: kafkaconfig.NotModelled, Reason: reason}, true
 		}
 		valueType = "anycase(classic,consumer)"
 	case "enable.auto.commit":
@@ -57,9 +59,9 @@ func (j settingFilter) classifyUnusable(name, value string) (c kafkaconfig.Class
 		return c, false
 	}
 	if strings.Contains(value, "${") {
-		return kafkaconfig.Classification{Status: kafkaconfig.NotModelled, Reason: "The value of the placeholder is not known, so the simulation ignores the setting"}, true
+		return kafkaconfig.SettingClassification{Status: kafkaconfig.NotModelled, Reason: "The value of the placeholder is not known, so the simulation ignores the setting"}, true
 	}
-	want := kafkaconfig.UnmetRequirement(valueType, value)
+	want := kafkaconfig.UnmetValueRequirement(valueType, value)
 	c = kafkaconfig.ClassifyInvalid(want)
 	c.Reason += instead
 	return c, want != ""
@@ -79,48 +81,50 @@ func unmodelledGroupTypeReason(protocol string) string {
 	return ""
 }
 
-// checkClusterValues warns about invalid values of the broker settings that correspond to scenario
+// warnAboutInvalidClusterSettings warns about invalid values of the broker settings that correspond to scenario
 // keys. These settings are not decoded if the scenario sets the keys itself.
-func (r *parser) checkClusterValues(config *node) {
+func (r *parser) warnAboutInvalidClusterSettings(config *node) {
 	if config == nil {
 		return
 	}
 	types := map[string]string{"num.partitions": "int(1,)", "default.replication.factor": "int", "process.roles": "listof(broker,controller)"}
 	for _, e := range config.entries {
-		if want := kafkaconfig.UnmetRequirement(types[e.key], strings.TrimSpace(e.value.text)); want != "" {
+		if want := kafkaconfig.UnmetValueRequirement(types[e.key], strings.TrimSpace(e.value.text)); want != "" {
 			r.addCaveat(e.pos, "%s=%s is invalid. The value must be %s", e.key, formatSettingValue(e.value.text), want)
 		}
 	}
 }
 
-// listIgnored adds the ignored settings to their config: maps, for InEffect. It runs after all topics are read, because
-// the settings of compaction matter only where a topic is compacted.
-func (r *parser) listIgnored() {
-	for i := range r.ignored {
-		s := &r.ignored[i]
+// attachIgnoredSettings adds each ignored setting to its config: map, so that
+// Spec.EffectiveSettings can list it. It must run after all topics are read, because compaction
+// settings matter only for compacted topics.
+func (r *parser) attachIgnoredSettings() {
+	for i := range r.ignoredSettings {
+		s := &r.ignoredSettings[i]
 		compacted := slices.ContainsFunc(r.compactedTopics, func(t compactedTopic) bool { return s.scope == kafkaconfig.BrokerScope || t.config == s.config })
-		if s.CompactedOnly && !compacted {
-			s.Status, s.Reason = kafkaconfig.Harmless, "It applies only to compacted topics"
+		if s.MattersOnlyIfCompacted && !compacted {
+			s.Status, s.Reason = kafkaconfig.NoEffectOnResults, "It applies only to compacted topics"
 		}
 		s.setting.Status, s.setting.Reason = s.Status, s.Reason
 		s.config.extraSettings = append(s.config.extraSettings, s.setting)
 	}
 }
 
-// warnAboutSettings reports the settings and manifest keys that the simulation ignores. Those that
-// can affect the results become caveats, with one warning for all settings that share a reason.
+// warnAboutSettings reports the settings and manifest keys that the simulation ignores. An ignored
+// setting that can affect the results becomes a caveat. Settings that are ignored for the same
+// reason share one warning.
 func (s *resolver) warnAboutSettings() {
 	for _, n := range s.caveats {
 		s.warnCaveat(n.pos, "%s", n.text)
 	}
-	for _, n := range s.notes {
+	for _, n := range s.minorWarnings {
 		s.warn(n.pos, "%s", n.text)
 	}
 	s.warnAboutCompaction()
 	var keys []string
 	groups := make(map[string][]*ignoredSetting)
-	for i := range s.ignored {
-		ignored := &s.ignored[i]
+	for i := range s.ignoredSettings {
+		ignored := &s.ignoredSettings[i]
 		key := ignored.Reason
 		if ignored.Status == kafkaconfig.InvalidValue {
 			key += ignored.setting.Name
@@ -133,21 +137,21 @@ func (s *resolver) warnAboutSettings() {
 		groups[key] = append(groups[key], ignored)
 	}
 	for _, key := range keys {
-		s.warnAboutSettingGroup(groups[key])
+		s.warnAboutSettingsWithSameReason(groups[key])
 	}
 	s.warnAboutHarmlessSettings()
 }
 
-// warnAboutSettingGroup warns about settings that share a status and a reason, and names each of
+// warnAboutSettingsWithSameReason warns about settings that share a status and a reason, and names each of
 // them.
-func (s *resolver) warnAboutSettingGroup(group []*ignoredSetting) {
+func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 	var names []string
 	for _, ignored := range group {
 		if !slices.Contains(names, ignored.setting.Name) {
 			names = append(names, ignored.setting.Name)
 		}
 	}
-	for _, chunk := range splitToFit(names, group) {
+	for _, chunk := range splitNamesToFitMessage(names, group) {
 		part := slices.DeleteFunc(slices.Clone(group), func(i *ignoredSetting) bool { return !slices.Contains(chunk, i.setting.Name) })
 		words := make([]string, len(chunk))
 		for i, name := range chunk {
@@ -167,10 +171,10 @@ func (s *resolver) warnAboutSettingGroup(group []*ignoredSetting) {
 	}
 }
 
-// splitToFit divides the names of a group of settings among as few warnings as maxMessageBytes
-// allows.
-func splitToFit(names []string, group []*ignoredSetting) (chunks [][]string) {
-	const reserved = 130 // bytes for the file names and the predicate
+// splitNamesToFitMessage splits setting names into as few chunks as possible, such that the warning
+// for each chunk fits in maxMessageBytes.
+func splitNamesToFitMessage(names []string, group []*ignoredSetting) (chunks [][]string) {
+	const reserved = 130 // bytes kept free for the file names and for text such as "is not modelled"
 	remaining := 0
 	for _, name := range names {
 		size := len(formatIgnoredSetting(name, group)) + len(", ")
@@ -185,14 +189,14 @@ func splitToFit(names []string, group []*ignoredSetting) (chunks [][]string) {
 // formatIgnoredSetting returns NAME=VALUE, or only the name if the value is redacted or differs
 // between the settings.
 func formatIgnoredSetting(name string, settings []*ignoredSetting) string {
-	value := diag.Redacted
+	value := diag.RedactedPlaceholder
 	for i, s := range slices.DeleteFunc(slices.Clone(settings), func(s *ignoredSetting) bool { return s.setting.Name != name }) {
 		if i > 0 && s.setting.Value != value {
 			return name
 		}
 		value = s.setting.Value
 	}
-	if value == diag.Redacted {
+	if value == diag.RedactedPlaceholder {
 		return name
 	}
 	return name + "=" + formatSettingValue(value)
@@ -232,12 +236,12 @@ func abbreviateList(names []string) []string {
 func (s *resolver) warnAboutHarmlessSettings() {
 	const maxNames = 12
 	var harmless, names []string
-	matters := make(map[string]bool) // settings that are not harmless for at least one client or topic
-	for i := range s.ignored {
-		matters[s.ignored[i].setting.Name] = matters[s.ignored[i].setting.Name] || s.ignored[i].Status != kafkaconfig.Harmless
+	matters := make(map[string]bool) // by setting name: whether it can affect the results for at least one client or topic
+	for i := range s.ignoredSettings {
+		matters[s.ignoredSettings[i].setting.Name] = matters[s.ignoredSettings[i].setting.Name] || s.ignoredSettings[i].Status != kafkaconfig.NoEffectOnResults
 	}
-	for i := range s.ignored {
-		name := s.ignored[i].setting.Name
+	for i := range s.ignoredSettings {
+		name := s.ignoredSettings[i].setting.Name
 		if matters[name] || s.acceptedSettings[name] || slices.Contains(harmless, name) {
 			continue
 		}

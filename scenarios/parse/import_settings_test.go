@@ -99,7 +99,7 @@ func TestInlineSettingsEqualImportedSettings(t *testing.T) {
 		}
 		var entries []string
 		for _, p := range properties {
-			if !strings.Contains(configFilesScenario, p.name+":") && !kafkaconfig.IsRemoved(p.name) {
+			if !strings.Contains(configFilesScenario, p.name+":") && !kafkaconfig.IsRemovedInKafka4(p.name) {
 				entries = append(entries, fmt.Sprintf("%s: %q", p.name, p.value))
 			}
 		}
@@ -278,7 +278,7 @@ func TestLibrdkafkaSettingSuggestsKafkaName(t *testing.T) {
 
 // A group's protocol and commit mode are derived from its settings, unless the scenario sets those
 // keys.
-func TestGroupKeysAreDerivedFromSettings(t *testing.T) {
+func TestGroupProtocolAndCommitModeFollowKafkaSettings(t *testing.T) {
 	t.Parallel()
 	for config, want := range map[string]struct {
 		protocol scenario.Protocol
@@ -311,9 +311,9 @@ func TestGroupKeysAreDerivedFromSettings(t *testing.T) {
 	}
 }
 
-// A setting that is omitted from the hash at its default must be included at any other value,
-// including 0.
-func TestZeroSettingChangesHash(t *testing.T) {
+// Some settings are left out of the scenario hash when they have their default value. Any other
+// value, including 0, must change the hash.
+func TestSettingWithValueZeroChangesScenarioHash(t *testing.T) {
 	t.Parallel()
 	baseHash := mustParse(t, smallScenario).SHA256
 	for _, set := range []string{"topics.0.config.flush.ms=0", "producers.0.config.socket.connection.setup.timeout.ms=0", "topics.0.config.max.message.bytes=0"} {

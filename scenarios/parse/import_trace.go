@@ -15,12 +15,12 @@ import (
 
 // A rateTrace is a time series of record rates that was read from a file.
 type rateTrace struct {
-	points    []scenario.RatePoint
-	startTime string        // wall-clock time of the first point; "" if times are relative
-	step      time.Duration // median interval between rows
-	inBytes   bool          // the file is in bytes per second; points are converted to records per second
-	notes     []string      // non-obvious choices made while reading the file
-	caveats   []string      // ways in which the file may have been misinterpreted
+	points          []scenario.RatePoint
+	startTime       string        // wall-clock time of the first point; "" if times are relative
+	medianInterval  time.Duration // median interval between rows
+	isSourceInBytes bool          // the file is in bytes per second; points are converted to records per second
+	notes           []string      // non-obvious choices made while reading the file
+	caveats         []string      // ways in which the file may have been misinterpreted
 }
 
 // parseTrace parses a rate trace from a CSV file or a Prometheus response. Each row has a time and
@@ -37,9 +37,9 @@ func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateT
 	}
 	times := t.Times()
 	if times.At[0] != 0 {
-		return nil, fmt.Errorf("%s: the first point is at %s; it must be at 0, so that there is a rate from the start", t.Location(0), quantity.FormatDuration(times.At[0]))
+		return nil, fmt.Errorf("%s: the first point is at %s; it must be at 0, so that there is a rate from the start", t.LocationInFile(0), quantity.FormatDuration(times.At[0]))
 	}
-	m, rates, err := t.Sum(column)
+	m, rates, err := t.SumMatchingColumns(column)
 	if err != nil {
 		return nil, err
 	}
@@ -54,13 +54,13 @@ func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateT
 		switch {
 		case math.IsNaN(rate):
 			continue
-		case !(rate >= 0 && rate <= quantity.MaxRate):
+		case !(rate >= 0 && rate <= quantity.MaxRatePerSecond):
 			err = fmt.Errorf("a rate of %g/s; write one from 0 to 1G/s", rate)
 		case len(f.points) == maxTracePoints:
 			err = fmt.Errorf("more than %d points; leave some out", maxTracePoints)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", t.Location(i), err)
+			return nil, fmt.Errorf("%s: %w", t.LocationInFile(i), err)
 		}
 		f.points = append(f.points, scenario.RatePoint{At: times.At[i], Rate: unit.Rate(rate)})
 	}
@@ -80,12 +80,12 @@ func (f *rateTrace) applyColumnUnit(m timeseries.HeadingInfo, rates []float64, m
 	case m.Unit == timeseries.Bytes && meanRecordSize == 0:
 		return errAlreadyReported
 	case m.Unit == timeseries.Bytes:
-		f.inBytes = true
+		f.isSourceInBytes = true
 		for i := range rates {
 			rates[i] /= float64(meanRecordSize)
 		}
 	}
-	if m.Subject > timeseries.Egress {
+	if m.Quantity > timeseries.EgressTraffic {
 		f.caveats = append(f.caveats, "its only column is no traffic by its heading, and is taken as records a second")
 	}
 	if m.Note != "" {
@@ -105,33 +105,33 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 		steps = append(steps, times[i]-times[i-1])
 	}
 	if slices.Sort(steps); len(steps) > 0 {
-		f.step = steps[(len(steps)-1)/2]
+		f.medianInterval = steps[(len(steps)-1)/2]
 	}
 	if first := f.points[0]; first.At > 0 {
 		f.notes = append(f.notes, fmt.Sprintf("no rate before %s; the first one, %.4g/s, holds until then", quantity.FormatDuration(first.At), float64(first.Rate)))
 		f.points = slices.Insert(f.points, 0, scenario.RatePoint{Rate: first.Rate})
 	}
 	const (
-		minRows    = 10 // a shorter file may be handwritten, with intentional interpolation
-		minGapRows = 5  // shorter gaps barely affect the results
+		minRows    = 10 // gaps are not reported in files with fewer rows, which may be handwritten
+		minGapRows = 5  // gaps of up to this many rows are not reported, as they barely affect the results
 	)
 	for i := 2; i < len(f.points) && len(times) >= minRows; i++ {
 		from, to := f.points[i-1].At, f.points[i].At
-		if gap := to - from; gap > minGapRows*f.step && gap > times[len(times)-1]/20 {
+		if gap := to - from; gap > minGapRows*f.medianInterval && gap > times[len(times)-1]/20 {
 			f.notes = append(f.notes, fmt.Sprintf("no rate from %s to %s; a straight line takes its place", quantity.FormatDuration(from), quantity.FormatDuration(to)))
 		}
 	}
 }
 
-// endsEarlyCaveats returns a caveat if the trace ends long before the run, as happens when hours
+// caveatsIfTraceEndsEarly returns a caveat if the trace ends long before the run, as happens when hours
 // are read as seconds. Runs of 30 days or more repeat one day, so the trace only has to cover a
 // day.
-func (f *rateTrace) endsEarlyCaveats(run time.Duration) []string {
+func (f *rateTrace) caveatsIfTraceEndsEarly(run time.Duration) []string {
 	last := f.points[len(f.points)-1]
 	if run >= 30*scenario.Day {
 		run = scenario.Day
 	}
-	if len(f.points) == 1 || last.At+2*f.step >= run || last.At > run*9/10 {
+	if len(f.points) == 1 || last.At+2*f.medianInterval >= run || last.At > run*9/10 {
 		return nil
 	}
 	text := fmt.Sprintf("it ends after %s, and the run takes %s; its last rate, %.4g/s, holds from then on", quantity.FormatDuration(last.At), quantity.FormatDuration(run), float64(last.Rate))

@@ -25,7 +25,8 @@ func hourlyTraceCSV(heading string, time func(hour int) string, firstHour int) s
 	return text
 }
 
-// Each case checks the rate at one time and the message about how the file was interpreted.
+// Each case parses a rate trace, and checks the rate at one point in time and the message that
+// explains how the file was interpreted.
 func TestParseTraceInterpretsUnitsAndGaps(t *testing.T) {
 	t.Parallel()
 	number := func(hour int) string { return fmt.Sprint(hour) }
@@ -71,7 +72,7 @@ func TestParseTraceInterpretsUnitsAndGaps(t *testing.T) {
 		if strings.HasPrefix(c.messages, "it ends") {
 			run = 24 * time.Hour
 		}
-		messages := strings.Join(append(append(f.notes, f.caveats...), f.endsEarlyCaveats(run)...), "\n")
+		messages := strings.Join(append(append(f.notes, f.caveats...), f.caveatsIfTraceEndsEarly(run)...), "\n")
 		if got := f.rateAt(c.at); math.Abs(got-c.rate) > 1e-6 || !strings.Contains(messages, c.messages) || c.messages == "" && messages != "" {
 			t.Errorf("%s: %g/s at %v, want %g/s; said is %q, want %q", name, got, c.at, c.rate, messages, c.messages)
 		}

@@ -34,8 +34,8 @@ type Options struct {
 // that a model cannot simulate are listed in Spec.Unsupported.
 func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
 	source = yamltree.NormalizeText(source)
-	r := &parser{file: name, overrides: o.Overrides, acceptedSettings: make(map[string]bool)}
-	r.readFile = r.recordingReader(o.ReadFile)
+	r := &parser{fileName: name, overrides: o.Overrides, acceptedSettings: make(map[string]bool)}
+	r.readFile = r.wrapReadFileToRecord(o.ReadFile)
 	root := loadYAML(r, source, position{})
 	if root == nil {
 		return nil, r.sortedProblems()
@@ -45,7 +45,7 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 			r.errorf(root.pos, "the file is empty; a scenario has at least scenario, duration, cluster and topics, and `kafkasim init` writes one to begin with")
 			return nil, r.sortedProblems()
 		}
-		r.errorf(root.pos, "the scenario is %s; it must be a map with the keys %s", root.describe(), scenarioSchema(&rawScenario{}).keyList())
+		r.errorf(root.pos, "the scenario is %s; it must be a map with the keys %s", root.describe(), scenarioSchema(&rawScenario{}).joinedKeyNames())
 		return nil, r.sortedProblems()
 	}
 	if r.applyOverrides(root); o.Added != nil {
@@ -56,7 +56,7 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 	}
 	s := &resolver{
 		parser: r, root: root, file: &rawScenario{}, spec: &scenario.Spec{Source: name, Text: diag.RedactYAML(string(source)), Overrides: scenario.RedactOverrides(o.Overrides)},
-		profiles: make(map[string]*scenario.Hardware), evacuations: make(map[[2]int]evacuationResult),
+		hardwareProfilesByName: make(map[string]*scenario.Hardware), evacuationsByClusterPair: make(map[[2]int]evacuationResult),
 	}
 	s.file.needsTopics = root.get("services") == nil
 	scenarioSchema(s.file).decode(r, "scenario", root)

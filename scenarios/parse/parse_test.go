@@ -76,7 +76,7 @@ func TestParsesExampleScenario(t *testing.T) {
 		t.Errorf("producer: %+v", p)
 	}
 	g := s.Groups[0]
-	if g.Protocol != scenario.Cooperative || g.Client != scenario.FranzGo || g.Members != 6 || g.Processing.Time != 500*time.Microsecond || g.Processing.Distribution != scenario.ExponentialTime || g.Config.SessionTimeout != 10*time.Second {
+	if g.Protocol != scenario.Cooperative || g.Client != scenario.FranzGo || g.Members != 6 || g.Processing.Time != 500*time.Microsecond || g.Processing.Distribution != scenario.ExponentialDistribution || g.Config.SessionTimeout != 10*time.Second {
 		t.Errorf("group: %+v", g)
 	}
 	if a := g.Autoscaler; a == nil || a.Target != 1500 || a.Parameters["scale_in_cooldown"] != 300 || a.Parameters["low_at"] != 0.9 {
@@ -86,7 +86,7 @@ func TestParsesExampleScenario(t *testing.T) {
 	if f.At != 30*time.Second || f.Kind != scenario.BrokerCrash || f.Target.Kind != scenario.TargetLeaderOf || f.Target.Partition != 0 || f.Duration != 20*time.Second || f.Process != nil {
 		t.Errorf("first fault: %+v", f)
 	}
-	if r := s.Faults[1].Process; r == nil || r.MTBF != 4000*time.Hour || r.Each != "broker" || r.Duration.Distribution != scenario.ExponentialTime || r.Duration.Mean != 10*time.Minute {
+	if r := s.Faults[1].Process; r == nil || r.MTBF != 4000*time.Hour || r.Each != "broker" || r.Duration.Distribution != scenario.ExponentialDistribution || r.Duration.Mean != 10*time.Minute {
 		t.Errorf("random fault: %+v", s.Faults[1])
 	}
 	if len(s.Objectives) != 4 || s.Objectives[3].Aggregate != scenario.AggregateProbability || s.Objectives[3].Value != 1e-6 {
@@ -109,18 +109,18 @@ consumers:
   - {group: readers, topics: [my.log, my-events], members: 2, processing: {time: 1 ms}}
 `
 
-func TestAppliesDefaults(t *testing.T) {
+func TestScenarioAppliesDefaultsForOmittedKeys(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, smallScenario)
 	if s.Drain != time.Minute || s.Warmup != 0 || s.Replications != 20 || s.Seed != 1 {
 		t.Errorf("head: %+v", s)
 	}
 	p := s.Producers[0]
-	if p.Client != scenario.Java || p.Instances != 1 || p.Arrivals != scenario.Poisson || p.Partitioner != scenario.DefaultPartitioner || p.Keys.Count != 0 || p.Config.Acks != scenario.AcksAll || p.Rate.Weekend != 1 {
+	if p.Client != scenario.Java || p.Instances != 1 || p.Arrivals != scenario.PoissonArrivals || p.Partitioner != scenario.DefaultPartitioner || p.Keys.Count != 0 || p.Config.Acks != scenario.AcksAll || p.Rate.Weekend != 1 {
 		t.Errorf("producer: %+v", p)
 	}
 	g := s.Groups[0]
-	if g.Client != scenario.Java || g.Protocol != scenario.Eager || g.Commit != scenario.CommitAfterProcessing || g.Processing.Threads != 1 || g.Processing.Distribution != scenario.FixedTime {
+	if g.Client != scenario.Java || g.Protocol != scenario.Eager || g.Commit != scenario.CommitAfterProcessing || g.Processing.Threads != 1 || g.Processing.Distribution != scenario.FixedDistribution {
 		t.Errorf("group: %+v", g)
 	}
 	if len(g.Topics) != 2 || g.Topics[0] != 0 || g.Topics[1] != 1 {
@@ -144,15 +144,15 @@ func TestResolvesFaultTargets(t *testing.T) {
 		"hyphens":           {"broker_crash, target: leader of my-events-3", scenario.Target{Kind: scenario.TargetLeaderOf, Partition: 3}},
 		"dots":              {"broker_crash, target: follower of my.log-0", scenario.Target{Kind: scenario.TargetFollowerOf, Topic: 1}},
 		"random":            {"broker_stop, target: random", scenario.Target{Kind: scenario.TargetRandomBroker}},
-		"each":              {"broker_pause, target: each", scenario.Target{Kind: scenario.TargetEach}},
+		"each":              {"broker_pause, target: each", scenario.Target{Kind: scenario.TargetEachBroker}},
 		"controller":        {"controller_crash, target: controller 101", scenario.Target{Kind: scenario.TargetController, Node: 101}},
 		"active controller": {"controller_crash, target: active controller", scenario.Target{Kind: scenario.TargetActiveController}},
 		"rack":              {"rack_loss, target: rack west", scenario.Target{Kind: scenario.TargetRack, Rack: "west"}},
-		"member":            {"consumer_crash, target: member 2 of readers", scenario.Target{Kind: scenario.TargetMember, Node: 2}},
+		"member":            {"consumer_crash, target: member 2 of readers", scenario.Target{Kind: scenario.TargetGroupMember, Node: 2}},
 		"producer":          {"producer_crash, target: producer app", scenario.Target{Kind: scenario.TargetProducer}},
 		"a producer alone":  {"producer_crash, target: app", scenario.Target{Kind: scenario.TargetProducer}},
 		"clients":           {"slow_downstream, factor: 3, target: clients", scenario.Target{Kind: scenario.TargetClients}},
-		"no target":         {"rolling_restart", scenario.Target{Kind: scenario.TargetEach}},
+		"no target":         {"rolling_restart", scenario.Target{Kind: scenario.TargetEachBroker}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -191,7 +191,7 @@ func TestParsesKindSpecificFaultKeys(t *testing.T) {
 	}
 }
 
-func TestParsesRateShapes(t *testing.T) {
+func TestParsesDiurnalStepAndTraceRates(t *testing.T) {
 	t.Parallel()
 	rate := func(text string) string { return strings.Replace(smallScenario, "rate: 10/s", "rate: "+text, 1) }
 	c := mustParse(t, rate("{shape: diurnal, peak: 1M/s, peak_to_trough: 5, weekend: 80 %, bursts: [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]}")).Producers[0].Rate

@@ -18,30 +18,32 @@ type resolver struct {
 	file *rawScenario
 	root *node
 	spec *scenario.Spec
-	// Indexes into the Spec by name. If a name is duplicated, the first entry wins.
-	topicsByName          map[string][]int
-	topicsByPattern       map[string][]topicRange // repeated topics by their name pattern, such as events-*
-	producersByName       map[string]int
-	groupsByName          map[string]int
-	servicesByName        map[string]int
-	invalidNames          map[string]bool               // invalid names of topics, producers and groups, already reported
-	profiles              map[string]*scenario.Hardware // cache of hardware profiles by name
-	evacuations           map[[2]int]evacuationResult   // cache keyed by source and destination cluster
-	settingsOnlyProducers []*yamlValue[rawProducer]     // entries that only configure the producer of a group or service
-	addedBrokers          map[*rawFault][]int           // IDs of the brokers that each add_brokers fault adds
-	userQuotas            map[string]scenario.Quota     // by user name
-	userNames             []string
-	nodePools             []nodePool // node pools that consumer groups run on
-	topicReferences       int        // total number of topic references by producers and groups
+	// topicIndexesByName maps a topic name to its indexes in Spec.Topics. The maps for producers,
+	// groups and services hold one index per name; if a producer or group name is duplicated, the
+	// first entry wins.
+	topicIndexesByName       map[string][]int
+	topicRangesByPattern     map[string][]topicRange // topics repeated with count:, keyed by their name pattern, such as events-*
+	producerIndexByName      map[string]int
+	groupIndexByName         map[string]int
+	serviceIndexByName       map[string]int
+	invalidNames             map[string]bool               // invalid names of topics, producers and groups, already reported
+	hardwareProfilesByName   map[string]*scenario.Hardware // cache of hardware profiles by name
+	evacuationsByClusterPair map[[2]int]evacuationResult   // cached results of resolving an evacuation, keyed by source and destination cluster
+	settingsOnlyProducers    []*yamlValue[rawProducer]     // entries that only configure the producer of a group or service
+	addedBrokerIDsByFault    map[*rawFault][]int           // IDs of the brokers that each add_brokers fault adds
+	userQuotas               map[string]scenario.Quota     // quotas by user name
+	userNames                []string
+	nodePools                []nodePool // node pools that consumer groups run on
+	topicReferenceCount      int        // total number of topic references by producers and groups
 }
 
 func (s *resolver) resolve() {
 	f, spec := s.file, s.spec
 	spec.Name, spec.Description = f.name.val, f.description.val
 	spec.Duration = f.duration.val
-	spec.Drain = f.drain.orDefault(time.Minute)
+	spec.Drain = f.drainTimeout.orDefault(time.Minute)
 	spec.Warmup = f.warmup.orDefault(0)
-	spec.Replications = f.replications.orDefault(20)
+	spec.Replications = f.runCount.orDefault(20)
 	spec.Seed = f.seed.orDefault(1)
 	if f.warmup.valid && f.duration.valid && spec.Warmup >= spec.Duration {
 		s.errorf(f.warmup.node.pos, "warmup: %s is not shorter than the duration of %s; nothing would be left to report",
@@ -54,7 +56,7 @@ func (s *resolver) resolve() {
 	s.resolveOperators()
 	s.resolveProducers()
 	s.resolveServices()
-	s.resolveGroups()
+	s.resolveConsumerGroups()
 	s.resolveBackoffModes()
 	s.resolveRequestSources()
 	s.warnAboutServices()
@@ -64,17 +66,17 @@ func (s *resolver) resolve() {
 }
 
 func (s *resolver) resolvePrecision() {
-	f := &s.file.precision
+	f := &s.file.precisionTarget
 	if !f.valid {
 		return
 	}
-	p := &scenario.Precision{RelativeError: f.val.relativeError.val, MaxTime: f.val.maxTime.orDefault(time.Minute)}
+	p := &scenario.PrecisionTarget{RelativeError: f.val.relativeError.val, MaxTime: f.val.maxWallClockTime.orDefault(time.Minute)}
 	if f.val.metric.valid {
 		ref, err := s.parseMetricRef(f.val.metric.val)
 		if err != nil {
 			s.errorf(f.val.metric.node.pos, "metric: %v", err)
 		}
-		p.Metric = ref.text
+		p.Metric = ref.canonicalText
 	}
 	s.spec.Precision = p
 }
@@ -142,7 +144,7 @@ func (s *resolver) lookupCluster(name *yamlValue[string]) (index int, ok bool) {
 // -1. The error text is meant to follow the topic name in a message.
 func (s *resolver) lookupTopic(name string, cluster int) (int, error) {
 	found := -1
-	for _, i := range s.topicsByName[name] {
+	for _, i := range s.topicIndexesByName[name] {
 		switch {
 		case cluster >= 0 && s.spec.Topics[i].Cluster != cluster:
 		case found >= 0 && s.spec.Topics[found].Cluster != s.spec.Topics[i].Cluster:

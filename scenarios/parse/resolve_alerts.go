@@ -12,17 +12,17 @@ import (
 
 // resolveAlerts reads the Prometheus rule files and the scrape configuration.
 func (s *resolver) resolveAlerts() {
-	for _, name := range s.file.alerts.val {
+	for _, name := range s.file.alertRuleFiles.val {
 		if name.valid {
 			s.loadRuleFile(name.val, name.node.pos)
 		}
 	}
 	for _, o := range s.overrides {
-		if o.Path == scenario.AddAlertsPath {
+		if o.Path == scenario.AppendAlertsOverridePath {
 			s.loadRuleFile(o.Value, position{})
 		}
 	}
-	f := &s.file.scrape.val
+	f := &s.file.scrapeConfig.val
 	if s.spec.Scrape.Interval = f.interval.val; f.interval.val%time.Second != 0 {
 		s.errorf(f.interval.node.pos, "interval: %s is no whole number of seconds", quantity.FormatDuration(f.interval.val))
 	}
@@ -32,8 +32,8 @@ func (s *resolver) resolveAlerts() {
 		}
 		s.spec.Scrape.Labels = append(s.spec.Scrape.Labels, scenario.Label{Name: l.Name, Value: l.Value})
 	}
-	for _, l := range f.jobs.val {
-		if jobs := []string{scenario.JobKafka, scenario.JobExporter, scenario.JobBurrow, scenario.JobMinion, scenario.JobKubelet, scenario.JobClients}; !slices.Contains(jobs, l.Name) {
+	for _, l := range f.jobNames.val {
+		if jobs := []string{scenario.JobKafka, scenario.JobKafkaExporter, scenario.JobBurrow, scenario.JobKMinion, scenario.JobKubelet, scenario.JobClients}; !slices.Contains(jobs, l.Name) {
 			s.errorf(position{line: l.Line, column: l.Column}, "jobs: there is no job %s; %s", quantity.Quote(l.Name), didYouMean(l.Name, jobs, "the jobs"))
 		}
 		s.spec.Scrape.Jobs = append(s.spec.Scrape.Jobs, scenario.Label{Name: l.Name, Value: l.Value})
@@ -58,7 +58,8 @@ func (s *resolver) loadRuleFile(name string, pos position) {
 }
 
 // stripNonRuleDocuments blanks the YAML documents that contain no Prometheus rules, preserving line
-// numbers. The text is stored in baselines, and the other documents may be Secrets.
+// numbers. They are removed because the text is saved with the results, and they may be Kubernetes
+// Secrets.
 func stripNonRuleDocuments(text string) string {
 	var out strings.Builder
 	from := 0

@@ -13,12 +13,12 @@ import (
 // resolveAutoscaler applies an autoscaler's defaults and validates its parameters.
 func (s *resolver) resolveAutoscaler(f *rawAutoscaler) *autoscale.Config {
 	a := &autoscale.Config{
-		Kind: f.kind.val, Interval: f.interval.orDefault(15 * time.Second),
-		MetricDelay: f.metricDelay.val, Startup: f.startup.val,
+		Kind: f.kind.val, Interval: f.evaluationInterval.orDefault(15 * time.Second),
+		MetricDelay: f.metricDelay.val, Startup: f.startupTime.val,
 		Parameters: make(map[string]float64), Flags: make(map[string]bool), Words: make(map[string]string),
 	}
-	if f.from.valid && s.readFile == nil {
-		s.markUnsupported(f.from.node, "an autoscaler from a file where files cannot be read; write what it says")
+	if f.manifestPath.valid && s.readFile == nil {
+		s.markUnsupported(f.manifestPath.node, "an autoscaler from a file where files cannot be read; write what it says")
 		a.Kind, a.Min, a.Max = "fixed", 1, maxClients
 		return a
 	}
@@ -32,15 +32,15 @@ func (s *resolver) resolveAutoscaler(f *rawAutoscaler) *autoscale.Config {
 		s.resolveAutoscalerBounds(a, f)
 	}
 	s.resolveAutoscalerMetric(a, f)
-	for i := range f.kindInfo.Keys {
-		s.resolveAutoscalerParam(a, &f.kindInfo.Keys[i], &f.params[i])
+	for i := range f.kindInfo.ConfigKeys {
+		s.resolveAutoscalerParam(a, &f.kindInfo.ConfigKeys[i], &f.params[i])
 	}
 	a.Behavior, a.Also = s.resolveHPABehavior(a, f), s.resolveExtraMetrics(f)
 	s.checkAutoscalerConflicts(a, f)
 	return a
 }
 
-func (s *resolver) resolveAutoscalerParam(a *autoscale.Config, k *autoscale.Key, given *yamlValue[autoscalerParam]) {
+func (s *resolver) resolveAutoscalerParam(a *autoscale.Config, k *autoscale.ConfigKey, given *yamlValue[autoscalerParam]) {
 	var defaultValue autoscalerParam
 	if k.Default != "" {
 		defaultValue, _ = parseAutoscalerParam(k, k.Default, a.Metric) // a test checks that all defaults parse
@@ -54,9 +54,9 @@ func (s *resolver) resolveAutoscalerParam(a *autoscale.Config, k *autoscale.Key,
 			s.errorf(given.node.pos, "target: it is 0; write what one member is to have, above 0")
 		}
 	case k.Type == autoscale.BoolValue:
-		a.Flags[k.Name] = v.word == "true"
+		a.Flags[k.Name] = v.enumValue == "true"
 	case k.Type == autoscale.EnumValue:
-		a.Words[k.Name] = v.word
+		a.Words[k.Name] = v.enumValue
 	default:
 		a.Parameters[k.Name] = v.number
 	}
@@ -82,24 +82,24 @@ func (s *resolver) resolveAutoscalerBounds(a *autoscale.Config, f *rawAutoscaler
 	if f.kindInfo.CanScaleToZero {
 		defaultMin = 0
 	}
-	a.Min, a.Max = f.min.orDefault(defaultMin), f.max.orDefault(f.kindInfo.DefaultMax)
+	a.Min, a.Max = f.minMembers.orDefault(defaultMin), f.maxMembers.orDefault(f.kindInfo.DefaultMaxMembers)
 	if a.Kind == "fixed" {
-		a.Max = f.max.orDefault(a.Min)
+		a.Max = f.maxMembers.orDefault(a.Min)
 	}
-	if !f.max.isSet() && a.Max == 0 {
-		s.errorf(f.node.pos, "max is missing in an autoscaler of kind %s; add the most members that it may have, as in max: 12", a.Kind)
+	if !f.maxMembers.isSet() && a.Max == 0 {
+		s.errorf(f.yamlNode.pos, "max is missing in an autoscaler of kind %s; add the most members that it may have, as in max: 12", a.Kind)
 		return
 	}
-	if f.min.valid && a.Max > 0 && a.Min > a.Max {
-		s.errorf(f.min.node.pos, "min: %d is more than the max of %d", a.Min, a.Max)
+	if f.minMembers.valid && a.Max > 0 && a.Min > a.Max {
+		s.errorf(f.minMembers.node.pos, "min: %d is more than the max of %d", a.Min, a.Max)
 	}
-	if f.min.valid && a.Min == 0 && !f.kindInfo.CanScaleToZero {
-		s.errorf(f.min.node.pos, "min: 0 members would never grow; only keda starts from none, so write at least 1")
+	if f.minMembers.valid && a.Min == 0 && !f.kindInfo.CanScaleToZero {
+		s.errorf(f.minMembers.node.pos, "min: 0 members would never grow; only keda starts from none, so write at least 1")
 	}
 }
 
 func (s *resolver) resolveAutoscalerMetric(a *autoscale.Config, f *rawAutoscaler) {
-	metrics := f.kindInfo.Metrics
+	metrics := f.kindInfo.SupportedMetrics
 	a.Metric = f.metric.val
 	switch {
 	case f.metric.valid && len(metrics) == 0:
@@ -112,7 +112,7 @@ func (s *resolver) resolveAutoscalerMetric(a *autoscale.Config, f *rawAutoscaler
 	case f.kindInfo.DefaultMetric != "":
 		a.Metric = f.kindInfo.DefaultMetric
 	case metrics != nil:
-		s.errorf(f.node.pos, "metric is missing in an autoscaler of kind %s; add one of %s", a.Kind, strings.Join(metrics, ", "))
+		s.errorf(f.yamlNode.pos, "metric is missing in an autoscaler of kind %s; add one of %s", a.Kind, strings.Join(metrics, ", "))
 	}
 }
 
@@ -157,8 +157,8 @@ func (s *resolver) resolveHPABehavior(a *autoscale.Config, f *rawAutoscaler) *au
 		f.behavior.val.scaleUp.val.applyTo(&b.Up)
 		f.behavior.val.scaleDown.val.applyTo(&b.Down)
 	}
-	for _, p := range f.kindInfo.Keys { // the Behavior now holds these parameters
-		if p.IsBehaviorKey() {
+	for _, p := range f.kindInfo.ConfigKeys { // delete the scale_up_* and scale_down_* parameters, which are now part of b
+		if p.IsInHPABehaviorBlock() {
 			delete(a.Parameters, p.Name)
 			delete(a.Words, p.Name)
 		}
@@ -169,16 +169,17 @@ func (s *resolver) resolveHPABehavior(a *autoscale.Config, f *rawAutoscaler) *au
 // firstBehaviorParam returns the first scale_up_* or scale_down_* behavior parameter that is set,
 // or nil.
 func (f *rawAutoscaler) firstBehaviorParam() *node {
-	for i, p := range f.kindInfo.Keys {
-		if f.params[i].isSet() && p.IsBehaviorKey() {
+	for i, p := range f.kindInfo.ConfigKeys {
+		if f.params[i].isSet() && p.IsInHPABehaviorBlock() {
 			return f.params[i].node
 		}
 	}
 	return nil
 }
 
-// applyBehaviorParams fills r from the parameters that start with prefix. If only one of pods and
-// percent is set, the default of the other is dropped.
+// applyBehaviorParams fills r from the autoscaler parameters that start with prefix. Scaling can be
+// limited by a number of pods or by a percentage. If the file sets only one of the two limits, the
+// default of the other limit is dropped.
 func (f *rawAutoscaler) applyBehaviorParams(r *autoscale.ScalingRules, a *autoscale.Config, prefix string) {
 	r.Window = time.Duration(a.Parameters[prefix+"stabilization_window"] * float64(time.Second))
 	r.Select = map[string]autoscale.SelectPolicy{"max": autoscale.SelectMax, "min": autoscale.SelectMin, "disabled": autoscale.SelectDisabled}[a.Words[prefix+"select_policy"]]
@@ -203,24 +204,24 @@ func (f *rawAutoscaler) applyBehaviorParams(r *autoscale.ScalingRules, a *autosc
 }
 
 func (f *rawAutoscaler) hasParam(name string) bool {
-	i := slices.IndexFunc(f.kindInfo.Keys, func(p autoscale.Key) bool { return p.Name == name })
+	i := slices.IndexFunc(f.kindInfo.ConfigKeys, func(p autoscale.ConfigKey) bool { return p.Name == name })
 	return i >= 0 && f.params[i].valid
 }
 
 // resolveSchedule resolves the steps of a daily schedule, and derives the minimum and maximum
 // number of members from them.
 func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
-	for _, bound := range []*yamlValue[int]{&f.min, &f.max} {
+	for _, bound := range []*yamlValue[int]{&f.minMembers, &f.maxMembers} {
 		if bound.isSet() {
 			s.errorf(bound.node.pos, "the steps of a schedule say how many members there are, and nothing else does; remove it")
 		}
 	}
-	if len(f.steps.val) == 0 {
-		s.errorf(f.node.pos, "steps is missing in an autoscaler of kind schedule; add some, as in steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
+	if len(f.scheduleSteps.val) == 0 {
+		s.errorf(f.yamlNode.pos, "steps is missing in an autoscaler of kind schedule; add some, as in steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
 		return
 	}
-	for i := range f.steps.val {
-		step := &f.steps.val[i].val
+	for i := range f.scheduleSteps.val {
+		step := &f.scheduleSteps.val[i].val
 		if !step.at.valid || !step.members.valid {
 			continue
 		}

@@ -38,7 +38,7 @@ func TestSetOverridesAnAutoscalerKeyUnderEitherName(t *testing.T) {
 	}
 }
 
-func TestAnyBehaviorKeyCreatesBehaviorBlock(t *testing.T) {
+func TestAnyScalingRuleKeyCreatesHPABehavior(t *testing.T) {
 	t.Parallel()
 	const sync = 15 * time.Second
 	defaultUp := autoscale.ScalingRules{Tolerance: 0.1, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Members: 4, Period: sync}, {Share: 1, Period: sync}}}
@@ -49,7 +49,7 @@ func TestAnyBehaviorKeyCreatesBehaviorBlock(t *testing.T) {
 	never.Select = autoscale.SelectDisabled
 	for text, want := range map[string][]autoscale.ScalingRules{
 		"":                                   nil,
-		", tolerance: 0.2, lag_threshold: 5": nil, // tolerance configures the controller, not the behavior block
+		", tolerance: 0.2, lag_threshold: 5": nil, // the top-level tolerance key does not create an HPA behavior block
 		", behavior: {}":                     {defaultUp, defaultDown},
 		", scale_down_stabilization_window: 300 s":                                                            {defaultUp, defaultDown},
 		", scale_down_pods: 1, scale_down_period: 20 min":                                                     {defaultUp, slow},
@@ -69,7 +69,7 @@ func TestAnyBehaviorKeyCreatesBehaviorBlock(t *testing.T) {
 	}
 }
 
-func TestScheduleDeterminesMemberBounds(t *testing.T) {
+func TestScheduleAutoscalerStepsSetMinAndMaxMembers(t *testing.T) {
 	t.Parallel()
 	source := strings.Replace(smallScenario, "members: 2, ", "", 1)
 	s := mustParse(t, source, "consumers.readers.autoscaler={kind: schedule, steps: [{at: 6 h, members: 4}, {at: 22 h, members: 3}]}")
@@ -78,9 +78,9 @@ func TestScheduleDeterminesMemberBounds(t *testing.T) {
 	}
 }
 
-// Parameters that were added in later releases do not appear in the Spec at their defaults, which
-// keeps old hashes stable.
-func TestNewerParametersAreOmittedAtTheirDefaults(t *testing.T) {
+// Autoscaler parameters that were added in later kafkasim releases are left out of the Spec when
+// they have their default value. This keeps the hashes of older scenarios stable.
+func TestNewerAutoscalerParametersAreOmittedAtDefaults(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][2]string{
 		{"{kind: keda}", "{kind: keda, version: 2.20, metric_type: average_value, use_cached_metrics: false}"},

@@ -16,7 +16,7 @@ func (s *resolver) resolveProducers() {
 	for i := range f.producers.val {
 		v := &f.producers.val[i]
 		names[i] = &v.val.name
-		if v.val.settingsOnly {
+		if v.val.hasOnlySettings {
 			s.settingsOnlyProducers = append(s.settingsOnlyProducers, v)
 			continue
 		}
@@ -25,32 +25,32 @@ func (s *resolver) resolveProducers() {
 	}
 	s.checkUniqueNames("producer", names)
 	f.producers.val = standalone
-	s.producersByName = indexByName(s.spec.Producers, producerName)
+	s.producerIndexByName = indexByName(s.spec.Producers, producerName)
 }
 
 func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer {
 	f := &v.val
 	p := scenario.Producer{
-		Name: f.name.val, Instances: f.instances.orDefault(1),
-		Arrivals: f.arrivals.orDefault(scenario.Poisson), Client: f.client.orDefault(scenario.Java), Partitioner: f.partitioner.orDefault(scenario.DefaultPartitioner),
+		Name: f.name.val, Instances: f.instanceCount.orDefault(1),
+		Arrivals: f.arrivalProcess.orDefault(scenario.PoissonArrivals), Client: f.clientLibrary.orDefault(scenario.Java), Partitioner: f.partitioner.orDefault(scenario.DefaultPartitioner),
 	}
 	s.resolveProducerTopics(&p, f)
 	p.Standby = s.resolveStandby(&p, f)
 	p.Rate = s.resolveRateCurve(&f.rawLoad)
 	p.RecordSize = s.resolveRecordSize(&f.rawLoad)
-	if p.Arrivals == scenario.AfterAck && !f.rate.isSet() && !f.curve.isSet() {
-		p.Rate.Peak = quantity.MaxRate // the rate is limited only by the acknowledgements
+	if p.Arrivals == scenario.SendAfterAck && !f.rate.isSet() && !f.rateCurve.isSet() {
+		p.Rate.Peak = quantity.MaxRatePerSecond // the rate is limited only by the acknowledgements
 	}
 	if f.keys.valid {
-		p.Keys = scenario.KeyDistribution{Count: f.keys.val.count.val, Skew: f.keys.val.skew.val}
+		p.Keys = scenario.KeyDistribution{Count: f.keys.val.count.val, Skew: f.keys.val.zipfExponent.val}
 		if f.partitioner.valid && f.partitioner.val != scenario.DefaultPartitioner {
 			s.errorf(f.partitioner.node.pos, "partitioner: it chooses for records without a key, and all of these have one; remove it, or write keys: none")
 		}
 	}
 	if s.resolveProducerConfig(&p, v) {
-		s.checkRecordFits(&f.rawLoad, &p)
-		if p.Arrivals == scenario.AfterAck && p.Config.Acks == scenario.AcksNone {
-			s.errorf(f.arrivals.node.pos, "arrivals: with acks=0 nothing is acknowledged, so there is nothing to wait for; write acks: 1 or all, or other arrivals")
+		s.checkRecordSizeLimit(&f.rawLoad, &p)
+		if p.Arrivals == scenario.SendAfterAck && p.Config.Acks == scenario.AcksNone {
+			s.errorf(f.arrivalProcess.node.pos, "arrivals: with acks=0 nothing is acknowledged, so there is nothing to wait for; write acks: 1 or all, or other arrivals")
 		}
 	}
 	return p
@@ -59,31 +59,31 @@ func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer 
 // resolveProducerConfig decodes the settings of a producer and reports whether they are valid.
 func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawProducer]) bool {
 	f := &v.val
-	if f.client.isSet() && !f.client.valid || s.hasTooManyProblems() { // settings cannot be validated without a valid client library
+	if f.clientLibrary.isSet() && !f.clientLibrary.valid || s.hasTooManyProblems() { // settings cannot be validated without a valid client library
 		return false
 	}
 	var problems []scenario.Problem
 	settings := s.settingsWithTransactionalID(f)
-	p.Settings, p.Options, p.OtherSettings = settings, f.options.val, f.config.node.otherSettings()
-	p.Config, problems = kafkaconfig.DecodeProducerConfig(p.Client, settings, f.options.val)
+	p.Settings, p.Options, p.OtherSettings = settings, f.clientOptions.val, f.config.node.unmodelledSettings()
+	p.Config, problems = kafkaconfig.DecodeProducerConfig(p.Client, settings, f.clientOptions.val)
 	s.resolveCompression(p, f)
 	s.resolveQuota(&p.Config.Quota, "producer "+p.Name, &f.user)
 	if p.Config.Transactional {
-		p.CommitEvery = f.transactions.val.commitInterval.orDefault(scenario.DefaultCommitInterval)
+		p.CommitEvery = f.transactions.val.commitInterval.orDefault(scenario.DefaultTransactionCommitInterval)
 	}
 	if len(problems) == 0 && p.Topic < len(s.spec.Topics) {
 		problems = kafkaconfig.CheckTransactionTimeout(&s.spec.Clusters[s.spec.Topics[p.Topic].Cluster].Config, &p.Config, settings)
 	}
-	s.addProblems(settingsNode(&f.config, &f.options, v.node), problems)
+	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), problems)
 	return len(problems) == 0
 }
 
-// checkRecordFits reports a producer whose mean record exceeds its client's size limit, because the
+// checkRecordSizeLimit reports a producer whose mean record exceeds its client's size limit, because the
 // client would reject such records before sending them (KafkaProducer.ensureValidRecordSize; kgo's
 // ProducerBatchMaxBytes).
-func (s *resolver) checkRecordFits(f *rawLoad, p *scenario.Producer) {
-	name, limit := p.SendLimit()
-	if size := p.RecordSize.Mean; size+scenario.BatchOverhead > limit {
+func (s *resolver) checkRecordSizeLimit(f *rawLoad, p *scenario.Producer) {
+	name, limit := p.SendSizeLimit()
+	if size := p.RecordSize.Mean; size+scenario.BatchOverheadBytes > limit {
 		n := f.recordSize.node
 		if n == nil {
 			n = f.recordSizeDistribution.val.mean.node
@@ -94,9 +94,9 @@ func (s *resolver) checkRecordFits(f *rawLoad, p *scenario.Producer) {
 	}
 }
 
-// settingsNode returns the node at which to report problems with a client's settings that have no
-// position of their own.
-func settingsNode(config, options *yamlValue[[]scenario.Setting], client *node) *node {
+// nodeForSettingsProblems returns the YAML node to use as the location of a problem with a client's
+// settings, when the problem has no position of its own.
+func nodeForSettingsProblems(config, options *yamlValue[[]scenario.Setting], client *node) *node {
 	switch {
 	case config.isSet():
 		return config.node
@@ -127,25 +127,25 @@ func (s *resolver) resolveRecordSize(f *rawLoad) scenario.RecordSize {
 	return size
 }
 
-func (s *resolver) resolveGroups() {
+func (s *resolver) resolveConsumerGroups() {
 	f := s.file
 	names := make([]*yamlValue[string], len(f.consumers.val))
 	for i := range f.consumers.val {
 		v := &f.consumers.val[i]
-		names[i] = &v.val.group
-		s.spec.Groups = append(s.spec.Groups, s.resolveGroup(v))
+		names[i] = &v.val.groupName
+		s.spec.Groups = append(s.spec.Groups, s.resolveConsumerGroup(v))
 	}
 	s.checkUniqueNames("group", names)
 	s.reportUnusedProducerSettings()
 	s.checkForwardingCycles()
-	s.groupsByName = indexByName(s.spec.Groups, groupName)
+	s.groupIndexByName = indexByName(s.spec.Groups, groupName)
 }
 
-func (s *resolver) resolveGroup(v *yamlValue[rawConsumerGroup]) scenario.Group {
+func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario.Group {
 	f := &v.val
 	g := scenario.Group{
-		Name: f.group.val, Members: f.members.val,
-		Client: f.client.orDefault(scenario.Java), Commit: f.commit.orDefault(scenario.CommitAfterProcessing),
+		Name: f.groupName.val, Members: f.memberCount.val,
+		Client: f.clientLibrary.orDefault(scenario.Java), Commit: f.commitMode.orDefault(scenario.CommitAfterProcessing),
 	}
 	// The Java client's default assignors [range, cooperative-sticky] rebalance eagerly. The
 	// default of franz-go is cooperative-sticky (kafka.md B.3).
@@ -156,18 +156,18 @@ func (s *resolver) resolveGroup(v *yamlValue[rawConsumerGroup]) scenario.Group {
 	g.Protocol = f.protocol.orDefault(g.Protocol)
 	s.resolveGroupTopics(&g, f)
 	s.resolveProcessing(&g, f)
-	s.resolveMembers(&g, v)
+	s.resolveGroupSize(&g, v)
 	s.resolveStartupTime(&g, f)
-	g.Nodes = s.resolveNodePool(&g, &f.nodes)
+	g.Nodes = s.resolveNodePool(&g, &f.nodePool)
 	g.Forward, g.State = s.resolveForwardTopic(&g, f), s.resolveConsumerState(f)
 	s.resolveDeliveryGuarantee(&g, f)
 	s.resolveGroupProducer(&g, f)
-	if f.client.isSet() && !f.client.valid || f.protocol.isSet() && !f.protocol.valid || s.hasTooManyProblems() {
+	if f.clientLibrary.isSet() && !f.clientLibrary.valid || f.protocol.isSet() && !f.protocol.valid || s.hasTooManyProblems() {
 		return g
 	}
 	var problems []scenario.Problem
-	g.Settings, g.ClientOptions, g.OtherSettings = f.config.val, f.options.val, append(f.concurrencySetting(), f.config.node.otherSettings()...)
-	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, f.config.val, f.options.val)
+	g.Settings, g.ClientOptions, g.OtherSettings = f.config.val, f.clientOptions.val, append(f.concurrencySetting(), f.config.node.unmodelledSettings()...)
+	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, f.config.val, f.clientOptions.val)
 	if len(problems) == 0 {
 		problems = kafkaconfig.CheckSessionTimeout(s.spec.Clusters[g.Cluster].Config, g.Protocol, g.Config, f.config.val)
 	}
@@ -175,66 +175,66 @@ func (s *resolver) resolveGroup(v *yamlValue[rawConsumerGroup]) scenario.Group {
 	applyGroupQuotaToProducer(&g)
 	g.Config.ApplyBrokerConfig(g.Protocol, &s.spec.Clusters[g.Cluster].Config)
 	s.applyExactlyOnceDefaults(&g)
-	s.addProblems(settingsNode(&f.config, &f.options, v.node), problems)
+	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), problems)
 	return g
 }
 
 func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {
 	p := &f.processing.val
 	g.Processing = scenario.Processing{
-		Time: p.time.val, P99: p.p99.val,
-		Distribution: p.distribution.orDefault(scenario.FixedTime), Threads: p.threads.orDefault(1), Calls: s.resolveCalls(&p.calls), Failing: s.resolveProcessingFailures(p),
+		Time: p.meanTime.val, P99: p.p99.val,
+		Distribution: p.distribution.orDefault(scenario.FixedDistribution), Threads: p.threads.orDefault(1), Calls: s.resolveCalledServices(&p.calledServices), Failing: s.resolveProcessingFailures(p),
 	}
 	g.Processing.ServiceWait = meanCallTime(s.spec, g.Processing.Calls)
-	lognormal := g.Processing.Distribution == scenario.LognormalTime
+	lognormal := g.Processing.Distribution == scenario.LognormalDistribution
 	switch {
 	case p.distribution.isSet() && !p.distribution.valid:
 	case lognormal && !p.p99.isSet():
 		s.errorf(p.distribution.node.pos, "distribution: lognormal needs a p99; add one, as in p99: 5 ms")
 	case !lognormal && p.p99.isSet():
 		s.errorf(p.p99.node.pos, "p99 belongs to distribution: lognormal; remove it, or choose that")
-	case lognormal && p.p99.valid && p.time.valid:
-		if ratio := float64(p.p99.val) / float64(p.time.val); p.time.val == 0 || ratio <= 1 || ratio > 14.9 {
-			s.errorf(p.p99.node.pos, "p99: %s does not go with a mean of %s; in a lognormal distribution it is between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99.val), quantity.FormatDuration(p.time.val))
+	case lognormal && p.p99.valid && p.meanTime.valid:
+		if ratio := float64(p.p99.val) / float64(p.meanTime.val); p.meanTime.val == 0 || ratio <= 1 || ratio > 14.9 {
+			s.errorf(p.p99.node.pos, "p99: %s does not go with a mean of %s; in a lognormal distribution it is between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99.val), quantity.FormatDuration(p.meanTime.val))
 		}
 	}
 }
 
-// maxWeekendCycles limits the number of weeks in a run whose rate has a weekend factor. It is about
+// maxWeeksWithWeekendFactor limits the number of weeks in a run whose rate has a weekend factor. It is about
 // 200 years.
-const maxWeekendCycles = 10_000
+const maxWeeksWithWeekendFactor = 10_000
 
 // resolveRateCurve returns the rate over time of a producer or a request source.
 func (s *resolver) resolveRateCurve(f *rawLoad) scenario.RateCurve {
-	if !f.curve.valid {
+	if !f.rateCurve.valid {
 		return scenario.RateCurve{Shape: scenario.ConstantRate, Peak: f.rate.val, Weekend: 1}
 	}
-	c := &f.curve.val
+	c := &f.rateCurve.val
 	out := scenario.RateCurve{Shape: c.shape.val, Weekend: 1}
-	s.checkRateCurveKeys(c, f.curve.node)
+	s.checkRateCurveKeys(c, f.rateCurve.node)
 	switch out.Shape {
 	case scenario.ConstantRate:
 		out.Peak = c.rate.val
 	case scenario.DiurnalRate:
 		out.Peak = c.peak.val
-		out.Trough = unit.Rate(float64(c.peak.val) / c.peakToTrough.orDefault(1))
+		out.Trough = unit.Rate(float64(c.peak.val) / c.peakToTroughRatio.orDefault(1))
 		out.Period = c.period.orDefault(scenario.Day)
-		out.Phase = c.phase.val
+		out.Phase = c.phaseShift.val
 		out.Weekend = c.weekendFactor.orDefault(1)
-		if out.Phase >= out.Period && c.phase.valid {
-			s.errorf(c.phase.node.pos, "phase: %s is not less than the period of %s; write what is left after whole periods", quantity.FormatDuration(out.Phase), quantity.FormatDuration(out.Period))
+		if out.Phase >= out.Period && c.phaseShift.valid {
+			s.errorf(c.phaseShift.node.pos, "phase: %s is not less than the period of %s; write what is left after whole periods", quantity.FormatDuration(out.Phase), quantity.FormatDuration(out.Period))
 		}
-		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > maxWeekendCycles {
-			s.errorf(c.weekendFactor.node.pos, "weekend: with a period of %s the run has %d weeks, and at most %d are simulated; choose a longer period, or leave weekend out", quantity.FormatDuration(out.Period), weeks, maxWeekendCycles)
+		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > maxWeeksWithWeekendFactor {
+			s.errorf(c.weekendFactor.node.pos, "weekend: with a period of %s the run has %d weeks, and at most %d are simulated; choose a longer period, or leave weekend out", quantity.FormatDuration(out.Period), weeks, maxWeeksWithWeekendFactor)
 		}
 	case scenario.StepRate:
-		out.Points = s.resolveRatePoints(&c.steps, "steps")
+		out.Points = s.resolveRatePoints(&c.rateSteps, "steps")
 	case scenario.TraceRate:
-		out.Points, out.StartClockTime = s.resolveRateTrace(c, f.curve.node)
+		out.Points, out.StartClockTime = s.resolveRateTrace(c, f.rateCurve.node)
 	}
 	for i := range c.bursts.val {
 		b := &c.bursts.val[i].val
-		out.Bursts = append(out.Bursts, scenario.Burst{At: b.at.val, Rise: b.rise.val, Hold: b.hold.val, Decay: b.decay.val, Factor: b.factor.val})
+		out.Bursts = append(out.Bursts, scenario.Burst{At: b.startTime.val, Rise: b.riseTime.val, Hold: b.holdTime.val, Decay: b.decayTime.val, Factor: b.rateMultiplier.val})
 	}
 	return out
 }
@@ -259,9 +259,9 @@ func (s *resolver) checkRateCurveKeys(c *rawRateCurve, n *node) {
 		return
 	}
 	shapes := []struct {
-		shape          scenario.RateShape
-		name           string
-		needed, others []string
+		shape                      scenario.RateShape
+		name                       string
+		requiredKeys, optionalKeys []string
 	}{
 		{scenario.ConstantRate, "constant", []string{"rate"}, nil},
 		{scenario.DiurnalRate, "diurnal", []string{"peak", "peak_to_trough"}, []string{"period", "phase", "weekend"}},
@@ -270,10 +270,10 @@ func (s *resolver) checkRateCurveKeys(c *rawRateCurve, n *node) {
 	}
 	for _, x := range shapes {
 		selected := x.shape == c.shape.val
-		for _, key := range append(slices.Clone(x.needed), x.others...) {
+		for _, key := range append(slices.Clone(x.requiredKeys), x.optionalKeys...) {
 			given := n.get(key)
 			switch {
-			case selected && given == nil && slices.Contains(x.needed, key):
+			case selected && given == nil && slices.Contains(x.requiredKeys, key):
 				s.errorf(n.pos, "%s is missing in a rate of shape %s; add %s", key, x.name, rateKeyExample(key))
 			case !selected && given != nil:
 				s.errorf(given.pos, "%s belongs to shape: %s; remove it, or choose that", key, x.name)
@@ -285,10 +285,10 @@ func (s *resolver) checkRateCurveKeys(c *rawRateCurve, n *node) {
 // concurrencySetting returns a group's concurrency as an entry for its list of settings, or nil if
 // it is not set.
 func (f *rawConsumerGroup) concurrencySetting() []scenario.Setting {
-	if !f.concurrency.valid {
+	if !f.membersPerPod.valid {
 		return nil
 	}
-	n := f.concurrency.node
+	n := f.membersPerPod.node
 	return []scenario.Setting{(&mapEntry{concurrencyKey, n.pos, n}).toSetting()}
 }
 

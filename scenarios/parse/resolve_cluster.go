@@ -13,7 +13,7 @@ func (s *resolver) resolveClusters() {
 	f := s.file
 	if !f.needsTopics && !f.cluster.isSet() && !f.clusters.isSet() && !f.topics.isSet() { // a scenario with only services gets one unused broker
 		f.cluster.node, f.cluster.valid = s.root, true
-		f.cluster.val.brokers.set(s.root, 1)
+		f.cluster.val.brokerCount.set(s.root, 1)
 	}
 	switch {
 	case f.cluster.isSet() && f.clusters.isSet():
@@ -39,24 +39,24 @@ func (s *resolver) resolveClusters() {
 	if brokers > maxBrokers {
 		s.errorf(s.root.pos, "the clusters have %s brokers together; at most %s are possible", quantity.FormatInt(int64(brokers)), quantity.FormatInt(maxBrokers))
 	}
-	if len(s.spec.Clusters) == 0 { // already reported; a placeholder lets validation continue
+	if len(s.spec.Clusters) == 0 { // the missing cluster is already reported; a placeholder lets validation continue
 		s.spec.Clusters = []scenario.Cluster{{}}
 	}
 }
 
 func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenario.Cluster {
 	f := &v.val
-	c := scenario.Cluster{Name: name, Version: f.kafkaVersion.orDefault(scenario.V43), Strimzi: s.strimziNames[name]}
+	c := scenario.Cluster{Name: name, Version: f.kafkaVersion.orDefault(scenario.V43), Strimzi: s.strimziNamesByCluster[name]}
 	s.warnAboutOldVersion(&f.kafkaVersion)
 	c.ELR = f.features.val.isELREnabled(c.Version)
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
-		c.Settings, c.OtherSettings = f.config.val, f.config.node.otherSettings()
+		c.Settings, c.OtherSettings = f.config.val, f.config.node.unmodelledSettings()
 		c.Config, problems = kafkaconfig.DecodeBrokerConfig(f.config.val)
 		s.addProblems(f.config.node, problems)
 	}
 	hw := s.resolveHardware(&f.hardware, nil)
-	c.Brokers = make([]scenario.Broker, max(f.brokers.val, len(f.brokerList.val)))
+	c.Brokers = make([]scenario.Broker, max(f.brokerCount.val, len(f.brokerList.val)))
 	if f.brokerList.valid && len(f.brokerList.val) == 0 {
 		s.errorf(f.brokerList.node.pos, "brokers has no entry; a cluster has at least one broker")
 	}
@@ -81,7 +81,7 @@ func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenari
 // 2, 3 and so on.
 func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 	var names []string
-	for i := range f.racks.val {
+	for i := range f.rackCount.val {
 		names = append(names, strconv.Itoa(i+1))
 	}
 	var given []*yamlValue[string]
@@ -90,11 +90,11 @@ func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 		names = append(names, f.rackNames.val[i].val)
 	}
 	s.checkUniqueNames("rack", given)
-	n := f.racks.node
+	n := f.rackCount.node
 	if f.rackNames.isSet() {
 		n = f.rackNames.node
 	}
-	if brokers > 0 && len(names) > max(brokers+len(f.controllerList.val), f.controllers.val) {
+	if brokers > 0 && len(names) > max(brokers+len(f.controllerList.val), f.controllerCount.val) {
 		s.errorf(n.pos, "racks: %d racks for %s; each rack needs at least one", len(names), quantity.FormatCount(brokers, "broker"))
 	}
 	return names
@@ -105,20 +105,20 @@ func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 func (s *resolver) resolveHardware(f *rawHardware, fallback *scenario.Hardware) *scenario.Hardware {
 	const defaultProfile = "container"
 	switch {
-	case f.name.valid:
-		return s.lookupProfile(f.name.val, f.name.node.pos)
-	case f.inline.valid:
+	case f.profileName.valid:
+		return s.lookupProfile(f.profileName.val, f.profileName.node.pos)
+	case f.inlineSettings.valid:
 		base := fallback
 		if base == nil {
 			base = s.lookupProfile(defaultProfile, position{})
 		}
-		for _, setting := range f.inline.val {
+		for _, setting := range f.inlineSettings.val {
 			if setting.Name == "profile" {
 				base = s.lookupProfile(setting.Value, s.valuePosition(setting))
 			}
 		}
-		hw, problems := scenario.DecodeHardware(base, f.inline.val)
-		s.addProblems(f.inline.node, problems)
+		hw, problems := scenario.DecodeHardware(base, f.inlineSettings.val)
+		s.addProblems(f.inlineSettings.node, problems)
 		return hw
 	case fallback != nil:
 		return fallback
@@ -126,10 +126,10 @@ func (s *resolver) resolveHardware(f *rawHardware, fallback *scenario.Hardware) 
 	return s.lookupProfile(defaultProfile, position{})
 }
 
-// lookupProfile returns a shipped hardware profile, or loads one from a YAML file such as a
-// calibration writes.
+// lookupProfile returns a shipped hardware profile by name. If name is a YAML file, such as the
+// output of a calibration, it loads the profile from that file.
 func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
-	if hw, ok := s.profiles[name]; ok {
+	if hw, ok := s.hardwareProfilesByName[name]; ok {
 		return hw
 	}
 	hw, ok := scenario.HardwareByName(name)
@@ -142,7 +142,7 @@ func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
 		s.errorf(pos, "hardware: there is no profile %s; %s", quantity.Quote(name), s.suggestName(name, scenario.HardwareNames(), "profiles"))
 		return nil
 	}
-	s.profiles[name] = hw
+	s.hardwareProfilesByName[name] = hw
 	return hw
 }
 
@@ -170,7 +170,7 @@ func (s *resolver) loadProfileFile(name string, pos position) *scenario.Hardware
 func (s *resolver) valuePosition(setting scenario.Setting) position {
 	pos := position{line: setting.ValueLine, column: setting.ValueColumn}
 	if pos.line < 0 {
-		pos.override = s.overrides[-pos.line-1].Path
+		pos.overridePath = s.overrides[-pos.line-1].Path
 	}
 	return pos
 }
@@ -203,9 +203,9 @@ func (s *resolver) resolveTopics() {
 		s.recordRepeatedTopics(&v.val.repeatInfo, len(s.spec.Topics), t.Cluster)
 		s.spec.Topics = append(s.spec.Topics, t)
 	}
-	s.topicsByName = make(map[string][]int, len(s.spec.Topics))
+	s.topicIndexesByName = make(map[string][]int, len(s.spec.Topics))
 	for i, t := range s.spec.Topics {
-		s.topicsByName[t.Name] = append(s.topicsByName[t.Name], i)
+		s.topicIndexesByName[t.Name] = append(s.topicIndexesByName[t.Name], i)
 	}
 }
 
@@ -234,8 +234,8 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 	}
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
-		t.Settings, t.OtherSettings = f.config.val, f.config.node.otherSettings()
-		t.Config, problems = kafkaconfig.DecodeTopicConfig(kafkaconfig.TopicDefaults(s.clusterConfig(t.Cluster)), f.config.val)
+		t.Settings, t.OtherSettings = f.config.val, f.config.node.unmodelledSettings()
+		t.Config, problems = kafkaconfig.DecodeTopicConfig(kafkaconfig.ClusterTopicDefaults(s.clusterConfig(t.Cluster)), f.config.val)
 		s.addProblems(f.config.node, problems)
 	}
 	return t
@@ -308,8 +308,8 @@ func (s *resolver) resolveReplicas(t *scenario.Topic, v *yamlValue[[]yamlValue[i
 
 // isELREnabled reports whether a cluster has eligible leader replicas (KIP-966).
 func (f *rawFeatureFlags) isELREnabled(v scenario.Version) bool {
-	if f.elrLevel.valid {
-		return f.elr.orDefault(f.elrLevel.val == 1)
+	if f.elrFeatureLevel.valid {
+		return f.elrEnabled.orDefault(f.elrFeatureLevel.val == 1)
 	}
-	return f.elr.orDefault(f.metadataHasELR.orDefault(true) && v >= scenario.V41)
+	return f.elrEnabled.orDefault(f.metadataHasELR.orDefault(true) && v >= scenario.V41)
 }

@@ -20,8 +20,8 @@ func twoClustersScenario(t *testing.T) string {
 	return string(source)
 }
 
-// A standby topic is looked up in another cluster, and each repeated producer gets the topic with
-// its own number.
+// A producer's standby (failover) topic is looked up in another cluster. If producers and topics
+// are repeated with count:, the n-th producer gets the n-th topic.
 func TestResolvesTopicsAcrossClusters(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, twoClustersScenario(t))
@@ -76,7 +76,8 @@ an evacuation`
 	}
 }
 
-// Each override is valid but probably unintended.
+// Each override in the table gives a valid but probably unintended scenario, and must cause one
+// warning.
 func TestWarnsAboutMultiClusterMistakes(t *testing.T) {
 	t.Parallel()
 	for set, want := range map[string]string{
@@ -89,7 +90,8 @@ func TestWarnsAboutMultiClusterMistakes(t *testing.T) {
 			t.Errorf("--set %s is warned of with %v, want one with %q", set, warnings, want)
 		}
 	}
-	// Only one topic has a destination; the others stay in the evacuated cluster.
+	// Only one topic has a counterpart in the destination cluster; traffic to the other topics
+	// stays in the evacuated cluster.
 	partly := mustParse(t, twoClustersScenario(t), "producers.app-2.standby={topic: queries, cluster: search}", "faults.2.to=search").Warnings
 	if len(partly) != 1 || !strings.Contains(partly[0].Message, "what goes to events-1, events-3, events-4 stays in cluster primary") {
 		t.Errorf("an evacuation that some cannot follow is warned of with %v", partly)
@@ -106,8 +108,9 @@ func TestStartupOnGroupEqualsStartupOnAutoscaler(t *testing.T) {
 	}
 }
 
-// A forwarding group has its own producer, which a producer entry without a topic and a rate
-// configures. An entry without settings does not change the hash.
+// A consumer group that forwards records has its own producer. A producer entry with the group's
+// name and no topic or rate configures that producer. If the entry has no settings, it does not
+// change the scenario hash.
 func TestForwardingGroupUsesProducerEntrySettings(t *testing.T) {
 	t.Parallel()
 	with := func(producer string) string {

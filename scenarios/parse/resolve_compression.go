@@ -21,13 +21,13 @@ func (s *resolver) resolveCompression(p *scenario.Producer, f *rawProducer) {
 	switch ratio := &f.compressionRatio; {
 	case !ratio.valid:
 	case p.Compression.Codec != "":
-		p.Config.CompressionRatio, p.Compression.Line = 1/ratio.val, ratio.node.pos.line
+		p.Config.CompressionRatio, p.Compression.RatioSourceLine = 1/ratio.val, ratio.node.pos.line
 	case ratio.val != 1:
 		s.warn(ratio.node.pos, "compression_ratio has no effect because producer %s does not compress; set compression.type in its config, or remove compression_ratio", p.Name)
 	}
 	if p.Compression.Codec != "" {
 		p.OtherSettings = append(slices.Clip(p.OtherSettings), compressionSetting(p))
-		adjustTraceForCompression(p, &f.curve.val)
+		adjustTraceForCompression(p, &f.rateCurve.val)
 	}
 }
 
@@ -35,20 +35,20 @@ func (s *resolver) resolveCompression(p *scenario.Producer, f *rawProducer) {
 // file is a measurement like BytesInPerSec, so its bytes are already compressed and represent more
 // records than the uncompressed record_size implies.
 func adjustTraceForCompression(p *scenario.Producer, c *rawRateCurve) {
-	if !c.fileInBytes || p.Config.CompressionRatio == 1 {
+	if !c.isTraceInBytes || p.Config.CompressionRatio == 1 {
 		return
 	}
 	for i := range p.Rate.Points {
 		p.Rate.Points[i].Rate /= unit.Rate(p.Config.CompressionRatio)
 	}
-	p.Compression.Measured = true
+	p.Compression.IsRateAlreadyCompressed = true
 }
 
 // compressionSetting returns the producer's compression ratio as `kafkasim settings` lists it.
 func compressionSetting(p *scenario.Producer) scenario.Setting {
-	setting := scenario.Setting{Name: "compression_ratio", Value: p.FormatCompressionRatio(), Line: p.Compression.Line}
+	setting := scenario.Setting{Name: "compression_ratio", Value: p.FormatCompressionRatio(), Line: p.Compression.RatioSourceLine}
 	if setting.Line == 0 {
-		setting.DefaultOf = "kafkasim, assumed for " + p.Compression.Codec
+		setting.DefaultSource = "kafkasim, assumed for " + p.Compression.Codec
 	}
 	return setting
 }

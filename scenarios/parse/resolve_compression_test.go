@@ -40,7 +40,7 @@ func TestCompressionRatioDeterminesStoredSize(t *testing.T) {
 		},
 	} {
 		spec := mustParseFiles(t, compressionScenario, nil, c.set...)
-		if a, b := spec.Inflows(0)[0].RecordSize, spec.Inflows(1)[0].RecordSize; a != c.sizeA || b != c.sizeB {
+		if a, b := spec.TopicInflows(0)[0].MeanRecordBytes, spec.TopicInflows(1)[0].MeanRecordBytes; a != c.sizeA || b != c.sizeB {
 			t.Errorf("%v: records have %g and %g bytes, want %g and %g", c.set, a, b, c.sizeA, c.sizeB)
 		}
 		if note := spec.CompressionNote(); !strings.Contains(note, c.note) || c.note == "" && note != "" {
@@ -49,8 +49,8 @@ func TestCompressionRatioDeterminesStoredSize(t *testing.T) {
 		row := ""
 		for _, owner := range spec.EffectiveSettings() {
 			for _, e := range owner.Settings {
-				if e.Name == "compression_ratio" && owner.Paths[0] == "producers.p" {
-					row = e.Value + " " + e.Source + strings.TrimPrefix(e.DefaultOf, "kafkasim, ")
+				if e.Name == "compression_ratio" && owner.ComponentPaths[0] == "producers.p" {
+					row = e.Value + " " + e.Source + strings.TrimPrefix(e.DefaultSource, "kafkasim, ")
 				}
 			}
 		}
@@ -64,7 +64,7 @@ func TestCompressionRatioDeterminesStoredSize(t *testing.T) {
 	}
 }
 
-func TestCompressionRatioInHash(t *testing.T) {
+func TestOnlyNonDefaultCompressionRatioChangesHash(t *testing.T) {
 	t.Parallel()
 	assumed := mustParseFiles(t, compressionScenario, nil).SHA256
 	if mustParseFiles(t, compressionScenario, nil, "producers.p.compression_ratio=2.5").SHA256 != assumed {
@@ -80,7 +80,7 @@ func TestTraceInBytesIsNotCompressedAgain(t *testing.T) {
 	for heading, want := range map[string]float64{"BytesInPerSec": 32_000, "MessagesInPerSec": 32_000 * 320} {
 		read := func(string) ([]byte, error) { return []byte("time," + heading + "\n0,32000\n60,32000\n"), nil }
 		spec := mustParseFiles(t, compressionScenario, read, "producers.p.rate={shape: trace, file: day.csv}")
-		got := float64(spec.Producers[0].Rate.Points[0].Rate) * spec.Inflows(0)[0].RecordSize
+		got := float64(spec.Producers[0].Rate.Points[0].Rate) * spec.TopicInflows(0)[0].MeanRecordBytes
 		if math.Abs(got-want) > 1e-9*want { // allow for floating-point rounding
 			t.Errorf("%s: brokers receive %g B/s, want %g", heading, got, want)
 		}

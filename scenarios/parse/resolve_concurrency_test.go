@@ -57,7 +57,7 @@ func TestConcurrencySetsConsumersPerPod(t *testing.T) {
 		if warned != (c.warning != "") {
 			t.Errorf("%s: the warnings are %v, want %q", c.keys, s.Warnings, c.warning)
 		}
-		listed := slices.ContainsFunc(s.EffectiveSettings(), func(owner scenario.SettingsGroup) bool {
+		listed := slices.ContainsFunc(s.EffectiveSettings(), func(owner scenario.ComponentSettings) bool {
 			return slices.ContainsFunc(owner.Settings, func(e scenario.EffectiveSetting) bool { return e.Name == "concurrency" })
 		})
 		if listed != (c.perPod > 1) {
@@ -84,7 +84,7 @@ func TestResolvesKafkaStreamsSettings(t *testing.T) {
 		s, problems := parseWithFiles(strings.Replace(smallScenario, "members: 2,", "members: 2, state: {size: 1 GB}, "+keys, 1), files)
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", keys, problems)
-		} else if g := &s.Groups[0]; g.Config.Streams != want || g.HasWarmups() != (keys != "") {
+		} else if g := &s.Groups[0]; g.Config.Streams != want || g.UsesWarmupReplicas() != (keys != "") {
 			t.Errorf("%s: the settings are %+v, want %+v", keys, g.Config.Streams, want)
 		}
 	}

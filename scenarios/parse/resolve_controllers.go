@@ -13,14 +13,14 @@ import (
 // may be in a rack without brokers, like the third controller of a two-zone cluster; racks: may
 // list such racks too.
 func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNames []string) {
-	c.Controllers = f.controllers.orDefault(1)
+	c.Controllers = f.controllerCount.orDefault(1)
 	if f.controllerList.isSet() {
 		c.Controllers = len(f.controllerList.val)
 	}
 	if f.controllerList.valid && c.Controllers == 0 {
 		s.errorf(f.controllerList.node.pos, "controllers has no entry; write controllers: 0 for brokers that are controllers too")
 	}
-	s.resolveCombinedVoters(c, &f.voters)
+	s.resolveCombinedVoters(c, &f.voterCount)
 	racks := c.Racks()
 	if len(racks) > 0 && racks[0] != "" {
 		for _, rack := range rackNames {
@@ -48,9 +48,9 @@ func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNa
 	}
 }
 
-// resolveCombinedVoters records how many brokers are also controllers, if the number differs from
-// the default. An imported value that conflicts with the scenario's keys is adjusted instead of
-// reported.
+// resolveCombinedVoters records how many brokers are also KRaft controllers, if the number differs
+// from the default. A voters value written in the scenario is an error if it conflicts with the
+// broker or controller count. An imported value is capped or ignored instead.
 func (s *resolver) resolveCombinedVoters(c *scenario.Cluster, voters *yamlValue[int]) {
 	brokers, inline := len(c.Brokers), voters.valid && voters.node.pos.importedFrom == ""
 	switch {
@@ -64,8 +64,8 @@ func (s *resolver) resolveCombinedVoters(c *scenario.Cluster, voters *yamlValue[
 	}
 }
 
-// isLikelyTypo reports whether a rack name looks like a typo of known: it differs in case, by
-// swapped letters, or by one added or missing letter. A single replaced letter is not a typo,
+// isLikelyTypo reports whether name looks like a typo of the rack name known: it differs in case,
+// by swapped letters, or by one added or missing letter. A single replaced letter is not a typo,
 // because names such as eu-1a and eu-1b are common.
 func isLikelyTypo(known, name string) bool {
 	known, name = strings.ToLower(known), strings.ToLower(name)

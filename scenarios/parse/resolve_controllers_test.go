@@ -39,13 +39,13 @@ func TestControllersAreSpreadOverRacks(t *testing.T) {
 		}
 	}
 	c := mustParse(t, scenarioWithCluster(byZone+"0}")).Clusters[0]
-	if got := c.VotingBrokers(); !slices.Equal(got, []int{0, 2, 4}) {
+	if got := c.VoterBrokerIndexes(); !slices.Equal(got, []int{0, 2, 4}) {
 		t.Errorf("brokers %v vote, counted from 0", got)
 	}
 }
 
-// A misspelled broker rack is an error rather than a new rack. Controllers cannot have racks if the
-// brokers have none.
+// A controller rack that is a misspelling of a broker's rack is an error rather than a new rack.
+// Controllers cannot have racks if the brokers have none.
 func TestRejectsInvalidControllerRacks(t *testing.T) {
 	t.Parallel()
 	for cluster, want := range map[string]string{
@@ -138,7 +138,7 @@ func TestRackFaultsAffectControllersInRack(t *testing.T) {
 		if len(f.Between[0]) > 0 {
 			target = &f.Between[0][0]
 		}
-		if got := f.AffectedControllers(&spec.Clusters[0], target); !slices.Equal(got, want) {
+		if got := f.AffectedControllerIDs(&spec.Clusters[0], target); !slices.Equal(got, want) {
 			t.Errorf("%s takes the controllers %v along, want %v", fault, got, want)
 		}
 	}

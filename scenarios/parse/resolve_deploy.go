@@ -6,13 +6,13 @@ import "github.com/kafkasim/kafkasim/scenarios/scenario"
 // protocol.
 func (s *resolver) resolveProtocolMigration(f *scenario.Fault, raw *rawFault) {
 	switch {
-	case !raw.protocol.valid || f.Target.Kind == scenario.NoTarget:
+	case !raw.newGroupProtocol.valid || f.Target.Kind == scenario.NoTarget:
 	case !targetsAllMembers(f.Target):
-		s.errorf(raw.protocol.node.pos, "protocol belongs to a rolling restart of consumers; write target: members of GROUP")
+		s.errorf(raw.newGroupProtocol.node.pos, "protocol belongs to a rolling restart of consumers; write target: members of GROUP")
 	case s.spec.Groups[f.Target.Group].Protocol == scenario.ConsumerProtocol:
-		s.errorf(raw.protocol.node.pos, "protocol: %s has the consumer protocol from the beginning; give it protocol: eager or cooperative, or remove this",
+		s.errorf(raw.newGroupProtocol.node.pos, "protocol: %s has the consumer protocol from the beginning; give it protocol: eager or cooperative, or remove this",
 			s.spec.Groups[f.Target.Group].Name)
 	default:
-		f.Protocol = raw.protocol.val
+		f.Protocol = raw.newGroupProtocol.val
 	}
 }

@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// resolveEvacuation resolves the destination of an evacuation and checks which producers can move
-// there.
+// resolveEvacuation resolves the destination cluster of an evacuation fault, which redirects the
+// producers of one cluster to another. It also checks which producers have a topic in the
+// destination.
 func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	if f.targetBrokers.isSet() {
 		s.errorf(f.targetBrokers.node.pos, "to is a list, and an evacuation leads to one cluster; write to: cluster NAME")
@@ -39,17 +40,17 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	}
 	from, to := s.spec.Clusters[out.Target.Cluster].Name, s.spec.Clusters[out.To].Name
 	route := [2]int{out.Target.Cluster, out.To}
-	if _, known := s.evacuations[route]; !known {
-		s.evacuations[route] = s.analyzeEvacuation(out)
+	if _, known := s.evacuationsByClusterPair[route]; !known {
+		s.evacuationsByClusterPair[route] = s.analyzeEvacuation(out)
 	}
-	switch x := s.evacuations[route]; {
-	case len(x.strandedTopics) == 0 && !x.movesTraffic:
+	switch x := s.evacuationsByClusterPair[route]; {
+	case len(x.topicsWithoutDestination) == 0 && !x.movesTraffic:
 		s.errorf(f.target.node.pos, "target: no producer writes to cluster %s, so that there is nothing to evacuate; name another one", from)
 	case !x.movesTraffic:
 		s.errorf(f.destination.node.pos, "to: no producer of cluster %s can go to %s, which has no topic of the same name and is nobody's standby; add topics to it", from, to)
-	case len(x.strandedTopics) > 0:
+	case len(x.topicsWithoutDestination) > 0:
 		s.warn(f.destination.node.pos, "what goes to %s stays in cluster %s: %s has no topic of the same name, and is not the producers' standby; add topics to it",
-			strings.Join(x.strandedTopics, ", "), from, to)
+			strings.Join(x.topicsWithoutDestination, ", "), from, to)
 	}
 }
 
@@ -62,11 +63,12 @@ func (s *resolver) qualifyClusterTarget(text string) string {
 	return text
 }
 
-// An evacuationResult lists the first few topics that have no destination in an evacuation, and
+// An evacuationResult describes what happens when the producers of one cluster are redirected to
+// another. It lists the first few topics that have no counterpart in the destination cluster, and
 // records whether any traffic moves.
 type evacuationResult struct {
-	strandedTopics []string
-	movesTraffic   bool
+	topicsWithoutDestination []string
+	movesTraffic             bool
 }
 
 func (s *resolver) analyzeEvacuation(f *scenario.Fault) (x evacuationResult) {
@@ -87,10 +89,10 @@ func (s *resolver) analyzeEvacuation(f *scenario.Fault) (x evacuationResult) {
 			case topic.Cluster != f.Target.Cluster || seen[t]:
 			case standby || destinationTopics[topic.Name]:
 				x.movesTraffic = true
-			case len(x.strandedTopics) < maxNames:
-				x.strandedTopics = append(x.strandedTopics, topic.Name)
-			case len(x.strandedTopics) == maxNames:
-				x.strandedTopics = append(x.strandedTopics, "…")
+			case len(x.topicsWithoutDestination) < maxNames:
+				x.topicsWithoutDestination = append(x.topicsWithoutDestination, topic.Name)
+			case len(x.topicsWithoutDestination) == maxNames:
+				x.topicsWithoutDestination = append(x.topicsWithoutDestination, "…")
 			}
 			seen[t] = seen[t] || !standby
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 func (s *resolver) resolveFaults() {
-	s.addedBrokers = s.registerAddedBrokers()
+	s.addedBrokerIDsByFault = s.registerAddedBrokers()
 	var raw []*rawFault
 	for i := range s.file.faults.val {
 		if v := &s.file.faults.val[i]; v.valid {
@@ -18,14 +18,14 @@ func (s *resolver) resolveFaults() {
 		}
 	}
 	s.assignReassignmentBrokers(raw)
-	s.resolveFleets()
+	s.expandFleetEntries()
 }
 
 func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	f := &v.val
 	out := scenario.Fault{
-		At: f.at.val, Kind: f.kind.val, Duration: f.duration.orDefault(scenario.Forever), Line: max(0, v.node.pos.line),
-		Delay: f.delay.val, Jitter: f.jitter.val, Loss: f.loss.val, Factor: f.factor.val, Share: f.share.val, Pause: f.pause.val, Topic: -1,
+		At: f.startTime.val, Kind: f.kind.val, Duration: f.duration.orDefault(scenario.Forever), Line: max(0, v.node.pos.line),
+		Delay: f.delay.val, Jitter: f.jitter.val, Loss: f.packetLossFraction.val, Factor: f.slowdownFactor.val, Share: f.errorFraction.val, Pause: f.restartPause.val, Topic: -1,
 	}
 	s.checkFaultTime(f, v.node)
 	cluster, ok := s.lookupCluster(&f.cluster)
@@ -33,9 +33,9 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 		return out
 	}
 	if out.Kind == scenario.RollingRestart && out.Duration == scenario.Forever {
-		out.Duration = 0 // restart immediately; with Forever the next broker would never be restarted
+		out.Duration = 0 // the default downtime is 0; with Forever, the restart would never reach the next broker
 	}
-	rule := f.kind.val.Traits().Rule
+	rule := f.kind.val.Traits().Syntax
 	s.checkFaultKeys(f, v.node, rule)
 	if f.delay.valid && f.jitter.valid && f.jitter.val > f.delay.val {
 		s.errorf(f.jitter.node.pos, "jitter: %s is more than the delay of %s; a delay cannot be negative", quantity.FormatDuration(f.jitter.val), quantity.FormatDuration(f.delay.val))
@@ -47,7 +47,7 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 		}
 		return out
 	}
-	s.rejectCorrelationKeys(v.node)
+	s.rejectCorrelatedFailureKeys(v.node)
 	if f.kind.val == scenario.ConfigChange {
 		s.resolveConfigChange(&out, v, cluster)
 		return out
@@ -65,11 +65,11 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	if f.kind.val == scenario.RollingRestart {
 		s.resolveProtocolMigration(&out, f)
 	}
-	if f.kind.val == scenario.Evacuation {
+	if f.kind.val == scenario.ClusterEvacuation {
 		s.resolveEvacuation(&out, f)
 	}
-	if f.kind.val == scenario.GroupSwitch {
-		s.resolveGroupSwitch(&out, f)
+	if f.kind.val == scenario.GroupSwitchToMirror {
+		s.resolveGroupFailover(&out, f)
 	}
 	return out
 }
@@ -77,12 +77,12 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 	random := f.isRandom()
 	switch {
-	case !f.at.isSet() && !random:
+	case !f.startTime.isSet() && !random:
 		s.errorf(n.pos, "at is missing in a fault; add when it begins, as in at: 30 s, or a process that makes it random")
-	case f.at.isSet() && random:
-		s.errorf(f.at.node.pos, "at does not go with process, mtbf and each; a fault begins at a time or at random")
-	case f.at.valid && s.file.duration.valid && f.at.val >= s.spec.Duration:
-		s.errorf(f.at.node.pos, "at: %s is not before the end of the scenario, whose duration is %s; the fault would never happen", quantity.FormatDuration(f.at.val), quantity.FormatDuration(s.spec.Duration))
+	case f.startTime.isSet() && random:
+		s.errorf(f.startTime.node.pos, "at does not go with process, mtbf and each; a fault begins at a time or at random")
+	case f.startTime.valid && s.file.duration.valid && f.startTime.val >= s.spec.Duration:
+		s.errorf(f.startTime.node.pos, "at: %s is not before the end of the scenario, whose duration is %s; the fault would never happen", quantity.FormatDuration(f.startTime.val), quantity.FormatDuration(s.spec.Duration))
 	}
 	if f.randomDuration.isSet() && !random {
 		s.errorf(f.randomDuration.node.pos, "duration: a random one belongs to a random fault (process: exponential); write one time, as in 20 s")
@@ -90,18 +90,18 @@ func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 }
 
 // checkFaultKeys checks that a fault has the required keys of its kind and no keys of other kinds.
-func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultRule) {
+func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSyntax) {
 	kind := f.kind.val
 	for _, key := range []string{"between", "delay", "jitter", "loss", "factor", "share", "config", "topic", "partitions", "pause", "protocol", "to", "topics", "count", "throttle", "offsets", "every"} {
 		given := n.get(key)
 		switch {
-		case given == nil && key == "between" && f.target.isSet(): // resolveFaultTarget reports a target used instead of between
+		case given == nil && key == "between" && f.target.isSet(): // not reported here; resolveFaultTarget reports that target: was used instead of between:
 		case given == nil && key == "to" && kind == scenario.Reassign:
 			s.errorf(n.pos, "to is missing in a reassign; add the brokers that are to have the replicas, as in to: [4, 5, 6]")
 		case given == nil && slices.Contains(rule.RequiredKeys, key):
 			s.errorf(n.pos, "%s is missing in %s; add %s", key, faultKindWithArticle(kind), faultKeyExample(key))
 		case given == nil || slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key):
-		case key == "between" && rule.AllowsBetween:
+		case key == "between" && rule.AllowsBetweenKey:
 		default:
 			s.errorf(given.pos, "%s does not belong to %s; remove it (%s)", key, faultKindWithArticle(kind), describeKindsWithKey(key))
 		}
@@ -137,8 +137,8 @@ func faultKeyExample(key string) string {
 func describeKindsWithKey(key string) string {
 	var kinds []string
 	for _, w := range faultKindChoices() {
-		rule := w.val.Traits().Rule
-		if slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key) || key == "between" && rule.AllowsBetween {
+		rule := w.val.Traits().Syntax
+		if slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key) || key == "between" && rule.AllowsBetweenKey {
 			kinds = append(kinds, w.text)
 		}
 	}
@@ -146,7 +146,7 @@ func describeKindsWithKey(key string) string {
 }
 
 // resolveFaultTarget resolves a fault's target and checks that the fault's kind supports it.
-func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.FaultRule, cluster int) scenario.Target {
+func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.FaultSyntax, cluster int) scenario.Target {
 	f := &v.val
 	kind := f.kind.val
 	switch {
@@ -161,36 +161,36 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 		if cluster < 0 && len(s.spec.Clusters) > 1 {
 			s.errorf(v.node.pos, "target is missing in %s; with several clusters add cluster: NAME", faultKindWithArticle(kind))
 		}
-		return scenario.Target{Kind: scenario.TargetEach, Cluster: max(0, cluster)}
+		return scenario.Target{Kind: scenario.TargetEachBroker, Cluster: max(0, cluster)}
 	default:
 		sides := ""
-		if rule.AllowsBetween {
+		if rule.AllowsBetweenKey {
 			sides = ", or two sides, as in " + faultKeyExample("between")
 		}
-		s.errorf(v.node.pos, "target is missing in %s; add one of %s%s", faultKindWithArticle(kind), formatTargetKinds(rule.Targets), sides)
+		s.errorf(v.node.pos, "target is missing in %s; add one of %s%s", faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets), sides)
 	}
 	return scenario.Target{}
 }
 
-func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultRule, cluster int) scenario.Target {
+func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultSyntax, cluster int) scenario.Target {
 	pos := f.target.node.pos
 	text := f.target.val
-	if _, named := s.producersByName[text]; named && f.kind.val == scenario.ProducerCrash {
-		text = "producer " + text // the target of a producer_crash can only be a producer
+	if _, named := s.producerIndexByName[text]; named && f.kind.val == scenario.ProducerCrash {
+		text = "producer " + text // the word "producer" is optional, because a producer_crash can only target a producer
 	}
 	if f.kind.val.Traits().Scope == scenario.AffectsServices && !strings.Contains(strings.TrimSpace(text), " ") {
 		text = "service " + text
 	}
-	if f.kind.val == scenario.Evacuation {
+	if f.kind.val == scenario.ClusterEvacuation {
 		text = s.qualifyClusterTarget(text)
 	}
 	target, err := s.resolveTarget(text, cluster)
 	switch {
 	case err != nil:
 		s.errorf(pos, "target: %s %v", quantity.Quote(f.target.val), err)
-		return scenario.Target{} // the indexes in target are invalid
-	case !slices.Contains(rule.Targets, target.Kind):
-		s.errorf(pos, "target: %s cannot hit %s; it hits one of %s", faultKindWithArticle(f.kind.val), quantity.Quote(f.target.val), formatTargetKinds(rule.Targets))
+		return scenario.Target{} // return the zero value, because the indexes in target are invalid after an error
+	case !slices.Contains(rule.AllowedTargets, target.Kind):
+		s.errorf(pos, "target: %s cannot hit %s; it hits one of %s", faultKindWithArticle(f.kind.val), quantity.Quote(f.target.val), formatTargetKinds(rule.AllowedTargets))
 	case cluster >= 0 && target.Kind != scenario.TargetClients && target.Cluster != cluster:
 		s.errorf(pos, "target: %s is not in the cluster that the fault names", quantity.Quote(f.target.val))
 	}
@@ -201,7 +201,7 @@ func formatTargetKinds(kinds []scenario.TargetKind) string {
 	words := make([]string, 0, len(kinds)+1)
 	for _, k := range kinds {
 		words = append(words, k.String())
-		if k == scenario.TargetMember {
+		if k == scenario.TargetGroupMember {
 			words = append(words, "members of GROUP")
 		}
 	}
@@ -231,7 +231,7 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 			switch {
 			case err != nil:
 				s.errorf(text.node.pos, "between: %s %v", quantity.Quote(text.val), err)
-			case target.Kind == scenario.TargetEach || target.Kind == scenario.TargetRandomBroker:
+			case target.Kind == scenario.TargetEachBroker || target.Kind == scenario.TargetRandomBroker:
 				s.errorf(text.node.pos, "between: %s does not say which; name the brokers", quantity.Quote(text.val))
 			case slices.Contains(sides[0], target) || slices.Contains(sides[1], target):
 				s.errorf(text.node.pos, "between: %s is named twice; it can be on one side only", text.val)
@@ -301,15 +301,15 @@ func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFau
 		s.errorf(f.topic.node.pos, "topic: %s %v", quantity.QuoteName(f.topic.val), err)
 		return
 	}
-	out.Topic, out.Target.Cluster, out.Partitions = topic, s.spec.Topics[topic].Cluster, f.partitions.val
+	out.Topic, out.Target.Cluster, out.Partitions = topic, s.spec.Topics[topic].Cluster, f.newPartitionCount.val
 	current := s.spec.Topics[topic].Partitions
 	for i := range s.spec.Faults {
 		if before := &s.spec.Faults[i]; before.Kind == scenario.AddPartitions && before.Topic == topic && before.At <= out.At {
 			current = max(current, before.Partitions)
 		}
 	}
-	if f.partitions.valid && f.partitions.val <= current {
-		s.errorf(f.partitions.node.pos, "partitions: %s has %d by then; it is the number afterwards, and must be larger", f.topic.val, current)
+	if f.newPartitionCount.valid && f.newPartitionCount.val <= current {
+		s.errorf(f.newPartitionCount.node.pos, "partitions: %s has %d by then; it is the number afterwards, and must be larger", f.topic.val, current)
 	}
 }
 

@@ -6,10 +6,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// resolveFleets expands the fleet entries into random faults. These are appended after all other
-// faults, and have the position of their fleet entry.
-func (s *resolver) resolveFleets() {
-	isFleet := func(v yamlValue[rawFault]) bool { return v.val.fleet.isSet() }
+// expandFleetEntries replaces each "fleet:" entry of the faults list with the typical random faults
+// of its machine type. The generated faults are appended after all other faults, and keep the file
+// position of their "fleet:" entry.
+func (s *resolver) expandFleetEntries() {
+	isFleet := func(v yamlValue[rawFault]) bool { return v.val.fleetFailures.isSet() }
 	if !slices.ContainsFunc(s.file.faults.val, isFleet) {
 		return
 	}
@@ -23,14 +24,14 @@ func (s *resolver) resolveFleets() {
 	}
 	s.file.faults.val = explicit
 	for i := range fleets {
-		s.resolveFleet(&fleets[i])
+		s.expandFleetEntry(&fleets[i])
 	}
 }
 
-func (s *resolver) resolveFleet(v *yamlValue[rawFault]) {
-	f := &v.val.fleet.val
+func (s *resolver) expandFleetEntry(v *yamlValue[rawFault]) {
+	f := &v.val.fleetFailures.val
 	selected, ok := s.lookupCluster(&f.cluster)
-	if !ok || !f.machines.valid {
+	if !ok || !f.machineKind.valid {
 		return
 	}
 	for i := range s.spec.Clusters {
@@ -38,14 +39,14 @@ func (s *resolver) resolveFleet(v *yamlValue[rawFault]) {
 		if selected >= 0 && selected != i {
 			continue
 		}
-		if c.Fleet.Machines != 0 {
-			s.errorf(v.node.pos, "a second fleet for the same cluster; it has the one of line %d", c.Fleet.Line)
+		if c.Fleet.MachineKind != 0 {
+			s.errorf(v.node.pos, "a second fleet for the same cluster; it has the one of line %d", c.Fleet.SourceLine)
 			return
 		}
-		c.Fleet = scenario.Fleet{Machines: f.machines.val, Rates: f.rates.orDefault(scenario.LikelyRates), Line: max(0, v.node.pos.line)}
-		for _, fault := range s.spec.FleetFaults(i) {
+		c.Fleet = scenario.FailurePreset{MachineKind: f.machineKind.val, RateLevel: f.failureRateLevel.orDefault(scenario.LikelyFailureRates), SourceLine: max(0, v.node.pos.line)}
+		for _, fault := range s.spec.FailurePresetFaults(i) {
 			s.spec.Faults = append(s.spec.Faults, fault)
-			s.file.faults.val = append(s.file.faults.val, yamlValue[rawFault]{node: v.node, val: rawFault{process: yamlValue[scenario.FaultDistribution]{node: v.node}}})
+			s.file.faults.val = append(s.file.faults.val, yamlValue[rawFault]{node: v.node, val: rawFault{failureDistribution: yamlValue[scenario.FaultDistribution]{node: v.node}}})
 		}
 	}
 }

@@ -15,9 +15,9 @@ topics:
 faults:
 `
 
-// WithFleet adds the typical failures of the hardware to a scenario without random faults, as if
-// the file had named that fleet.
-func TestWithFleetAddsDefaultFleetOfHardware(t *testing.T) {
+// WithDefaultFleet adds the typical random failures of the cluster's hardware to a scenario without
+// random faults. The result equals a file with a "fleet:" entry for that machine type.
+func TestWithDefaultFleetAddsTypicalHardwareFailures(t *testing.T) {
 	t.Parallel()
 	for hardware, fleet := range map[string]string{
 		"i3en.2xlarge": "aws_nvme", "d2.xlarge-2016": "aws_nvme", "{profile: i3en.2xlarge, cores: 4}": "aws_nvme",
@@ -26,33 +26,34 @@ func TestWithFleetAddsDefaultFleetOfHardware(t *testing.T) {
 	} {
 		text := strings.Replace(fleetScenarioTemplate, "HARDWARE", hardware, 1) + "  - {at: 1 min, kind: broker_crash, target: broker 1}\n"
 		implicit, explicit := mustParse(t, text), mustParse(t, text+"  - {fleet: "+fleet+"}\n")
-		if implicit.HasFleet() || !explicit.HasFleet() {
-			t.Errorf("%s: a fleet is there %v without one, %v with one", hardware, implicit.HasFleet(), explicit.HasFleet())
+		if implicit.HasFailurePreset() || !explicit.HasFailurePreset() {
+			t.Errorf("%s: a fleet is there %v without one, %v with one", hardware, implicit.HasFailurePreset(), explicit.HasFailurePreset())
 		}
-		if got := implicit.WithDefaultFleet(); got.SHA256 != explicit.SHA256 || len(got.Faults) < 10 {
+		if got := implicit.WithDefaultFailurePreset(); got.SHA256 != explicit.SHA256 || len(got.Faults) < 10 {
 			t.Errorf("%s: %d faults, want the %d of %s", hardware, len(got.Faults), len(explicit.Faults), fleet)
 		}
-		if explicit.WithDefaultFleet() != explicit {
+		if explicit.WithDefaultFailurePreset() != explicit {
 			t.Errorf("%s: a fleet is replaced", hardware)
 		}
 	}
 }
 
-// AtRates gives the same scenario as setting the fleet's rates key.
-func TestAtRatesEqualsRatesKey(t *testing.T) {
+// Spec.WithFailureRates gives the same scenario as setting the rates: key of the "fleet:" entry in
+// the file.
+func TestWithFailureRatesMatchesRatesKeyInFile(t *testing.T) {
 	t.Parallel()
 	text := strings.Replace(fleetScenarioTemplate, "HARDWARE", "m7g.xlarge", 1)
 	likely, high := mustParse(t, text+"  - {fleet: aws_ebs}\n"), mustParse(t, text+"  - {fleet: aws_ebs, rates: high}\n")
-	if got := likely.WithFailureRates(scenario.HighRates); got.SHA256 != high.SHA256 || got.SHA256 == likely.SHA256 {
+	if got := likely.WithFailureRates(scenario.HighFailureRates); got.SHA256 != high.SHA256 || got.SHA256 == likely.SHA256 {
 		t.Errorf("at high rates it is not the scenario with rates: high")
 	}
-	if likely.WithFailureRates(scenario.LikelyRates) != likely {
+	if likely.WithFailureRates(scenario.LikelyFailureRates) != likely {
 		t.Error("at its own rates it is not itself")
 	}
-	if noFleet := mustParse(t, text+"  - {process: exponential, mtbf: 1 h, each: broker, kind: broker_crash}\n"); noFleet.WithFailureRates(scenario.HighRates) != noFleet {
+	if noFleet := mustParse(t, text+"  - {process: exponential, mtbf: 1 h, each: broker, kind: broker_crash}\n"); noFleet.WithFailureRates(scenario.HighFailureRates) != noFleet {
 		t.Error("a scenario without a fleet is not itself at other rates")
 	}
-	if fast, slow := likely.WithFailureRates(scenario.LowRates).Clusters[0].ReplicationRate(), high.Clusters[0].ReplicationRate(); fast != 200e6 || slow != 50e6 {
+	if fast, slow := likely.WithFailureRates(scenario.LowFailureRates).Clusters[0].ReReplicationRate(), high.Clusters[0].ReReplicationRate(); fast != 200e6 || slow != 50e6 {
 		t.Errorf("copies %v at low rates and %v at high ones, want 200 and 50 MB/s", fast, slow)
 	}
 }

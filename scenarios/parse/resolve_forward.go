@@ -10,7 +10,7 @@ import (
 
 // resolveForwardTopic returns the index of the topic to which a group forwards its records, or nil.
 func (s *resolver) resolveForwardTopic(g *scenario.Group, f *rawConsumerGroup) *int {
-	w := &f.forward.val
+	w := &f.forwardTarget.val
 	if !w.topic.isSet() || len(g.Topics) == 0 {
 		return nil
 	}
@@ -21,8 +21,8 @@ func (s *resolver) resolveForwardTopic(g *scenario.Group, f *rawConsumerGroup) *
 	return &topic
 }
 
-// resolveGroupProducer creates the producer that a group uses to forward records or to write to its
-// retry topic.
+// resolveGroupProducer creates the producer that a consumer group uses to forward records to
+// another topic or to write to its retry topic.
 func (s *resolver) resolveGroupProducer(g *scenario.Group, f *rawConsumerGroup) {
 	if g.Forward != nil {
 		g.Writer = s.newGroupProducer(g, f, *g.Forward)
@@ -35,20 +35,20 @@ func (s *resolver) resolveGroupProducer(g *scenario.Group, f *rawConsumerGroup) 
 // producer entry with the group's name, and otherwise from the defaults of the group's framework
 // and client.
 func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topic int) *scenario.Producer {
-	p := &scenario.Producer{Name: g.Name, Topic: topic, Instances: g.Members, Client: g.Client, Arrivals: scenario.Poisson, Partitioner: scenario.DefaultPartitioner}
-	entry := s.takeProducerSettings(g.Name, "group "+g.Name+" writes the records that it reads, so its producer has only a client, settings and transactions",
+	p := &scenario.Producer{Name: g.Name, Topic: topic, Instances: g.Members, Client: g.Client, Arrivals: scenario.PoissonArrivals, Partitioner: scenario.DefaultPartitioner}
+	entry := s.takeSettingsOnlyProducer(g.Name, "group "+g.Name+" writes the records that it reads, so its producer has only a client, settings and transactions",
 		"client", "config", "client_options", "transactions", "user", "compression_ratio")
-	p.Client = entry.val.client.orDefault(g.Client)
+	p.Client = entry.val.clientLibrary.orDefault(g.Client)
 	merged := *entry
 	merged.val.name.val = g.Name
 	if g.Delivery == scenario.ExactlyOnce && !merged.val.transactions.valid {
-		merged.val.transactions.valid, merged.val.transactions.node = true, f.delivery.node
+		merged.val.transactions.valid, merged.val.transactions.node = true, f.deliveryGuarantee.node
 	}
-	if f.framework.valid && p.Client == scenario.Java {
-		framework := frameworkByName(f.framework.node.text)
+	if f.hasFramework.valid && p.Client == scenario.Java {
+		framework := frameworkByName(f.hasFramework.node.text)
 		for _, h := range framework.addDefaults(kafkaconfig.ProducerScope, nil) {
 			if !slices.ContainsFunc(entry.val.config.val, func(x scenario.Setting) bool { return x.Name == h.kafkaName }) {
-				merged.val.config.val = append(slices.Clip(merged.val.config.val), scenario.Setting{Name: h.kafkaName, Value: h.value, DefaultOf: framework.name})
+				merged.val.config.val = append(slices.Clip(merged.val.config.val), scenario.Setting{Name: h.kafkaName, Value: h.value, DefaultSource: framework.name})
 			}
 		}
 	}
@@ -56,9 +56,10 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 	return p
 }
 
-// takeProducerSettings removes and returns the settings-only producer entry with the given name, or
-// an empty entry if there is none. It reports keys other than name, count and the given keys.
-func (s *resolver) takeProducerSettings(name, reason string, keys ...string) *yamlValue[rawProducer] {
+// takeSettingsOnlyProducer removes and returns the producer entry with the given name that has only
+// settings and no load. It returns an empty entry if there is none. Any key of the entry other than
+// name, count and those in keys is reported as an error.
+func (s *resolver) takeSettingsOnlyProducer(name, reason string, keys ...string) *yamlValue[rawProducer] {
 	entry := &yamlValue[rawProducer]{node: &node{}}
 	s.settingsOnlyProducers = slices.DeleteFunc(s.settingsOnlyProducers, func(v *yamlValue[rawProducer]) bool {
 		matches := v.val.name.val == name
@@ -75,8 +76,8 @@ func (s *resolver) takeProducerSettings(name, reason string, keys ...string) *ya
 	return entry
 }
 
-// reportUnusedProducerSettings reports producers without a topic and a rate that belong to no group
-// or service.
+// reportUnusedProducerSettings reports an error for each producer entry that has no topic and no
+// rate, unless a consumer group or a service of the same name uses its settings.
 func (s *resolver) reportUnusedProducerSettings() {
 	for _, v := range s.settingsOnlyProducers {
 		if !v.val.name.valid {
@@ -87,9 +88,10 @@ func (s *resolver) reportUnusedProducerSettings() {
 	}
 }
 
-// checkForwardingCycles reports groups that forward records in a cycle.
+// checkForwardingCycles reports an error if consumer groups forward records from topic to topic in
+// a cycle.
 func (s *resolver) checkForwardingCycles() {
-	forwarders := make(map[int][]int) // forwarding groups by the topic that they consume
+	forwarders := make(map[int][]int) // indexes of the groups that forward records, by the index of the topic that they consume
 	for g := range s.spec.Groups {
 		if s.spec.Groups[g].Forward == nil {
 			continue
@@ -98,16 +100,16 @@ func (s *resolver) checkForwardingCycles() {
 			forwarders[t] = append(forwarders[t], g)
 		}
 	}
-	l := forwardCycleFinder{groups: s.spec.Groups, forwardersByTopic: forwarders, state: make([]visitState, len(s.spec.Groups))}
+	l := forwardCycleFinder{groups: s.spec.Groups, forwardingGroupsByTopic: forwarders, visitStateByGroup: make([]visitState, len(s.spec.Groups))}
 	for g := range s.spec.Groups {
 		if cycle := l.findCycle(g); cycle != nil {
-			s.errorf(s.file.consumers.val[cycle[0]].val.forward.val.topic.node.pos, "forward: records would go round for ever, through %s; let one of them forward elsewhere", strings.Join(l.groupNames(cycle), ", "))
+			s.errorf(s.file.consumers.val[cycle[0]].val.forwardTarget.val.topic.node.pos, "forward: records would go round for ever, through %s; let one of them forward elsewhere", strings.Join(l.groupNames(cycle), ", "))
 			return
 		}
 	}
 }
 
-// A visitState is the state of a group in the depth-first search for cycles.
+// A visitState is the state of a consumer group in the depth-first search for forwarding cycles.
 type visitState uint8
 
 const (
@@ -116,41 +118,42 @@ const (
 	visited
 )
 
-// A forwardCycleFinder searches the forwarding groups for a cycle, depth first.
+// A forwardCycleFinder runs a depth-first search for consumer groups that forward records from
+// topic to topic in a cycle.
 type forwardCycleFinder struct {
-	groups            []scenario.Group
-	forwardersByTopic map[int][]int
-	state             []visitState
-	path              []int
+	groups                  []scenario.Group
+	forwardingGroupsByTopic map[int][]int
+	visitStateByGroup       []visitState
+	groupsOnPath            []int
 }
 
 // findCycle returns the groups of a cycle that is reachable from group g, or nil.
-func (l *forwardCycleFinder) findCycle(g int) []int {
-	switch l.state[g] {
+func (f *forwardCycleFinder) findCycle(g int) []int {
+	switch f.visitStateByGroup[g] {
 	case visited:
 		return nil
 	case visiting:
-		return l.path[slices.Index(l.path, g):]
+		return f.groupsOnPath[slices.Index(f.groupsOnPath, g):]
 	case unvisited:
 	}
-	l.state[g] = visiting
-	l.path = append(l.path, g)
-	if to := l.groups[g].Forward; to != nil {
-		for _, next := range l.forwardersByTopic[*to] {
-			if cycle := l.findCycle(next); cycle != nil {
+	f.visitStateByGroup[g] = visiting
+	f.groupsOnPath = append(f.groupsOnPath, g)
+	if to := f.groups[g].Forward; to != nil {
+		for _, next := range f.forwardingGroupsByTopic[*to] {
+			if cycle := f.findCycle(next); cycle != nil {
 				return cycle
 			}
 		}
 	}
-	l.state[g] = visited
-	l.path = l.path[:len(l.path)-1]
+	f.visitStateByGroup[g] = visited
+	f.groupsOnPath = f.groupsOnPath[:len(f.groupsOnPath)-1]
 	return nil
 }
 
-func (l *forwardCycleFinder) groupNames(groups []int) []string {
+func (f *forwardCycleFinder) groupNames(groups []int) []string {
 	names := make([]string, len(groups))
 	for i, g := range groups {
-		names[i] = l.groups[g].Name
+		names[i] = f.groups[g].Name
 	}
 	return names
 }

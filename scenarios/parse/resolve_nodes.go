@@ -15,10 +15,10 @@ const defaultNodeIdleTimeout = 10 * time.Minute
 
 // A nodePool identifies a set of Kubernetes nodes that consumer groups share.
 type nodePool struct {
-	name       string
-	cluster    int               // distinguishes pools without a name
-	nodes      scenario.NodePool // settings that all groups of the pool must agree on
-	firstGroup string
+	name           string
+	clusterIndex   int               // index of the Kafka cluster; an unnamed pool is shared only within one cluster
+	sharedSettings scenario.NodePool // node settings that all consumer groups in the pool must agree on
+	firstGroupName string
 }
 
 // resolveNodePool returns a group's node settings, and assigns the group to an existing or new
@@ -30,34 +30,35 @@ func (s *resolver) resolveNodePool(g *scenario.Group, v *yamlValue[rawNodePool])
 	}
 	n := scenario.NodePool{Members: f.membersPerNode.val, Start: f.startupTime.val, Idle: f.idleTimeout.orDefault(defaultNodeIdleTimeout), EvictAfter: f.evictAfter.val}
 	pool := slices.IndexFunc(s.nodePools, func(p nodePool) bool {
-		return p.name == f.pool.val && (p.name != "" || p.cluster == g.Cluster && p.nodes == n)
+		return p.name == f.poolName.val && (p.name != "" || p.clusterIndex == g.Cluster && p.sharedSettings == n)
 	})
 	switch {
 	case pool < 0:
-		pool, s.nodePools = len(s.nodePools), append(s.nodePools, nodePool{f.pool.val, g.Cluster, n, g.Name})
-	case s.nodePools[pool].nodes != n:
-		s.errorf(f.pool.node.pos, "pool: group %s describes the nodes of %s differently; give both the same members, start, idle and evict_after, or another pool",
-			s.nodePools[pool].firstGroup, f.pool.val)
+		pool, s.nodePools = len(s.nodePools), append(s.nodePools, nodePool{f.poolName.val, g.Cluster, n, g.Name})
+	case s.nodePools[pool].sharedSettings != n:
+		s.errorf(f.poolName.node.pos, "pool: group %s describes the nodes of %s differently; give both the same members, start, idle and evict_after, or another pool",
+			s.nodePools[pool].firstGroupName, f.poolName.val)
 	}
-	n.Pool, n.Spare, n.Reserved = pool, f.spareNodes.val, f.reserved.val
+	n.Pool, n.Spare, n.Reserved = pool, f.spareNodes.val, f.isSpareReserved.val
 	switch {
 	case n.Reserved && n.Spare == 0 && f.spareNodes.isSet() == f.spareNodes.valid:
-		s.errorf(f.reserved.node.pos, "reserved: there is no spare room to reserve; write spare: 1, or more")
+		s.errorf(f.isSpareReserved.node.pos, "reserved: there is no spare room to reserve; write spare: 1, or more")
 	case n.Spare*n.Members > maxSpareMembers:
 		s.errorf(f.spareNodes.node.pos, "spare: these nodes have room for more than %s members; keep fewer", quantity.FormatInt(maxSpareMembers))
 	}
 	return &n
 }
 
-// checkNodePoolSupport records the features that cannot be combined with a node pool.
+// checkNodePoolSupport marks a consumer group as unsupported if it combines a node pool with a
+// feature that the models cannot simulate with node pools.
 func (s *resolver) checkNodePoolSupport(group int, f *rawConsumerGroup) {
 	g := &s.spec.Groups[group]
 	switch {
 	case g.Nodes == nil:
 	case g.CanReassignConnectTasks():
-		s.markUnsupported(f.nodes.node, "nodes for tasks of Kafka Connect, which move to other workers instead of waiting for one; leave nodes out")
+		s.markUnsupported(f.nodePool.node, "nodes for tasks of Kafka Connect, which move to other workers instead of waiting for one; leave nodes out")
 	case g.Forward != nil && s.spec.SharesNodePool(group):
-		s.requireBatchModel(f.nodes.node, "a group that forwards what it reads and shares its nodes (pool: NAME gives it its own)")
+		s.requireBatchModel(f.nodePool.node, "a group that forwards what it reads and shares its nodes (pool: NAME gives it its own)")
 	}
 }
 
@@ -65,7 +66,7 @@ func (s *resolver) checkNodePoolSupport(group int, f *rawConsumerGroup) {
 // first member.
 func (s *resolver) resolveGroupNodeTarget(t scenario.Target, w parsedTarget) (scenario.Target, error) {
 	t, err := s.resolveMemberTarget(t, w)
-	if err == nil && !s.file.consumers.val[t.Group].val.nodes.isSet() {
+	if err == nil && !s.file.consumers.val[t.Group].val.nodePool.isSet() {
 		err = errors.New("names a group without nodes; give it some, as in nodes: {members: 8, start: 3 min}")
 	}
 	return t, err

@@ -14,7 +14,7 @@ import (
 
 func (s *resolver) resolveObjectives() {
 	s.spec.Objectives = s.parseObjectiveList(&s.file.objectives, "objective")
-	s.spec.Expectations = s.parseObjectiveList(&s.file.expect, "expect")
+	s.spec.Expectations = s.parseObjectiveList(&s.file.expectations, "expect")
 }
 
 // parseObjectiveList parses a list of objectives. Error messages start with key.
@@ -35,12 +35,12 @@ func (s *resolver) parseObjectiveList(list *yamlValue[[]yamlValue[string]], key 
 }
 
 // comparisonOperators returns the operators, longest first, so that <= is not parsed as <.
-func comparisonOperators() []enumChoice[scenario.Op] {
+func comparisonOperators() []enumChoice[scenario.ComparisonOp] {
 	return enumChoices(scenario.OpLessEqual, scenario.OpGreaterEqual, scenario.OpEqual, scenario.OpNotEqual, scenario.OpLess, scenario.OpGreater)
 }
 
-// cutOp splits text at its first comparison operator outside braces.
-func cutOp(text string) (left string, op scenario.Op, right string, err error) {
+// splitAtComparison splits text at its first comparison operator outside braces.
+func splitAtComparison(text string) (left string, op scenario.ComparisonOp, right string, err error) {
 	braces := 0
 	for i := range len(text) {
 		switch text[i] {
@@ -77,7 +77,7 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 	if err := checkMetricComesFirst(text); err != nil {
 		return o, err
 	}
-	function, inner, rest, isCall, err := cutCall(text)
+	function, inner, rest, isCall, err := splitFunctionCall(text)
 	if err != nil {
 		return o, err
 	}
@@ -87,10 +87,10 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 	if isCall && function == "P" {
 		return s.parseProbabilityObjective(o, inner, rest)
 	}
-	left, op, right, err := cutOp(text)
+	left, op, right, err := splitAtComparison(text)
 	if isCall {
-		left, op, right, err = cutOp(rest)
-		if m, insideOp, value, inside := cutOp(inner); inside == nil && err != nil {
+		left, op, right, err = splitAtComparison(rest)
+		if m, insideOp, value, inside := splitAtComparison(inner); inside == nil && err != nil {
 			return o, fmt.Errorf("the comparison stands behind the parenthesis; write %s(%s) %v %s", function, m, insideOp, value)
 		}
 		if err == nil && left != "" {
@@ -110,7 +110,7 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 	if err != nil {
 		return o, err
 	}
-	o.Metric, o.Op = m.text, op
+	o.Metric, o.Op = m.canonicalText, op
 	if err := checkAggregate(m.metric, o.Aggregate); err != nil {
 		return o, err
 	}
@@ -121,8 +121,8 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 // checkMetricComesFirst returns an error if a comparison starts with the value. The error suggests
 // the reversed comparison.
 func checkMetricComesFirst(text string) error {
-	value, op, metric, err := cutOp(text)
-	if number, _ := quantity.CutNumber(value); err != nil || number == "" || metric == "" {
+	value, op, metric, err := splitAtComparison(text)
+	if number, _ := quantity.CutLeadingNumber(value); err != nil || number == "" || metric == "" {
 		return nil //nolint:nilerr // what else is wrong is said where it is read
 	}
 	switch op {
@@ -139,8 +139,8 @@ func checkMetricComesFirst(text string) error {
 	return fmt.Errorf("write the metric first: %s %v %s", metric, op, value)
 }
 
-// cutCall splits text of the form "function(inner) rest" into its parts.
-func cutCall(text string) (function, inner, rest string, isCall bool, err error) {
+// splitFunctionCall splits text of the form "function(inner) rest" into its parts.
+func splitFunctionCall(text string) (function, inner, rest string, isCall bool, err error) {
 	open := strings.IndexByte(text, '(')
 	if open < 0 {
 		return "", "", "", false, nil
@@ -159,11 +159,11 @@ func cutCall(text string) (function, inner, rest string, isCall bool, err error)
 
 func (s *resolver) parseProbabilityObjective(o scenario.Objective, inner, rest string) (scenario.Objective, error) {
 	o.Aggregate = scenario.AggregateProbability
-	name, innerOp, innerValue, err := cutOp(inner)
+	name, innerOp, innerValue, err := splitAtComparison(inner)
 	if err != nil {
 		return o, fmt.Errorf("P() needs a comparison inside, as in P(records.lost.acked > 0) <= 1e-6")
 	}
-	left, op, right, err := cutOp(rest)
+	left, op, right, err := splitAtComparison(rest)
 	if err != nil || left != "" {
 		return o, fmt.Errorf("P(...) is compared with a probability, as in P(%s) <= 1e-6", inner)
 	}
@@ -171,7 +171,7 @@ func (s *resolver) parseProbabilityObjective(o scenario.Objective, inner, rest s
 	if err != nil {
 		return o, err
 	}
-	o.Metric, o.Op, o.InnerOp = m.text, op, innerOp
+	o.Metric, o.Op, o.InnerOp = m.canonicalText, op, innerOp
 	if err := checkAggregate(m.metric, o.Aggregate); err != nil {
 		return o, err
 	}
@@ -198,7 +198,7 @@ func parseAggregate(name string) (scenario.Aggregate, float64, error) {
 		return scenario.AggregateMedian, 0, nil
 	}
 	if digits, ok := strings.CutPrefix(name, "p"); ok {
-		percent, rest := quantity.CutNumber(digits)
+		percent, rest := quantity.CutLeadingNumber(digits)
 		if v, err := quantity.DecodeNumber(percent); err == nil && rest == "" && v > 0 && v < 100 {
 			return scenario.AggregateQuantile, v / 100, nil
 		}
@@ -295,8 +295,8 @@ func exampleMetricValue(m scenario.Metric) string {
 
 // A metricRef is a metric with its labels.
 type metricRef struct {
-	metric scenario.Metric
-	text   string // canonical form: no spaces, labels in catalog order
+	metric        scenario.Metric
+	canonicalText string // the metric and its labels without spaces, with the labels in the order of Metric.Labels
 }
 
 // parseMetricRef parses a metric name with optional labels, and checks that the label values exist
@@ -318,7 +318,7 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 		}
 		return metricRef{}, fmt.Errorf("there is no metric %s; %s", quantity.Quote(name), suggestMetrics(name, names))
 	}
-	ref := metricRef{metric: m, text: m.Name}
+	ref := metricRef{metric: m, canonicalText: m.Name}
 	if !braced {
 		return ref, nil
 	}
@@ -379,7 +379,7 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 	if nonCluster := slices.DeleteFunc(slices.Clone(parts), func(p string) bool { return strings.HasPrefix(p, "cluster=") }); len(nonCluster) > 1 {
 		return ref, fmt.Errorf("%s is kept by one label at a time, beside cluster; keep one of %s", ref.metric.Name, strings.Join(nonCluster, " and "))
 	}
-	ref.text = ref.metric.Name + "{" + strings.Join(parts, ",") + "}"
+	ref.canonicalText = ref.metric.Name + "{" + strings.Join(parts, ",") + "}"
 	return ref, nil
 }
 
@@ -391,13 +391,13 @@ func (s *resolver) hasLabelValue(label, name string) bool {
 	case "cluster":
 		found = slices.Contains(s.clusterNames(), name)
 	case "topic":
-		found = len(s.topicsByName[name]) > 0
+		found = len(s.topicIndexesByName[name]) > 0
 	case "producer":
-		_, found = s.producersByName[name]
+		_, found = s.producerIndexByName[name]
 	case "group":
-		_, found = s.groupsByName[name]
+		_, found = s.groupIndexByName[name]
 	case "service":
-		_, found = s.servicesByName[name]
+		_, found = s.serviceIndexByName[name]
 	case "caller":
 		found = slices.ContainsFunc(s.spec.Requests, func(q scenario.RequestSource) bool { return q.Name == name })
 	case "resource":
@@ -448,7 +448,7 @@ func parseAlertObjective(o scenario.Objective, inner, rest string) (scenario.Obj
 			a.Labels = append(a.Labels, scenario.Label{Name: strings.TrimSpace(label), Value: strings.Trim(value, ` "'`)})
 		}
 	}
-	left, op, right, err := cutOp(rest)
+	left, op, right, err := splitAtComparison(rest)
 	o.Alert, o.Metric, o.Op = a, "alert("+inner+")", op
 	switch {
 	case err != nil || left != "":

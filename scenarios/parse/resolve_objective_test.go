@@ -52,7 +52,7 @@ func newObjectiveResolver(t *testing.T) *resolver {
 	}
 	return &resolver{
 		parser: &parser{}, spec: spec, file: &rawScenario{},
-		topicsByName: map[string][]int{"t": {0}}, producersByName: map[string]int{"p": 0}, groupsByName: map[string]int{"g": 0},
+		topicIndexesByName: map[string][]int{"t": {0}}, producerIndexByName: map[string]int{"p": 0}, groupIndexByName: map[string]int{"g": 0},
 	}
 }
 
@@ -123,7 +123,7 @@ func TestMetricCatalogIsCompleteAndStable(t *testing.T) {
 func TestAutoscalerDefaultsParse(t *testing.T) {
 	t.Parallel()
 	for _, kind := range autoscale.Kinds() {
-		for _, k := range kind.Keys {
+		for _, k := range kind.ConfigKeys {
 			if k.Default == "" {
 				continue
 			}

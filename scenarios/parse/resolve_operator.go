@@ -21,9 +21,9 @@ func (s *resolver) resolveOperators() {
 		if f.throttle.isSet() && !f.replaceAfter.isSet() {
 			s.errorf(f.throttle.node.pos, "throttle is for the brokers that an operator replaces; add replace_after: 10 min, say, or remove it")
 		}
-		strimzi, maxDown := f.strimzi.val, maxReplicationFactor-1
+		strimzi, maxDown := f.usesStrimziRestart.val, maxReplicationFactor-1
 		if strimzi && !f.replaceAfter.isSet() {
-			maxDown = maxBrokers // Strimzi checks only the partitions of the broker that it restarts
+			maxDown = maxBrokers // no limit, because Strimzi checks only the partitions of the broker that it restarts
 		}
 		s.spec.Clusters[i].Operator = &operator.Config{
 			InSync: !f.restartPause.valid && !strimzi, Strimzi: strimzi, Pause: f.restartPause.val.pause.val,

@@ -20,12 +20,12 @@ func (s *resolver) resolveUsers() {
 			s.errorf(v.node.pos, "name is missing in a user; add it, or from: with a file of KafkaUsers")
 		}
 		q := scenario.Quota{Of: "user " + f.name.val}
-		rules := kafkaconfig.QuotaRules(&q)
+		rules := kafkaconfig.QuotaSettingRules(&q)
 		for _, x := range f.config.val {
 			if rule, known := kafkaconfig.FindRule(rules, x.Name); !known {
-				s.addProblems(f.config.node, []scenario.Problem{kafkaconfig.NameProblem(x, "%s", kafkaconfig.UnknownKeyMessage("quota "+quantity.Quote(x.Name), x.Name, []string{rules[0].Name, rules[1].Name, rules[2].Name}))})
+				s.addProblems(f.config.node, []scenario.Problem{kafkaconfig.ProblemAtName(x, "%s", kafkaconfig.UnknownKeyMessage("quota "+quantity.Quote(x.Name), x.Name, []string{rules[0].Name, rules[1].Name, rules[2].Name}))})
 			} else if err := rule.Set(strings.TrimSpace(x.Value)); err != nil {
-				s.addProblems(f.config.node, []scenario.Problem{kafkaconfig.ValueProblem(x, "%s: %v", x.Name, err)})
+				s.addProblems(f.config.node, []scenario.Problem{kafkaconfig.ProblemAtValue(x, "%s: %v", x.Name, err)})
 			}
 		}
 		if f.name.valid {
@@ -35,8 +35,9 @@ func (s *resolver) resolveUsers() {
 	s.checkUniqueNames("user", names)
 }
 
-// resolveQuota marks the quota from a client's own config as belonging to that client, or else
-// copies the quota of the client's user.
+// resolveQuota determines the quota of a client. A quota set in the client's own config is marked
+// as belonging to that client. Otherwise the client shares the quota of the user that it logs in
+// as.
 func (s *resolver) resolveQuota(q *scenario.Quota, client string, user *yamlValue[string]) {
 	if *q != (scenario.Quota{}) {
 		q.Of = client
@@ -56,16 +57,19 @@ func (s *resolver) resolveQuota(q *scenario.Quota, client string, user *yamlValu
 	}
 }
 
-// checkQuotaSupport records the features that cannot be combined with a producer quota.
+// checkQuotaSupport marks a producer as unsupported if it combines a quota with a feature that the
+// models cannot simulate with quotas.
 func (s *resolver) checkQuotaSupport(p *scenario.Producer, n *node) {
 	if !p.Config.Quota.LimitsProducers() || len(p.TopicIndexes()) == 0 || p.Topic >= len(s.spec.Topics) {
 		return
 	}
-	if p.Arrivals == scenario.PerServiceCall {
+	if p.Arrivals == scenario.SendPerServiceCall {
 		s.requireBatchModel(n, "a quota for the producer of a service")
 	}
 	cluster := s.spec.Topics[p.Topic].Cluster
-	evacuated := slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.Evacuation && f.Target.Cluster == cluster })
+	evacuated := slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool {
+		return f.Kind == scenario.ClusterEvacuation && f.Target.Cluster == cluster
+	})
 	if evacuated || p.Standby != nil {
 		s.markUnsupported(n, "a quota for a producer that turns to another cluster; leave the quota out")
 	}

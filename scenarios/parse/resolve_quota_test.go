@@ -59,7 +59,7 @@ func TestResolvesUserAndClientQuotas(t *testing.T) {
 	if want := []scenario.Quota{shop, {Of: "producer q", Produce: 1e6}, {}, shop}; !slices.Equal(got, want) {
 		t.Errorf("quotas are %v, want %v", got, want)
 	}
-	want := []scenario.Tenant{{Name: "a", Topics: []int{0, 2}, Producers: []int{0, 2}, Groups: []int{0}}, {Name: "b", Topics: []int{1}, Producers: []int{1}, Groups: []int{1}}}
+	want := []scenario.Tenant{{Name: "a", TopicIndexes: []int{0, 2}, ProducerIndexes: []int{0, 2}, GroupIndexes: []int{0}}, {Name: "b", TopicIndexes: []int{1}, ProducerIndexes: []int{1}, GroupIndexes: []int{1}}}
 	if !reflect.DeepEqual(spec.Tenants(), want) {
 		t.Errorf("tenants are %v, want %v", spec.Tenants(), want)
 	}
@@ -68,7 +68,7 @@ func TestResolvesUserAndClientQuotas(t *testing.T) {
 	}
 }
 
-func TestGroupsWithEqualNodeSettingsSharePool(t *testing.T) {
+func TestConsumerGroupsWithEqualNodeSettingsShareNodePool(t *testing.T) {
 	for set, shares := range map[string]bool{"seed=1": true, "consumers.g.nodes.start=1 min": false, "consumers.g.nodes.pool=own": false} {
 		if spec, problems := parseMultiTenant(t, set); len(problems) > 0 || spec.SharesNodePool(0) != shares {
 			t.Errorf("with %s they do not share as they should (%v): %v", set, shares, problems)

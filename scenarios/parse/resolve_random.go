@@ -11,11 +11,12 @@ import (
 
 // isRandom reports whether the fault has a key that only random faults accept.
 func (f *rawFault) isRandom() bool {
-	return f.process.isSet() || f.mtbf.isSet() || f.failureUnit.isSet() || f.shape.isSet() || f.median.isSet() || f.p99.isSet() || f.file.isSet()
+	return f.failureDistribution.isSet() || f.mtbf.isSet() || f.failureUnit.isSet() || f.weibullShape.isSet() || f.medianFailureInterval.isSet() || f.p99FailureInterval.isSet() || f.traceFile.isSet()
 }
 
-// rejectCorrelationKeys reports the keys for correlated failures in a fault that has a fixed time.
-func (s *resolver) rejectCorrelationKeys(n *node) {
+// rejectCorrelatedFailureKeys reports an error if a fault with a fixed start time uses the keys
+// together, within or emptied. Only random faults accept them.
+func (s *resolver) rejectCorrelatedFailureKeys(n *node) {
 	for _, key := range []string{"together", "within", "emptied"} {
 		if given := n.get(key); given != nil {
 			s.errorf(given.pos, "%s goes with random faults only; write a fault for each broker", key)
@@ -23,15 +24,15 @@ func (s *resolver) rejectCorrelationKeys(n *node) {
 	}
 }
 
-// randomFaultKeys returns the keys that a random fault with the given distribution requires, apart
-// from process.
+// randomFaultKeys returns the keys that a random fault with the given distribution requires, in
+// addition to the process: key.
 func randomFaultKeys(distribution scenario.FaultDistribution) []string {
 	switch distribution {
 	case scenario.WeibullFaults:
 		return []string{"mtbf", "shape", "each"}
 	case scenario.LognormalFaults:
 		return []string{"median", "p99", "each"}
-	case scenario.TracedFaults:
+	case scenario.TraceFileFaults:
 		return []string{"file"}
 	case scenario.ExponentialFaults:
 	}
@@ -46,20 +47,21 @@ func randomFaultExample(distribution scenario.FaultDistribution) string {
 		times = "mtbf: 4000 h, shape: 0.7, each: broker"
 	case scenario.LognormalFaults:
 		times = "median: 3000 h, p99: 20000 h, each: broker"
-	case scenario.TracedFaults:
+	case scenario.TraceFileFaults:
 		times = "file: failures.csv"
 	case scenario.ExponentialFaults:
 	}
 	return fmt.Sprintf("{process: %s, %s, kind: broker_crash, duration: 10 min}", distribution, times)
 }
 
-// resolveFaultProcess resolves the process that generates the failures of a random fault.
-func (s *resolver) resolveFaultProcess(f *rawFault, n *node, rule scenario.FaultRule, cluster int) *scenario.FaultProcess {
-	distribution := f.process.val
-	if !f.process.isSet() {
+// resolveFaultProcess resolves the random process, such as exponential or Weibull, that generates
+// the failure times of a random fault.
+func (s *resolver) resolveFaultProcess(f *rawFault, n *node, rule scenario.FaultSyntax, cluster int) *scenario.FaultProcess {
+	distribution := f.failureDistribution.val
+	if !f.failureDistribution.isSet() {
 		s.errorf(n.pos, "process is missing in a random fault; write it as in %s", randomFaultExample(distribution))
 	}
-	if f.process.valid || !f.process.isSet() {
+	if f.failureDistribution.valid || !f.failureDistribution.isSet() {
 		for _, key := range []string{"mtbf", "shape", "median", "p99", "each", "file"} {
 			given, wanted := n.get(key), slices.Contains(randomFaultKeys(distribution), key)
 			if given == nil && wanted {
@@ -76,39 +78,39 @@ func (s *resolver) resolveFaultProcess(f *rawFault, n *node, rule scenario.Fault
 		}
 	}
 	switch {
-	case len(rule.RandomUnits) == 0:
+	case len(rule.AllowedFailureUnits) == 0:
 		s.errorf(f.kind.node.pos, "kind: %s cannot be random; give it a time, as in at: 30 s", faultKindWithArticle(f.kind.val))
-	case f.failureUnit.valid && !slices.Contains(rule.RandomUnits, f.failureUnit.val):
-		s.errorf(f.failureUnit.node.pos, "each: %s cannot hit each %s; it hits each %s", faultKindWithArticle(f.kind.val), f.failureUnit.val, strings.Join(rule.RandomUnits, ", "))
+	case f.failureUnit.valid && !slices.Contains(rule.AllowedFailureUnits, f.failureUnit.val):
+		s.errorf(f.failureUnit.node.pos, "each: %s cannot hit each %s; it hits each %s", faultKindWithArticle(f.kind.val), f.failureUnit.val, strings.Join(rule.AllowedFailureUnits, ", "))
 	}
-	if f.median.valid && f.p99.valid && f.p99.val <= f.median.val {
-		s.errorf(f.p99.node.pos, "p99: %s is not longer than the median of %s; it must be", quantity.FormatDuration(f.p99.val), quantity.FormatDuration(f.median.val))
+	if f.medianFailureInterval.valid && f.p99FailureInterval.valid && f.p99FailureInterval.val <= f.medianFailureInterval.val {
+		s.errorf(f.p99FailureInterval.node.pos, "p99: %s is not longer than the median of %s; it must be", quantity.FormatDuration(f.p99FailureInterval.val), quantity.FormatDuration(f.medianFailureInterval.val))
 	}
 	return &scenario.FaultProcess{
-		Law: distribution, MTBF: f.mtbf.val, Shape: f.shape.val, Median: f.median.val, P99: f.p99.val, Each: f.failureUnit.val,
-		Failures: s.importFailureTrace(f, rule, cluster), Duration: s.resolveRandomDuration(f), Together: s.resolveCorrelatedFailures(f, n, rule), Emptied: f.dataLossShare.val,
+		Law: distribution, MTBF: f.mtbf.val, Shape: f.weibullShape.val, Median: f.medianFailureInterval.val, P99: f.p99FailureInterval.val, Each: f.failureUnit.val,
+		Failures: s.importFailureTrace(f, rule, cluster), Duration: s.resolveRandomDuration(f), Together: s.resolveCorrelatedFailures(f, n, rule), Emptied: f.dataLossFraction.val,
 	}
 }
 
 // resolveCorrelatedFailures resolves which brokers fail together in one random failure.
-func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario.FaultRule) scenario.CorrelatedFailure {
+func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario.FaultSyntax) scenario.CorrelatedFailure {
 	failureUnit := f.failureUnit.val
 	isBrokerSet := failureUnit == "rack" || failureUnit == "cluster"
 	for _, key := range []string{"together", "within", "emptied"} {
 		given := n.get(key)
 		switch {
 		case given == nil:
-		case f.process.val == scenario.TracedFaults:
+		case f.failureDistribution.val == scenario.TraceFileFaults:
 			s.errorf(given.pos, "%s does not go with process: trace; write a line for each broker", key)
-		case !slices.Contains(rule.RandomUnits, "cluster") || key == "emptied" && f.kind.val != scenario.MachineLoss:
-			s.errorf(given.pos, "%s does not go with %s; it goes with %s", key, faultKindWithArticle(f.kind.val), kindsWithCorrelationKey(key))
+		case !slices.Contains(rule.AllowedFailureUnits, "cluster") || key == "emptied" && f.kind.val != scenario.MachineLoss:
+			s.errorf(given.pos, "%s does not go with %s; it goes with %s", key, faultKindWithArticle(f.kind.val), faultKindsWithCorrelationKey(key))
 		case key == "within" && !f.correlatedFailures.isSet():
 			s.errorf(given.pos, "within is there without together; add how many brokers fail within that time, as in together: 2")
 		}
 	}
 	out := f.correlatedFailures.val
 	switch {
-	case !f.failureUnit.valid || !slices.Contains(rule.RandomUnits, "cluster"):
+	case !f.failureUnit.valid || !slices.Contains(rule.AllowedFailureUnits, "cluster"):
 		return scenario.CorrelatedFailure{}
 	case out.Copies && failureUnit != "cluster":
 		s.errorf(f.correlatedFailures.node.pos, "together: copies goes with each: cluster; one of its partitions is drawn")
@@ -121,14 +123,15 @@ func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario
 	return out
 }
 
-// kindsWithCorrelationKey lists the fault kinds that accept the key together, within or emptied.
-func kindsWithCorrelationKey(key string) string {
+// faultKindsWithCorrelationKey returns the names of the fault kinds that accept key, which is
+// "together", "within" or "emptied".
+func faultKindsWithCorrelationKey(key string) string {
 	if key == "emptied" {
 		return scenario.MachineLoss.String()
 	}
 	var kinds []string
 	for _, w := range faultKindChoices() {
-		if slices.Contains(w.val.Traits().Rule.RandomUnits, "cluster") {
+		if slices.Contains(w.val.Traits().Syntax.AllowedFailureUnits, "cluster") {
 			kinds = append(kinds, w.text)
 		}
 	}
@@ -137,20 +140,20 @@ func kindsWithCorrelationKey(key string) string {
 
 func (s *resolver) resolveRandomDuration(f *rawFault) scenario.RandomDuration {
 	if !f.randomDuration.valid {
-		return scenario.RandomDuration{Distribution: scenario.FixedTime, Mean: f.duration.orDefault(scenario.Forever)}
+		return scenario.RandomDuration{Distribution: scenario.FixedDistribution, Mean: f.duration.orDefault(scenario.Forever)}
 	}
 	r := &f.randomDuration.val
-	if r.exponential.isSet() == r.lognormal.isSet() {
+	if r.exponentialMean.isSet() == r.lognormal.isSet() {
 		s.errorf(f.randomDuration.node.pos, "duration: write one of {exponential: 10 min} and {lognormal: {median: 10 min, p99: 2 h}}")
 	}
-	if r.exponential.isSet() {
-		return scenario.RandomDuration{Distribution: scenario.ExponentialTime, Mean: r.exponential.val}
+	if r.exponentialMean.isSet() {
+		return scenario.RandomDuration{Distribution: scenario.ExponentialDistribution, Mean: r.exponentialMean.val}
 	}
 	median, p99 := &r.lognormal.val.median, &r.lognormal.val.p99
 	if median.valid && p99.valid && p99.val <= median.val {
 		s.errorf(p99.node.pos, "p99: %s is not longer than the median of %s; it must be", quantity.FormatDuration(p99.val), quantity.FormatDuration(median.val))
 	}
-	return scenario.RandomDuration{Distribution: scenario.LognormalTime, Median: median.val, P99: p99.val}
+	return scenario.RandomDuration{Distribution: scenario.LognormalDistribution, Median: median.val, P99: p99.val}
 }
 
 // maxRandomFaults limits the expected number of failures of a random fault per run, because the

@@ -23,7 +23,7 @@ consumers:
 faults:
 `
 
-func TestFailureUnitsDependOnFaultKind(t *testing.T) {
+func TestRandomFaultTargetCountDependsOnFaultKind(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]int{
 		"each: broker, kind: broker_crash": 6, "each: disk, kind: disk_loss": 6, "each: machine, kind: machine_loss": 6,
@@ -37,9 +37,9 @@ func TestFailureUnitsDependOnFaultKind(t *testing.T) {
 	}
 }
 
-// With six brokers and an MTBF of 4000 h, one failure occurs every 667 hours, which is in 0.3 of
-// 200 one-hour runs. With 400 h it is every 67 hours, or in 3 runs. A simulated year has enough
-// failures.
+// With six brokers and an MTBF of 4000 h each, a failure occurs every 667 hours, so only 0.3 of 200
+// one-hour runs are expected to have one. With an MTBF of 400 h, a failure occurs every 67 hours,
+// or in 3 runs. Both cause a warning. A simulated year has enough failures and causes none.
 func TestWarnsAboutRareRandomFaults(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]string{
@@ -55,7 +55,7 @@ func TestWarnsAboutRareRandomFaults(t *testing.T) {
 		case want != "" && (len(spec.Warnings) != 1 || !strings.Contains(spec.Warnings[0].Message, want)):
 			t.Errorf("%s: %v, want %q", keys, spec.Warnings, want)
 		}
-		if years := spec.OverYears(1); len(years.Warnings) > 0 {
+		if years := spec.ExtendedToYears(1); len(years.Warnings) > 0 {
 			t.Errorf("%s, over a year: %q", keys, years.Warnings[0].Message)
 		}
 	}

@@ -13,19 +13,19 @@ import (
 func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 	var adding []*rawFault
 	for i := range s.file.faults.val {
-		if f := &s.file.faults.val[i].val; f.kind.val == scenario.AddBrokers && f.count.valid {
+		if f := &s.file.faults.val[i].val; f.kind.val == scenario.AddBrokers && f.addedBrokerCount.valid {
 			adding = append(adding, f)
 		}
 	}
-	slices.SortStableFunc(adding, func(a, b *rawFault) int { return cmp.Compare(a.at.val, b.at.val) })
+	slices.SortStableFunc(adding, func(a, b *rawFault) int { return cmp.Compare(a.startTime.val, b.startTime.val) })
 	added := make(map[*rawFault][]int)
 	for _, f := range adding {
 		c := &s.spec.Clusters[max(0, slices.Index(s.clusterNames(), f.cluster.val))]
-		if len(c.Brokers)+f.count.val > maxBrokers {
-			s.errorf(f.count.node.pos, "count: the cluster would have more than %s brokers", quantity.FormatInt(maxBrokers))
+		if len(c.Brokers)+f.addedBrokerCount.val > maxBrokers {
+			s.errorf(f.addedBrokerCount.node.pos, "count: the cluster would have more than %s brokers", quantity.FormatInt(maxBrokers))
 			continue
 		}
-		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.count.val; {
+		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.addedBrokerCount.val; {
 			id := len(c.Brokers) + 1
 			c.Brokers = append(c.Brokers, scenario.Broker{ID: id, Rack: racks[(id-1)%len(racks)], Hardware: c.Brokers[id-2].Hardware})
 			c.Added++
@@ -35,17 +35,17 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 	return added
 }
 
-// resolveReassignment resolves the keys of a fault that moves replicas, without regard to other
-// faults.
-func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFault], rule scenario.FaultRule, cluster int) {
+// resolveReassignment resolves the keys of a fault that moves replicas between brokers. It ignores
+// the effect of earlier faults on the cluster; assignReassignmentBrokers handles that.
+func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFault], rule scenario.FaultSyntax, cluster int) {
 	f := &v.val
-	out.Move, out.Duration = &scenario.ReplicaMove{Throttle: f.throttle.orDefault(scenario.Unthrottled), Fill: s.addedBrokers[f]}, scenario.Forever
+	out.Move, out.Duration = &scenario.ReplicaMove{Throttle: f.throttle.orDefault(scenario.Unthrottled), Fill: s.addedBrokerIDsByFault[f]}, scenario.Forever
 	if duration := v.node.get("duration"); out.Kind == scenario.ReplaceBroker {
 		out.Move.Away = f.duration.val
 	} else if duration != nil {
 		s.errorf(duration.pos, "duration: %s lasts until its replicas are copied, which reassign.time tells; remove it", faultKindWithArticle(out.Kind))
 	}
-	if len(rule.Targets) > 0 {
+	if len(rule.AllowedTargets) > 0 {
 		out.Target = s.resolveFaultTarget(v, rule, cluster)
 		return
 	}
@@ -85,8 +85,8 @@ func (s *resolver) assignReassignmentBrokers(raw []*rawFault) {
 		for _, b := range s.spec.Clusters[cluster].InitialBrokers() {
 			present = append(present, b.ID)
 		}
-		for _, i := range s.spec.ReplicaMoveFaults(cluster) {
-			if len(present) > 0 { // empty if the brokers key is invalid
+		for _, i := range s.spec.ReplicaMoveFaultIndexes(cluster) {
+			if len(present) > 0 { // present is empty if the cluster's brokers: key is invalid
 				present = s.applyReassignment(&s.spec.Faults[i], raw[i], present)
 			}
 		}
@@ -118,7 +118,7 @@ func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present [
 	default:
 		return present
 	}
-	if name, replicas := s.maxReplicationFactor(f); replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign) {
+	if name, replicas := s.mostReplicatedAffectedTopic(f); replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign) {
 		s.errorf(pos, "%s has %s of each partition, and %s leaves them %s; each needs one of its own",
 			name, quantity.FormatCount(replicas, "replica"), faultKindWithArticle(f.Kind), quantity.FormatCount(len(f.Move.Onto), "broker"))
 	}
@@ -142,9 +142,9 @@ func (s *resolver) resolveDestinationBrokers(f *scenario.Fault, raw *rawFault, p
 	return brokers
 }
 
-// maxReplicationFactor returns the name and replication factor of the most replicated topic that a
+// mostReplicatedAffectedTopic returns the name and replication factor of the most replicated topic that a
 // reassignment affects.
-func (s *resolver) maxReplicationFactor(f *scenario.Fault) (name string, replicas int) {
+func (s *resolver) mostReplicatedAffectedTopic(f *scenario.Fault) (name string, replicas int) {
 	c := &s.spec.Clusters[f.Target.Cluster]
 	for i := range s.spec.Topics {
 		t := &s.spec.Topics[i]

@@ -40,9 +40,9 @@ func TestRejectsInvalidReassignments(t *testing.T) {
 	}
 }
 
-// Each leader receives 1 MB/s and sends it to two followers and three new replicas. A replaced
-// broker receives all 3 MB/s: 1.5 MB/s from each of two leaders, which also serve one other
-// follower.
+// In the reassignment, each leader receives 1 MB/s and sends it to two followers and three new
+// replicas, which is 5 MB/s. A replaced broker receives all 3 MB/s, as 1.5 MB/s from each of two
+// leaders. Each of those leaders also sends 1.5 MB/s to one other follower.
 func TestWarnsAboutThrottleBelowTraffic(t *testing.T) {
 	t.Parallel()
 	for fault, want := range map[string]string{

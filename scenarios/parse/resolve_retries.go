@@ -9,7 +9,7 @@ import (
 // resolveProcessingFailures returns how a group handles records whose processing fails, or nil if
 // failures are not configured.
 func (s *resolver) resolveProcessingFailures(f *rawProcessing) *scenario.ProcessingFailures {
-	if !f.failures.isSet() && !(f.calls.isSet() && (f.onFailure.isSet() || f.retries.isSet())) {
+	if !f.failures.isSet() && !(f.calledServices.isSet() && (f.onFailure.isSet() || f.retries.isSet())) {
 		for _, key := range []*node{f.onFailure.node, f.retries.node} {
 			if key != nil {
 				s.errorf(key.pos, "this is about records whose processing fails, and none does; add failures: {share: 0.5 %%, lasts: 20 s}, or remove it")
@@ -17,8 +17,8 @@ func (s *resolver) resolveProcessingFailures(f *rawProcessing) *scenario.Process
 		}
 		return nil
 	}
-	out := &scenario.ProcessingFailures{Share: f.failures.val.share.val, Lasts: f.failures.val.duration.val, Then: f.onFailure.orDefault(scenario.Block)}
-	retries := out.Then == scenario.Block || out.Then == scenario.RetryTopic
+	out := &scenario.ProcessingFailures{Share: f.failures.val.failingFraction.val, Lasts: f.failures.val.duration.val, Then: f.onFailure.orDefault(scenario.BlockAndRetry)}
+	retries := out.Then == scenario.BlockAndRetry || out.Then == scenario.RetryTopic
 	switch r := &f.retries; {
 	case r.isSet() && !retries:
 		s.errorf(r.node.pos, "retries: with on_failure: %s a record is not tried again; remove it, or write on_failure: block or retry_topic", out.Then)
@@ -33,27 +33,27 @@ func (s *resolver) resolveProcessingFailures(f *rawProcessing) *scenario.Process
 			s.errorf(r.val.backoffs.node.pos, "after: it is empty; write the pause before each further try, as in [10 s, 1 min]")
 		}
 	}
-	if out.Then == scenario.Block && out.Last == scenario.Block && len(out.Pauses) > 0 && slices.Max(out.Pauses) == 0 {
-		out.Pauses, out.Last = nil, 0 // retrying forever without a backoff is the default for block
+	if out.Then == scenario.BlockAndRetry && out.Last == scenario.BlockAndRetry && len(out.Pauses) > 0 && slices.Max(out.Pauses) == 0 {
+		out.Pauses, out.Last = nil, 0 // drop the settings, because retrying forever without a backoff is the default of on_failure: block
 	}
 	return out
 }
 
-// resolveBackoffModes sets how each group with blocking retries waits, according to its framework.
-// The framework is either named by the group or inferred from the defaults that its config file
-// added.
+// resolveBackoffModes sets how each consumer group with blocking retries waits during a backoff,
+// which depends on its framework, such as Spring or Kafka Streams. The framework is either named in
+// the group's framework: key or inferred from the defaults that the group's config file added.
 func (s *resolver) resolveBackoffModes() {
 	for i := range s.spec.Groups {
-		g, key := &s.spec.Groups[i], &s.file.consumers.val[i].val.framework
+		g, key := &s.spec.Groups[i], &s.file.consumers.val[i].val.hasFramework
 		f := g.Processing.Failing
-		if f == nil || f.Then != scenario.Block || len(f.Pauses) == 0 || slices.Max(f.Pauses) == 0 {
+		if f == nil || f.Then != scenario.BlockAndRetry || len(f.Pauses) == 0 || slices.Max(f.Pauses) == 0 {
 			continue
 		}
-		uses := func(candidate framework) bool {
+		uses := func(candidate clientFramework) bool {
 			if key.valid {
 				return frameworkByName(key.node.text).name == candidate.name
 			}
-			return slices.ContainsFunc(g.Settings, func(x scenario.Setting) bool { return x.DefaultOf == candidate.name })
+			return slices.ContainsFunc(g.Settings, func(x scenario.Setting) bool { return x.DefaultSource == candidate.name })
 		}
 		switch {
 		case uses(springBoot()):

@@ -24,12 +24,12 @@ func (s *resolver) resolveServices() {
 	for i := range all {
 		names[i] = all[i].name
 	}
-	s.servicesByName = make(map[string]int, len(all))
+	s.serviceIndexByName = make(map[string]int, len(all))
 	for i := range all {
-		if _, duplicate := s.servicesByName[names[i]]; duplicate {
+		if _, duplicate := s.serviceIndexByName[names[i]]; duplicate {
 			s.errorf(all[i].pos, "the service %s is defined twice; names must be unique", names[i])
 		}
-		s.servicesByName[names[i]] = i
+		s.serviceIndexByName[names[i]] = i
 	}
 	instances := 0
 	for i := range all {
@@ -38,9 +38,9 @@ func (s *resolver) resolveServices() {
 			Name: names[i], Instances: f.instances.orDefault(1), Threads: f.threads.val, Time: s.resolveServiceTime(f),
 			Timeout: f.timeout.orDefault(scenario.Forever), Retries: f.retries.val, Backoff: f.backoff.val, Network: f.networkDelay.val,
 		}
-		v.Calls, v.Publishes, v.Acknowledged = s.resolveCalls(&f.calls), s.resolveServiceProducer(&v, &all[i].value), f.waitsForAck.val
+		v.Calls, v.Publishes, v.Acknowledged = s.resolveCalledServices(&f.calledServices), s.resolveServiceProducer(&v, &all[i].value), f.waitsForAck.val
 		for _, key := range []string{"timeout", "retries", "backoff"} {
-			if n := all[i].value.node.get(key); n != nil && !f.calls.isSet() {
+			if n := all[i].value.node.get(key); n != nil && !f.calledServices.isSet() {
 				s.errorf(n.pos, "%s is for the calls that a service makes, and %s makes none; remove it, or add calls: [NAME]", key, names[i])
 			}
 		}
@@ -52,8 +52,8 @@ func (s *resolver) resolveServices() {
 	s.checkServiceCycles()
 }
 
-// resolveCalls returns the indexes of the services named in a calls list.
-func (s *resolver) resolveCalls(list *yamlValue[[]yamlValue[string]]) []int {
+// resolveCalledServices returns the indexes of the services named in a calls list.
+func (s *resolver) resolveCalledServices(list *yamlValue[[]yamlValue[string]]) []int {
 	var all []int
 	for i := range list.val {
 		if c := &list.val[i]; c.valid {
@@ -75,7 +75,7 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 		}
 		return nil
 	}
-	if _, taken := s.producersByName[v.Name]; taken {
+	if _, taken := s.producerIndexByName[v.Name]; taken {
 		s.errorf(topic.node.pos, "publishes: producer %s has a topic and a rate of its own; leave them out there, as its records are those of the service", v.Name)
 		return nil
 	}
@@ -84,34 +84,35 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 		s.errorf(topic.node.pos, "publishes: %s %v", quantity.QuoteName(topic.val), err)
 		return nil
 	}
-	entry := *s.takeProducerSettings(v.Name, "service "+v.Name+" gives its producer the records, so that has only a client, settings, transactions, keys and a partitioner",
+	entry := *s.takeSettingsOnlyProducer(v.Name, "service "+v.Name+" gives its producer the records, so that has only a client, settings, transactions, keys and a partitioner",
 		"client", "config", "client_options", "transactions", "keys", "partitioner", "user", "compression_ratio")
 	p := scenario.Producer{
-		Name: v.Name, Topic: to, Instances: v.Instances, Arrivals: scenario.PerServiceCall, Client: entry.val.client.orDefault(scenario.Java), Partitioner: entry.val.partitioner.orDefault(scenario.DefaultPartitioner),
-		Rate: scenario.RateCurve{Shape: scenario.ConstantRate, Weekend: 1}, RecordSize: fixedRecordSize(defaultRequestSize), Keys: scenario.KeyDistribution{Count: entry.val.keys.val.count.val, Skew: entry.val.keys.val.skew.val},
+		Name: v.Name, Topic: to, Instances: v.Instances, Arrivals: scenario.SendPerServiceCall, Client: entry.val.clientLibrary.orDefault(scenario.Java), Partitioner: entry.val.partitioner.orDefault(scenario.DefaultPartitioner),
+		Rate: scenario.RateCurve{Shape: scenario.ConstantRate, Weekend: 1}, RecordSize: fixedRecordSize(defaultRequestSize), Keys: scenario.KeyDistribution{Count: entry.val.keys.val.count.val, Skew: entry.val.keys.val.zipfExponent.val},
 	}
 	entry.val.name.val, entry.node = v.Name, raw.node
 	s.resolveProducerConfig(&p, &entry)
 	index := len(s.spec.Producers)
 	s.spec.Producers, s.file.producers.val = append(s.spec.Producers, p), append(s.file.producers.val, entry)
-	s.producersByName[v.Name] = index
+	s.producerIndexByName[v.Name] = index
 	return &index
 }
 
-// propagateRequestLoad copies the rate and record size of a request source to the producers of the
-// services that it reaches. The first source to reach a producer wins.
+// propagateRequestLoad copies the rate and record size of a request source to the Kafka producers
+// of the services that its requests reach. If several sources reach one producer, the first
+// source's values are used.
 func (s *resolver) propagateRequestLoad(q *scenario.RequestSource, f *rawLoad) {
-	for _, i := range s.spec.ReachablePublishers(q.To) {
+	for _, i := range s.spec.ReachablePublishingServices(q.To) {
 		if p := &s.spec.Producers[*s.spec.Services[i].Publishes]; isZeroRate(&p.Rate) {
 			p.Rate, p.RecordSize = q.Rate, q.RecordSize
-			s.checkRecordFits(f, p)
+			s.checkRecordSizeLimit(f, p)
 		}
 	}
 }
 
 // lookupService returns the index of the named service. It reports a problem if there is none.
 func (s *resolver) lookupService(key string, name *yamlValue[string]) (int, bool) {
-	i, found := s.servicesByName[name.val]
+	i, found := s.serviceIndexByName[name.val]
 	if !found {
 		s.errorf(name.node.pos, "%s: there is no service %s; %s", key, quantity.QuoteName(name.val), s.suggestName(name.val, candidateNames(s.file.services.val, func(n *namedValue[rawService]) string { return n.name }), "services"))
 	}
@@ -121,7 +122,7 @@ func (s *resolver) lookupService(key string, name *yamlValue[string]) (int, bool
 // resolveServiceTime returns the distribution of a service's processing time.
 func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 	if !f.timeDistribution.valid {
-		return scenario.ServiceTime{Distribution: scenario.FixedTime, Time: f.time.val}
+		return scenario.ServiceTime{Distribution: scenario.FixedDistribution, Time: f.serviceTime.val}
 	}
 	l := &f.timeDistribution.val
 	byMedian, byMean := l.median.isSet() || l.p99.isSet(), l.mean.isSet() || l.distribution.isSet()
@@ -131,9 +132,9 @@ func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 	case byMedian && l.median.valid && l.p99.valid && l.p99.val <= l.median.val:
 		s.errorf(l.p99.node.pos, "p99: %s is not longer than the median of %s; write time: %s if all calls take as long", quantity.FormatDuration(l.p99.val), quantity.FormatDuration(l.median.val), quantity.FormatDuration(l.median.val))
 	case byMedian:
-		return scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: l.median.val, P99: l.p99.val}
+		return scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: l.median.val, P99: l.p99.val}
 	}
-	return scenario.ServiceTime{Distribution: l.distribution.orDefault(scenario.FixedTime), Time: l.mean.val}
+	return scenario.ServiceTime{Distribution: l.distribution.orDefault(scenario.FixedDistribution), Time: l.mean.val}
 }
 
 // checkServiceCycles reports services that call themselves, directly or indirectly, because such a
@@ -178,20 +179,20 @@ func fixedRecordSize(size unit.Bytes) scenario.RecordSize {
 }
 
 func (s *resolver) resolveRequestSources() {
-	f := &s.file.requests
+	f := &s.file.requestSources
 	names := make([]*yamlValue[string], len(f.val))
 	for i := range f.val {
 		v := &f.val[i].val
 		names[i] = &v.name
 		q := scenario.RequestSource{
-			Name: v.name.val, Rate: s.resolveRateCurve(&v.rawLoad), Arrivals: v.arrivals.orDefault(scenario.Poisson), RecordSize: s.resolveRecordSize(&v.rawLoad),
-			Timeout: v.timeout.orDefault(scenario.Forever), Retries: v.retries.val, Backoff: v.backoff.val, Buffer: v.buffer.orDefault(scenario.Unbounded),
+			Name: v.name.val, Rate: s.resolveRateCurve(&v.rawLoad), Arrivals: v.arrivalProcess.orDefault(scenario.PoissonArrivals), RecordSize: s.resolveRecordSize(&v.rawLoad),
+			Timeout: v.timeout.orDefault(scenario.Forever), Retries: v.retries.val, Backoff: v.backoff.val, Buffer: v.retryBufferSize.orDefault(scenario.Unbounded),
 		}
 		if !v.recordSize.isSet() && !v.recordSizeDistribution.isSet() {
 			q.RecordSize = fixedRecordSize(defaultRequestSize)
 		}
-		if v.service.valid {
-			if to, found := s.lookupService("to", &v.service); found {
+		if v.targetService.valid {
+			if to, found := s.lookupService("to", &v.targetService); found {
 				q.To = to
 				s.propagateRequestLoad(&q, &v.rawLoad)
 			}
@@ -202,14 +203,14 @@ func (s *resolver) resolveRequestSources() {
 }
 
 func (s *resolver) resolveServiceTarget(t scenario.Target, w parsedTarget) (scenario.Target, error) {
-	i, ok := s.servicesByName[w.name]
+	i, ok := s.serviceIndexByName[w.name]
 	if !ok {
 		return t, fmt.Errorf("names a service that does not exist; %s", s.suggestName(w.name, candidateNames(s.spec.Services, serviceName), "services"))
 	}
-	if instances := s.spec.Services[i].Instances; w.number > instances {
+	if instances := s.spec.Services[i].Instances; w.idOrIndex > instances {
 		return t, fmt.Errorf("does not exist; the instances of %s are 1 to %d", w.name, instances)
 	}
-	t.Service, t.Node = i, w.number
+	t.Service, t.Node = i, w.idOrIndex
 	return t, nil
 }
 
@@ -220,8 +221,8 @@ func meanCallTime(s *scenario.Spec, called []int) time.Duration {
 	for i, calls := range s.CallFanOut(called...) {
 		v := &s.Services[i]
 		mean := float64(v.Time.Time)
-		if v.Time.Distribution == scenario.LognormalTime { // mean = median · e^(σ²/2)
-			sigma := math.Log(float64(v.Time.P99)/mean) / rng.Z99
+		if v.Time.Distribution == scenario.LognormalDistribution { // mean = median · e^(σ²/2)
+			sigma := math.Log(float64(v.Time.P99)/mean) / rng.StdNormalP99
 			mean *= math.Exp(sigma * sigma / 2)
 		}
 		ns += calls * (mean + 2*float64(v.Network))

@@ -22,7 +22,8 @@ consumers: [{group: g, topics: [plays], members: 1, processing: {time: 1 ms, cal
 faults: [{at: 1 s, kind: service_slow, target: store, factor: 50}]
 `
 
-// A scenario without a cluster is valid if it has at least one service and no service publishes.
+// A scenario without a cluster is valid if it has at least one service and no service publishes
+// records to Kafka.
 func TestServicesDoNotRequireCluster(t *testing.T) {
 	t.Parallel()
 	const servicesOnly = "scenario: alone\nduration: 1 min\nrequests: [{name: browsers, to: shop, rate: 1/s}]\nservices: "
@@ -39,17 +40,17 @@ func TestServicesDoNotRequireCluster(t *testing.T) {
 	}
 }
 
-// A service that publishes has a producer with its name, whose rate and record size come from the
-// requests.
+// A service that publishes to Kafka gets a producer with the service's name. The producer's rate
+// and record size come from the request source that calls the service.
 func TestPublishingServiceGetsProducer(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, servicesScenario)
 	p := &s.Producers[0]
 	if api := &s.Services[1]; len(s.Producers) != 1 || *api.Publishes != 0 || api.Timeout != scenario.Forever || p.Name != "api" || p.Client != scenario.FranzGo ||
-		p.Arrivals != scenario.PerServiceCall || p.Rate.Peak != 100 || p.RecordSize.Mean != 2<<10 {
+		p.Arrivals != scenario.SendPerServiceCall || p.Rate.Peak != 100 || p.RecordSize.Mean != 2<<10 {
 		t.Errorf("%+v has the producer %+v", api, p)
 	}
-	if got := s.Services[0].Time; got != (scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}) {
+	if got := s.Services[0].Time; got != (scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}) {
 		t.Errorf("the store takes %+v", got)
 	}
 	if calls := s.Groups[0].Processing.Calls; len(calls) != 2 || calls[0] != 0 {

@@ -10,10 +10,10 @@ import (
 
 // resolveStandby resolves the topic to which a producer fails over.
 func (s *resolver) resolveStandby(p *scenario.Producer, f *rawProducer) *scenario.Standby {
-	if !f.standby.valid || p.Topic >= len(s.spec.Topics) {
+	if !f.standbyTarget.valid || p.Topic >= len(s.spec.Topics) {
 		return nil
 	}
-	w := &f.standby.val
+	w := &f.standbyTarget.val
 	out := &scenario.Standby{After: w.failoverAfter.orDefault(30 * time.Second), Back: w.failbackAfter.orDefault(10 * time.Minute)}
 	homeCluster := s.spec.Topics[p.Topic].Cluster
 	topic, ok := s.lookupRemoteTopic("topic", &w.topic, &w.cluster, homeCluster, &f.repeatInfo)
@@ -41,14 +41,14 @@ func (s *resolver) lookupRemoteTopic(key string, name, clusterKey *yamlValue[str
 		}
 		found, err = s.lookupTopicRange(name.val, cluster, repeat)
 	}
-	if err == nil && found.count > 1 {
-		err = fmt.Errorf("are %d topics; name one of them", found.count)
+	if err == nil && found.topicCount > 1 {
+		err = fmt.Errorf("are %d topics; name one of them", found.topicCount)
 	}
 	if err != nil {
 		s.errorf(name.node.pos, "%s: %s %v", key, quotePattern(name.val), err)
 		return 0, false
 	}
-	return found.first, true
+	return found.firstTopicIndex, true
 }
 
 // exampleClusterName returns the name of the first of the clusters, or a placeholder, for error
@@ -64,22 +64,22 @@ func (s *resolver) exampleClusterName(clusters []int) string {
 // name or pattern.
 func (s *resolver) clustersWithTopic(name string) []int {
 	var clusters []int
-	for _, t := range s.topicsByName[name] {
+	for _, t := range s.topicIndexesByName[name] {
 		clusters = append(clusters, s.spec.Topics[t].Cluster)
 	}
-	for _, r := range s.topicsByPattern[name] {
-		clusters = append(clusters, r.cluster)
+	for _, r := range s.topicRangesByPattern[name] {
+		clusters = append(clusters, r.clusterIndex)
 	}
 	slices.Sort(clusters)
 	return slices.Compact(clusters)
 }
 
-// resolveGroupSwitch resolves a group_switch fault, which moves a consumer group to another
+// resolveGroupFailover resolves a group_switch fault, which moves a consumer group to another
 // cluster.
-func (s *resolver) resolveGroupSwitch(out *scenario.Fault, f *rawFault) {
-	out.Switch = &scenario.MirrorSwitch{Offsets: f.offsets.orDefault(scenario.TranslatedOffsets), Every: f.offsetSyncInterval.orDefault(time.Minute)} // default interval from MirrorCheckpointConfig
+func (s *resolver) resolveGroupFailover(out *scenario.Fault, f *rawFault) {
+	out.Switch = &scenario.MirrorSwitch{Offsets: f.failoverOffsetMode.orDefault(scenario.TranslatedOffsets), Every: f.offsetSyncInterval.orDefault(time.Minute)} // the default of 1 min comes from MirrorCheckpointConfig
 	out.Duration = f.duration.orDefault(time.Second)
-	if out.Target.Kind == scenario.TargetMember && !targetsAllMembers(out.Target) {
+	if out.Target.Kind == scenario.TargetGroupMember && !targetsAllMembers(out.Target) {
 		s.errorf(f.target.node.pos, "target: a group moves with all its members; write members of %s", s.spec.Groups[out.Target.Group].Name)
 	}
 	if f.offsetSyncInterval.isSet() && out.Switch.Offsets != scenario.TranslatedOffsets {

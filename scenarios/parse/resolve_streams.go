@@ -7,27 +7,27 @@ import (
 )
 
 func (s *resolver) resolveConsumerState(f *rawConsumerGroup) *scenario.GroupState {
-	if !f.state.valid {
+	if !f.stateStore.valid {
 		return nil
 	}
-	if f.commit.isSet() {
-		s.errorf(f.commit.node.pos, "commit does not go with state: such a group begins again at its last checkpoint; remove it, and set state.checkpoint")
+	if f.commitMode.isSet() {
+		s.errorf(f.commitMode.node.pos, "commit does not go with state: such a group begins again at its last checkpoint; remove it, and set state.checkpoint")
 	}
-	return &scenario.GroupState{Size: f.state.val.size.val, Checkpoint: f.state.val.checkpointInterval.orDefault(time.Minute), Restore: f.state.val.restoreRate.orDefault(scenario.DefaultRestoreRate)}
+	return &scenario.GroupState{Size: f.stateStore.val.size.val, Checkpoint: f.stateStore.val.checkpointInterval.orDefault(time.Minute), Restore: f.stateStore.val.restoreRate.orDefault(scenario.DefaultStateRestoreRate)}
 }
 
 // resolveStartupTime sets the startup time of a group's members, which either the group or its
 // autoscaler may specify.
 func (s *resolver) resolveStartupTime(g *scenario.Group, f *rawConsumerGroup) {
-	g.Startup = f.startup.val
-	autoscalerStartup := &f.autoscaler.val.startup
+	g.Startup = f.startupTime.val
+	autoscalerStartup := &f.autoscaler.val.startupTime
 	switch {
 	case g.Autoscaler == nil:
-	case autoscalerStartup.isSet() && f.startup.isSet():
-		s.errorf(f.startup.node.pos, "startup is also in the autoscaler; keep one, which counts for all members that start")
+	case autoscalerStartup.isSet() && f.startupTime.isSet():
+		s.errorf(f.startupTime.node.pos, "startup is also in the autoscaler; keep one, which counts for all members that start")
 	case autoscalerStartup.valid:
 		g.Startup = autoscalerStartup.val
-	case f.startup.valid:
-		g.Autoscaler.Startup = f.startup.val
+	case f.startupTime.valid:
+		g.Autoscaler.Startup = f.startupTime.val
 	}
 }

@@ -22,13 +22,13 @@ func targetSyntaxHelp() string {
 
 // parsedTarget is a fault target whose text has been parsed but whose names are not yet resolved.
 type parsedTarget struct {
-	kind   scenario.TargetKind
-	number int    // number of a broker, controller, member, partition or instance
-	name   string // name of a topic, group, producer, rack, cluster or service
+	kind      scenario.TargetKind
+	idOrIndex int    // number of a broker, controller, member, partition or instance
+	name      string // name of a topic, group, producer, rack, cluster or service
 }
 
-// parseTarget parses the text of a fault target. The error text is meant to follow the target in a
-// message.
+// parseTarget parses the text of a fault target, such as "broker 2". An error's text is a sentence
+// fragment; the caller puts the quoted target in front of it.
 func parseTarget(text string) (parsedTarget, error) {
 	words := strings.Fields(text)
 	switch {
@@ -37,27 +37,27 @@ func parseTarget(text string) (parsedTarget, error) {
 	case slices.Equal(words, []string{"random"}):
 		return parsedTarget{kind: scenario.TargetRandomBroker}, nil
 	case slices.Equal(words, []string{"each"}):
-		return parsedTarget{kind: scenario.TargetEach}, nil
+		return parsedTarget{kind: scenario.TargetEachBroker}, nil
 	case slices.Equal(words, []string{"clients"}):
 		return parsedTarget{kind: scenario.TargetClients}, nil
 	case len(words) >= 3 && words[1] == "of" && (words[0] == "leader" || words[0] == "follower"):
 		return parseReplicaTarget(words[0], strings.Join(words[2:], " "))
 	case len(words) >= 3 && words[0] == "members" && words[1] == "of":
-		return parsedTarget{kind: scenario.TargetMember, name: strings.Join(words[2:], " ")}, nil
+		return parsedTarget{kind: scenario.TargetGroupMember, name: strings.Join(words[2:], " ")}, nil
 	case len(words) >= 3 && words[0] == "node" && words[1] == "of":
-		return parsedTarget{kind: scenario.TargetNode, number: 1, name: strings.Join(words[2:], " ")}, nil
+		return parsedTarget{kind: scenario.TargetConsumerNode, idOrIndex: 1, name: strings.Join(words[2:], " ")}, nil
 	case len(words) >= 4 && words[0] == "member" && words[2] == "of":
 		number, err := strconv.Atoi(words[1])
 		if err != nil || number < 1 {
 			return parsedTarget{}, fmt.Errorf("names no member; members count from 1, as in member 1 of GROUP")
 		}
-		return parsedTarget{kind: scenario.TargetMember, number: number, name: strings.Join(words[3:], " ")}, nil
+		return parsedTarget{kind: scenario.TargetGroupMember, idOrIndex: number, name: strings.Join(words[3:], " ")}, nil
 	case len(words) == 4 && words[0] == "instance" && words[2] == "of":
 		number, err := strconv.Atoi(words[1])
 		if err != nil || number < 1 {
 			return parsedTarget{}, fmt.Errorf("names no instance; instances count from 1, as in instance 1 of SERVICE")
 		}
-		return parsedTarget{kind: scenario.TargetService, number: number, name: words[3]}, nil
+		return parsedTarget{kind: scenario.TargetService, idOrIndex: number, name: words[3]}, nil
 	case len(words) >= 2:
 		return parseNamedTarget(words[0], strings.Join(words[1:], " "))
 	}
@@ -71,12 +71,12 @@ func parseNamedTarget(kind, name string) (parsedTarget, error) {
 		if err != nil {
 			return parsedTarget{}, fmt.Errorf("names no broker; brokers are numbered from 1, as in broker 2")
 		}
-		return parsedTarget{kind: scenario.TargetBroker, number: number}, nil
+		return parsedTarget{kind: scenario.TargetBroker, idOrIndex: number}, nil
 	case "controller":
 		if err != nil {
 			return parsedTarget{}, fmt.Errorf("names no controller; dedicated controllers are numbered from 101, as in controller 101")
 		}
-		return parsedTarget{kind: scenario.TargetController, number: number}, nil
+		return parsedTarget{kind: scenario.TargetController, idOrIndex: number}, nil
 	case "producer":
 		return parsedTarget{kind: scenario.TargetProducer, name: name}, nil
 	case "service":
@@ -104,11 +104,12 @@ func parseReplicaTarget(role, partition string) (parsedTarget, error) {
 	if err != nil || number < 0 {
 		return parsedTarget{}, fmt.Errorf("names no partition; write the topic, a hyphen and the partition, as in %s of events-0", role)
 	}
-	return parsedTarget{kind: kind, number: number, name: partition[:i]}, nil
+	return parsedTarget{kind: kind, idOrIndex: number, name: partition[:i]}, nil
 }
 
-// resolveTarget parses and resolves a fault target. cluster is the cluster that the fault names, or
-// -1. The error text is meant to follow the target in a message.
+// resolveTarget parses and resolves the target of a fault. cluster is the index of the cluster that
+// the fault names, or -1. An error's text is a sentence fragment; the caller puts the quoted target
+// in front of it.
 func (s *resolver) resolveTarget(text string, cluster int) (scenario.Target, error) {
 	w, err := parseTarget(text)
 	if err != nil {
@@ -118,9 +119,9 @@ func (s *resolver) resolveTarget(text string, cluster int) (scenario.Target, err
 	switch w.kind {
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
 		return s.resolveReplicaTarget(t, w, cluster)
-	case scenario.TargetMember:
+	case scenario.TargetGroupMember:
 		return s.resolveMemberTarget(t, w)
-	case scenario.TargetNode:
+	case scenario.TargetConsumerNode:
 		return s.resolveGroupNodeTarget(t, w)
 	case scenario.TargetProducer:
 		return s.resolveProducerTarget(t, w)
@@ -131,7 +132,7 @@ func (s *resolver) resolveTarget(text string, cluster int) (scenario.Target, err
 	case scenario.NoTarget, scenario.TargetClients:
 		t.OneCluster = cluster >= 0 && len(s.spec.Clusters) > 1
 		return t, nil
-	case scenario.TargetBroker, scenario.TargetController, scenario.TargetActiveController, scenario.TargetRack, scenario.TargetRandomBroker, scenario.TargetEach:
+	case scenario.TargetBroker, scenario.TargetController, scenario.TargetActiveController, scenario.TargetRack, scenario.TargetRandomBroker, scenario.TargetEachBroker:
 	}
 	if cluster < 0 && len(s.spec.Clusters) > 1 {
 		return t, fmt.Errorf("leaves open which cluster it is in; add cluster: NAME to the fault")
@@ -143,26 +144,26 @@ func (s *resolver) resolveTarget(text string, cluster int) (scenario.Target, err
 func (s *resolver) resolveTargetInCluster(t scenario.Target, w parsedTarget) (scenario.Target, error) {
 	c := &s.spec.Clusters[t.Cluster]
 	if len(c.Brokers) == 0 {
-		return t, errAlreadyReported // the cluster's brokers key is invalid
+		return t, errAlreadyReported // the cluster's brokers: key is invalid and has its own error
 	}
 	switch w.kind { //nolint:exhaustive // the others name nothing in a cluster
 	case scenario.TargetBroker:
-		if w.number < 1 || w.number > len(c.Brokers) {
+		if w.idOrIndex < 1 || w.idOrIndex > len(c.Brokers) {
 			return t, fmt.Errorf("does not exist; %s", describeBrokerRange(len(c.Brokers)))
 		}
-		t.Node = w.number
+		t.Node = w.idOrIndex
 	case scenario.TargetController:
 		first, last := 101, 100+c.Controllers
 		if c.Controllers == 0 {
 			first, last = 1, len(c.Brokers)
 		}
-		if w.number < first || w.number > last {
+		if w.idOrIndex < first || w.idOrIndex > last {
 			if first == last {
 				return t, fmt.Errorf("does not exist; the only controller is %d", first)
 			}
 			return t, fmt.Errorf("does not exist; controllers are %d to %d", first, last)
 		}
-		t.Node = w.number
+		t.Node = w.idOrIndex
 	case scenario.TargetRack:
 		if !hasRack(c, w.name) {
 			return t, fmt.Errorf("does not exist; %s", s.suggestName(w.name, c.AllRacks(), "racks"))
@@ -187,15 +188,15 @@ func (s *resolver) resolveReplicaTarget(t scenario.Target, w parsedTarget, clust
 		return t, fmt.Errorf("names a topic that %w", err)
 	}
 	partitions := s.spec.Topics[topic].Partitions
-	if partitions > 0 && w.number >= partitions {
+	if partitions > 0 && w.idOrIndex >= partitions {
 		return t, fmt.Errorf("does not exist; the partitions of %s are 0 to %d", w.name, partitions-1)
 	}
-	t.Topic, t.Partition, t.Cluster = topic, w.number, s.spec.Topics[topic].Cluster
+	t.Topic, t.Partition, t.Cluster = topic, w.idOrIndex, s.spec.Topics[topic].Cluster
 	return t, nil
 }
 
 func (s *resolver) resolveMemberTarget(t scenario.Target, w parsedTarget) (scenario.Target, error) {
-	i, ok := s.groupsByName[w.name]
+	i, ok := s.groupIndexByName[w.name]
 	if !ok && s.invalidNames[w.name] {
 		return t, errAlreadyReported
 	}
@@ -207,15 +208,15 @@ func (s *resolver) resolveMemberTarget(t scenario.Target, w parsedTarget) (scena
 	if g.Autoscaler != nil {
 		maxMembers = g.Autoscaler.Max * g.ConsumersPerPod()
 	}
-	if maxMembers > 0 && w.number > maxMembers {
+	if maxMembers > 0 && w.idOrIndex > maxMembers {
 		return t, fmt.Errorf("does not exist; the members of %s are 1 to %d", w.name, maxMembers)
 	}
-	t.Group, t.Node, t.Cluster = i, w.number, g.Cluster
+	t.Group, t.Node, t.Cluster = i, w.idOrIndex, g.Cluster
 	return t, nil
 }
 
 func (s *resolver) resolveProducerTarget(t scenario.Target, w parsedTarget) (scenario.Target, error) {
-	i, ok := s.producersByName[w.name]
+	i, ok := s.producerIndexByName[w.name]
 	if !ok && s.invalidNames[w.name] {
 		return t, errAlreadyReported
 	}

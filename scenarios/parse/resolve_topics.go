@@ -14,57 +14,58 @@ import (
 // short pattern can expand to many topics.
 const maxTopicReferences = 2_000_000
 
-// A topicRange is a run of consecutive topics in Spec.Topics.
-type topicRange struct{ first, count, cluster int }
+// A topicRange is a range of consecutive topics in Spec.Topics.
+type topicRange struct{ firstTopicIndex, topicCount, clusterIndex int }
 
-// recordRepeatedTopics records the range of topics that an entry with a count expands to. It acts
-// only on the first instance.
+// recordRepeatedTopics records the range of topics that a topic entry with count: expands to. It is
+// called for each copy of the entry, but acts only on the first.
 func (s *resolver) recordRepeatedTopics(a *repeatInfo, topic, cluster int) {
-	if a.number != 1 {
+	if a.copyNumber != 1 {
 		return
 	}
-	if s.topicsByPattern == nil {
-		s.topicsByPattern = make(map[string][]topicRange)
+	if s.topicRangesByPattern == nil {
+		s.topicRangesByPattern = make(map[string][]topicRange)
 	}
-	s.topicsByPattern[a.pattern] = append(s.topicsByPattern[a.pattern], topicRange{topic, a.total, cluster})
+	s.topicRangesByPattern[a.namePattern] = append(s.topicRangesByPattern[a.namePattern], topicRange{topic, a.copyCount, cluster})
 }
 
 // lookupTopicRange returns the topics that a name refers to: one topic, or all topics of a pattern
-// with a *. If the referring entry is itself repeated, it gets only the topic with its own number.
-// The error text is meant to follow the name in a message.
+// such as events-*. If the referring producer or group is itself repeated with count:, its n-th
+// copy gets only the n-th topic. An error's text is a sentence fragment; the caller puts the name
+// in front of it.
 func (s *resolver) lookupTopicRange(name string, cluster int, repeat *repeatInfo) (topicRange, error) {
 	if !strings.Contains(name, numberWildcard) {
 		topic, err := s.lookupTopic(name, cluster)
-		return topicRange{first: topic, count: 1}, err
+		return topicRange{firstTopicIndex: topic, topicCount: 1}, err
 	}
 	var found []topicRange
-	for _, r := range s.topicsByPattern[name] {
-		if cluster < 0 || r.cluster == cluster {
+	for _, r := range s.topicRangesByPattern[name] {
+		if cluster < 0 || r.clusterIndex == cluster {
 			found = append(found, r)
 		}
 	}
 	switch {
-	case len(found) == 0 && (len(s.topicsByName[name]) > 0 || s.invalidNames[name] || s.invalidNames[strings.TrimSuffix(name, "-"+numberWildcard)]):
+	case len(found) == 0 && (len(s.topicIndexesByName[name]) > 0 || s.invalidNames[name] || s.invalidNames[strings.TrimSuffix(name, "-"+numberWildcard)]):
 		return topicRange{}, errAlreadyReported
 	case len(found) == 0:
 		return topicRange{}, fmt.Errorf("does not exist; %s", s.suggestName(name, s.topicPatterns(), "topics with a count"))
 	case len(found) > 1:
 		return topicRange{}, errors.New("is in several clusters; add cluster: NAME")
-	case repeat.number == 0:
+	case repeat.copyNumber == 0:
 		return found[0], nil
-	case repeat.total != found[0].count:
+	case repeat.copyCount != found[0].topicCount:
 		return topicRange{}, fmt.Errorf("are %s, and %s are %d; where both have one count, each gets the topic of its number",
-			quantity.FormatCount(found[0].count, "topic"), repeat.pattern, repeat.total)
+			quantity.FormatCount(found[0].topicCount, "topic"), repeat.namePattern, repeat.copyCount)
 	}
-	return topicRange{first: found[0].first + repeat.number - 1, count: 1}, nil
+	return topicRange{firstTopicIndex: found[0].firstTopicIndex + repeat.copyNumber - 1, topicCount: 1}, nil
 }
 
 // topicPatterns returns the name patterns of the topics that have a count.
 func (s *resolver) topicPatterns() []string {
 	var names []string
 	for i := range s.file.topics.val {
-		if a := &s.file.topics.val[i].val.repeatInfo; a.number == 1 {
-			names = append(names, a.pattern)
+		if a := &s.file.topics.val[i].val.repeatInfo; a.copyNumber == 1 {
+			names = append(names, a.namePattern)
 		}
 	}
 	return names
@@ -80,13 +81,13 @@ func (s *resolver) resolveProducerTopics(p *scenario.Producer, f *rawProducer) {
 		s.errorf(f.topics.node.pos, "topic and topics are both given; keep one")
 	case f.topic.valid:
 		topics, err := s.lookupTopicRange(f.topic.val, cluster, &f.repeatInfo)
-		if err == nil && topics.count > 1 {
-			err = fmt.Errorf("are %d topics; write topics: [%s] to share the rate over them, or count: %d for a producer of each", topics.count, f.topic.val, topics.count)
+		if err == nil && topics.topicCount > 1 {
+			err = fmt.Errorf("are %d topics; write topics: [%s] to share the rate over them, or count: %d for a producer of each", topics.topicCount, f.topic.val, topics.topicCount)
 		}
 		if err != nil {
 			s.errorf(f.topic.node.pos, "topic: %s %v", quotePattern(f.topic.val), err)
 		}
-		p.Topic = topics.first
+		p.Topic = topics.firstTopicIndex
 	case f.topics.valid:
 		if topics := s.resolveTopicList(&f.topics, cluster, &f.repeatInfo, "a producer writes to"); len(topics) > 0 {
 			p.Topic = topics[0]
@@ -132,17 +133,17 @@ func (s *resolver) resolveTopicList(list *yamlValue[[]yamlValue[string]], cluste
 			continue
 		}
 		topics, err := s.lookupTopicRange(name.val, cluster, repeat)
-		if s.topicReferences += topics.count; err == nil && s.topicReferences > maxTopicReferences {
+		if s.topicReferenceCount += topics.topicCount; err == nil && s.topicReferenceCount > maxTopicReferences {
 			err = fmt.Errorf("makes more than %s topics that producers and groups name together; name fewer", quantity.FormatInt(maxTopicReferences))
 		}
 		if err != nil {
 			s.errorf(name.node.pos, "topics: %s %v", quotePattern(name.val), err)
 			continue
 		}
-		if len(found) > 0 && s.spec.Topics[topics.first].Cluster != s.spec.Topics[found[0]].Cluster {
+		if len(found) > 0 && s.spec.Topics[topics.firstTopicIndex].Cluster != s.spec.Topics[found[0]].Cluster {
 			s.errorf(name.node.pos, "topics: %s is in another cluster than the topics before it; %s one cluster", name.val, subject)
 		}
-		for t := topics.first; t < topics.first+topics.count; t++ {
+		for t := topics.firstTopicIndex; t < topics.firstTopicIndex+topics.topicCount; t++ {
 			if seen[t] {
 				s.errorf(name.node.pos, "topics: %s is given twice; keep one", s.spec.Topics[t].Name)
 				break

@@ -17,7 +17,7 @@ producers:
   - {name: app, topics: [rest, plays], rate: 10/s, record_size: 1 KiB}
 `
 
-// The order of a producer's topics does not matter, and a list of one topic equals the topic key.
+// The order of a producer's topics does not matter, and "topics: [x]" is equivalent to "topic: x".
 func TestProducerTopicListIsNormalized(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, multiTopicScenario)

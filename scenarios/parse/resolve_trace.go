@@ -13,36 +13,36 @@ const (
 // resolveRateTrace returns the points of a rate trace, given inline or in a file, and the
 // wall-clock time of the first point.
 func (s *resolver) resolveRateTrace(c *rawRateCurve, n *node) (points []scenario.RatePoint, startTime string) {
-	if c.column.isSet() && !c.file.isSet() {
-		s.errorf(c.column.node.pos, "column is one of a file, and there is none; remove it")
+	if c.traceColumn.isSet() && !c.traceFile.isSet() {
+		s.errorf(c.traceColumn.node.pos, "column is one of a file, and there is none; remove it")
 	}
 	switch {
-	case c.points.isSet() && c.file.isSet():
-		s.errorf(c.file.node.pos, "file and points are both given; keep one")
-	case !c.points.isSet() && !c.file.isSet():
+	case c.tracePoints.isSet() && c.traceFile.isSet():
+		s.errorf(c.traceFile.node.pos, "file and points are both given; keep one")
+	case !c.tracePoints.isSet() && !c.traceFile.isSet():
 		s.errorf(n.pos, "a rate of shape trace needs points, as in points: [{at: 0 s, rate: 100/s}, ...], or a file")
-	case c.points.valid:
-		return s.resolveRatePoints(&c.points, "points"), ""
-	case c.file.valid && s.readFile == nil:
-		s.markUnsupported(c.file.node, "a trace from a file where files cannot be read; write points instead")
-	case c.file.valid:
-		source, err := s.readFile(c.file.val)
+	case c.tracePoints.valid:
+		return s.resolveRatePoints(&c.tracePoints, "points"), ""
+	case c.traceFile.valid && s.readFile == nil:
+		s.markUnsupported(c.traceFile.node, "a trace from a file where files cannot be read; write points instead")
+	case c.traceFile.valid:
+		source, err := s.readFile(c.traceFile.val)
 		if err != nil {
-			s.errorf(c.file.node.pos, "file: %v", err)
+			s.errorf(c.traceFile.node.pos, "file: %v", err)
 			return nil, ""
 		}
-		t, err := parseTrace(source, c.column.val, c.meanRecordSize)
+		t, err := parseTrace(source, c.traceColumn.val, c.meanRecordSize)
 		if err != nil {
-			s.errorf(c.file.node.pos, "file: %s, %v", c.file.val, err)
+			s.errorf(c.traceFile.node.pos, "file: %s, %v", c.traceFile.val, err)
 			return nil, ""
 		}
 		for _, note := range t.notes {
-			s.warn(c.file.node.pos, "%s: %s", c.file.val, note)
+			s.warn(c.traceFile.node.pos, "%s: %s", c.traceFile.val, note)
 		}
-		for _, caveat := range append(t.caveats, t.endsEarlyCaveats(s.spec.Duration)...) {
-			s.warnCaveat(c.file.node.pos, "%s: %s", c.file.val, caveat)
+		for _, caveat := range append(t.caveats, t.caveatsIfTraceEndsEarly(s.spec.Duration)...) {
+			s.warnCaveat(c.traceFile.node.pos, "%s: %s", c.traceFile.val, caveat)
 		}
-		c.fileInBytes = t.inBytes
+		c.isTraceInBytes = t.isSourceInBytes
 		return t.points, t.startTime
 	}
 	return nil, ""

@@ -23,23 +23,23 @@ func (s *resolver) settingsWithTransactionalID(f *rawProducer) []scenario.Settin
 // resolveDeliveryGuarantee applies a group's delivery key and checks that its commit mode is
 // consistent with it.
 func (s *resolver) resolveDeliveryGuarantee(g *scenario.Group, f *rawConsumerGroup) {
-	commitsFirst := f.commit.valid && f.commit.val == scenario.CommitBeforeProcessing
-	switch f.delivery.val {
+	commitsFirst := f.commitMode.valid && f.commitMode.val == scenario.CommitBeforeProcessing
+	switch f.deliveryGuarantee.val {
 	case scenario.AtMostOnce:
-		if f.commit.valid && !commitsFirst {
-			s.errorf(f.commit.node.pos, "commit: with delivery: at_most_once offsets are committed before records are processed; remove it")
+		if f.commitMode.valid && !commitsFirst {
+			s.errorf(f.commitMode.node.pos, "commit: with delivery: at_most_once offsets are committed before records are processed; remove it")
 		}
 		g.Commit, g.Delivery = scenario.CommitBeforeProcessing, scenario.AtMostOnce
 	case scenario.AtLeastOnce:
 		if commitsFirst {
-			s.errorf(f.commit.node.pos, "commit: before_processing skips records when a member dies, and delivery is at_least_once; remove one of them")
+			s.errorf(f.commitMode.node.pos, "commit: before_processing skips records when a member dies, and delivery is at_least_once; remove one of them")
 		}
 	case scenario.ExactlyOnce:
-		if f.commit.isSet() {
-			s.errorf(f.commit.node.pos, "commit: with delivery: exactly_once offsets are committed in the transactions of what the group writes; remove it")
+		if f.commitMode.isSet() {
+			s.errorf(f.commitMode.node.pos, "commit: with delivery: exactly_once offsets are committed in the transactions of what the group writes; remove it")
 		}
-		if !f.forward.val.topic.isSet() {
-			s.errorf(f.delivery.node.pos, "delivery: exactly_once is a promise about what a group writes to Kafka; add forward: TOPIC, or write at_least_once")
+		if !f.forwardTarget.val.topic.isSet() {
+			s.errorf(f.deliveryGuarantee.node.pos, "delivery: exactly_once is a promise about what a group writes to Kafka; add forward: TOPIC, or write at_least_once")
 		}
 		g.Commit, g.Delivery = scenario.CommitAfterEachPoll, scenario.ExactlyOnce
 	}
@@ -55,7 +55,7 @@ func (s *resolver) applyExactlyOnceDefaults(g *scenario.Group) {
 		g.Config.ReadCommitted = true // otherwise the group would process aborted records
 	}
 	interval, isSet := kafkaconfig.FindSetting(g.Settings, "auto.commit.interval.ms")
-	if isSet && interval.DefaultOf == "" && g.Writer.CommitEvery == scenario.DefaultCommitInterval {
+	if isSet && interval.DefaultSource == "" && g.Writer.CommitEvery == scenario.DefaultTransactionCommitInterval {
 		g.Writer.CommitEvery = max(g.Config.AutoCommitInterval, time.Millisecond)
 	}
 }

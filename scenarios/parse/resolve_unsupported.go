@@ -18,26 +18,26 @@ func divertsFailedRecords(f *scenario.ProcessingFailures) bool {
 
 // markUnsupported records that the scenario uses a feature that no model implements.
 func (s *resolver) markUnsupported(n *node, feature string) {
-	s.markUnsupportedBy(diag.AllModels, n, "not yet supported: "+feature)
+	s.markUnsupportedByModels(diag.AllModels, n, "not yet supported: "+feature)
 }
 
 // requireFlowModel records that the scenario uses a feature that the batch model does not
 // implement.
 func (s *resolver) requireFlowModel(n *node, feature string) {
-	s.markUnsupportedBy(scenario.BatchModel, n, "not yet supported by the batch plane: "+feature)
+	s.markUnsupportedByModels(scenario.BatchModel, n, "not yet supported by the batch plane: "+feature)
 }
 
 // requireBatchModel records that the scenario uses a feature that the flow model does not
 // implement.
 func (s *resolver) requireBatchModel(n *node, feature string) {
-	s.markUnsupportedBy(scenario.FlowModel, n, "not yet supported: a day with "+feature+"; simulate a few minutes with --plane batch")
+	s.markUnsupportedByModels(scenario.FlowModel, n, "not yet supported: a day with "+feature+"; simulate a few minutes with --plane batch")
 }
 
-func (s *resolver) markUnsupportedBy(models scenario.ModelSet, n *node, feature string) {
-	if s.isDuplicate(n.pos, "%s", []any{feature}) {
+func (s *resolver) markUnsupportedByModels(models scenario.ModelSet, n *node, feature string) {
+	if s.isDuplicateProblem(n.pos, "%s", []any{feature}) {
 		return
 	}
-	r := parser{file: s.parser.file, importedFileNames: s.importedFileNames}
+	r := parser{fileName: s.parser.fileName, importedFileNames: s.importedFileNames}
 	r.errorf(n.pos, "%s", feature)
 	for _, p := range r.problems {
 		p.Planes = models
@@ -74,8 +74,9 @@ func (s *resolver) collectUnsupported() {
 	slices.SortStableFunc(s.spec.Unsupported, compareByPosition)
 }
 
-// maxFlowModelCallRate is the most service calls per second that the flow model supports, because
-// it simulates several minutes of calls individually.
+// maxFlowModelCallRate is the highest rate of service calls per second that the flow model
+// supports. The limit exists because that model simulates every call individually for several
+// minutes.
 const maxFlowModelCallRate = 250_000
 
 // peakCallRate returns the total service calls per second if all loads peak at the same time.
@@ -115,11 +116,11 @@ func (s *resolver) checkProducerSupport(p *scenario.Producer, f *rawProducer) {
 	if len(p.Topics) > 1 {
 		s.requireFlowModel(f.topics.node, "a producer that writes to several topics; write one for each")
 	}
-	if f.standby.isSet() {
-		s.requireFlowModel(f.standby.node, "a standby")
+	if f.standbyTarget.isSet() {
+		s.requireFlowModel(f.standbyTarget.node, "a standby")
 	}
-	if p.Arrivals == scenario.AfterAck {
-		s.requireBatchModel(f.arrivals.node, "producers that wait for each acknowledgement (after_ack)")
+	if p.Arrivals == scenario.SendAfterAck {
+		s.requireBatchModel(f.arrivalProcess.node, "producers that wait for each acknowledgement (after_ack)")
 	}
 }
 
@@ -127,20 +128,20 @@ func (s *resolver) checkGroupSupport(g *scenario.Group, f *rawConsumerGroup) {
 	if a := &f.autoscaler.val; a.kind.valid && !a.kindInfo.IsImplemented() {
 		s.markUnsupported(a.kind.node, "an autoscaler of kind "+a.kind.val+"; use threshold, target_tracking or keda")
 	}
-	if f.state.isSet() {
-		s.requireFlowModel(f.state.node, "a group with state")
+	if f.stateStore.isSet() {
+		s.requireFlowModel(f.stateStore.node, "a group with state")
 	}
 	if p := &f.processing.val; p.failures.isSet() || !g.Processing.Failing.RetriesCallsForever() {
 		s.requireBatchModel(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node), "records whose processing fails")
 	}
-	if slices.ContainsFunc(g.Processing.Calls, func(to int) bool { return len(s.spec.ReachablePublishers(to)) > 0 }) {
-		s.requireBatchModel(f.processing.val.calls.node, "a group that calls a service that publishes")
+	if slices.ContainsFunc(g.Processing.Calls, func(to int) bool { return len(s.spec.ReachablePublishingServices(to)) > 0 }) {
+		s.requireBatchModel(f.processing.val.calledServices.node, "a group that calls a service that publishes")
 	}
 	if divertsFailedRecords(g.Processing.Failing) && g.Forward != nil {
-		s.markUnsupported(f.forward.val.topic.node, "a group that forwards what it reads and puts records aside whose processing fails; use on_failure: block or skip")
+		s.markUnsupported(f.forwardTarget.val.topic.node, "a group that forwards what it reads and puts records aside whose processing fails; use on_failure: block or skip")
 	}
-	if f.delivery.val == scenario.ExactlyOnce {
-		s.requireBatchModel(f.delivery.node, "a group that processes exactly once")
+	if f.deliveryGuarantee.val == scenario.ExactlyOnce {
+		s.requireBatchModel(f.deliveryGuarantee.node, "a group that processes exactly once")
 	}
 }
 
@@ -151,12 +152,12 @@ func (s *resolver) checkFaultSupport(f *scenario.Fault, raw *rawFault) {
 	switch {
 	case f.Process != nil:
 		if n := expectedFaultCount(s.spec, f); n > maxRandomFaults {
-			s.markUnsupported(raw.process.node, fmt.Sprintf("a random fault that comes about %s times in a run; at most %s are drawn, so make the times between failures longer",
+			s.markUnsupported(raw.failureDistribution.node, fmt.Sprintf("a random fault that comes about %s times in a run; at most %s are drawn, so make the times between failures longer",
 				quantity.FormatInt(int64(min(n, math.MaxInt32))), quantity.FormatInt(maxRandomFaults)))
 		}
 	case f.Protocol != 0:
-		s.requireBatchModel(raw.protocol.node, "a group that migrates to another protocol")
-	case f.Kind == scenario.Evacuation:
+		s.requireBatchModel(raw.newGroupProtocol.node, "a group that migrates to another protocol")
+	case f.Kind == scenario.ClusterEvacuation:
 		s.requireFlowModel(raw.kind.node, "an evacuation")
 	case slices.ContainsFunc(slices.Concat(f.Between[0], f.Between[1]), targetsAllMembers):
 		s.markUnsupported(raw.networkSides.node, "all members of a group as a target; write a fault for each, as in member 1 of GROUP")

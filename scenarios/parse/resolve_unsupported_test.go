@@ -7,8 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A feature that one model lacks does not block the other. A scenario is unrunnable only if every
-// model lacks a feature that it uses.
+// A feature that the batch model lacks does not prevent the flow model from running, and vice
+// versa. A scenario is unrunnable only if each model lacks some feature that the scenario uses.
 func TestUnsupportedFeaturesAreTrackedPerModel(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, multiTopicScenario)

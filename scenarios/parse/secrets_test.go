@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A password anywhere in a scenario, its files or its overrides must never appear in the output.
-// The redacted text must give the same hash.
+// A password anywhere in a scenario, its imported files or its overrides must never appear in the
+// output. Parsing the redacted scenario text must give the same hash as the original.
 func TestPasswordsAreRedacted(t *testing.T) {
 	t.Parallel()
 	const jaas = `org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="swordfish";`
@@ -57,8 +57,8 @@ func TestPasswordsAreRedacted(t *testing.T) {
 	}
 }
 
-// Files that contain passwords often have names such as secrets.properties. Their error messages
-// must still be shown.
+// Files that contain passwords often have names such as secrets.properties. Error messages about
+// such files must not be redacted merely because of the file name.
 func TestErrorsInFilesNamedSecretAreNotRedacted(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"secrets.properties", "conf/credentials.properties", "kafka-secrets"} {

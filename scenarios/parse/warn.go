@@ -59,10 +59,10 @@ func (s *resolver) collectWarnings() {
 
 // warn records a warning. The message should state what happens and how to fix it.
 func (s *resolver) warn(pos position, format string, args ...any) {
-	if s.isDuplicate(pos, format, args) {
+	if s.isDuplicateProblem(pos, format, args) {
 		return
 	}
-	r := parser{file: s.parser.file, importedFileNames: s.importedFileNames}
+	r := parser{fileName: s.parser.fileName, importedFileNames: s.importedFileNames}
 	r.errorf(pos, format, args...)
 	s.spec.Warnings = append(s.spec.Warnings, r.problems...)
 }
@@ -86,7 +86,7 @@ func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[ra
 		return
 	}
 	pos := f.node.pos
-	for _, n := range []*node{f.val.controllers.node, f.val.controllerList.node} {
+	for _, n := range []*node{f.val.controllerCount.node, f.val.controllerList.node} {
 		if n != nil {
 			pos = n.pos
 		}

@@ -12,32 +12,32 @@ import (
 
 // warnAboutAutoscaler warns about autoscaler settings that probably do not behave as intended.
 func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
-	for _, n := range f.notes {
+	for _, n := range f.importWarnings {
 		s.warn(n.pos, "%s", n.text)
 	}
 	if g.Autoscaler == nil || !f.kind.valid {
 		return
 	}
-	if topic := f.topic; topic != "" && slices.ContainsFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].Name != topic }) {
+	if topic := f.lagTopic; topic != "" && slices.ContainsFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].Name != topic }) {
 		report := s.warn
-		if len(g.Topics) > 1 { // a single topic may simply have another name in the scenario
+		if len(g.Topics) > 1 { // a caveat only with several topics; a single topic may just be named differently in the scenario
 			report = s.warnCaveat
 		}
-		report(f.from.node.pos, "the file counts the lag of topic %s alone; here that of all topics counts that the group reads", topic)
+		report(f.manifestPath.node.pos, "the file counts the lag of topic %s alone; here that of all topics counts that the group reads", topic)
 	}
 	if name := "scale_to_zero_on_invalid_offset"; g.Members == 0 && g.Autoscaler.Flags[name] {
 		s.warn(f.keyPosition(name), "%s: the group begins without members and without a committed offset, which counts as no lag, so that it never starts; write members: 1 in the group, or leave this out", name)
 	}
 	s.warnAboutPartitionLimit(g, f)
-	s.warnAboutIdleLag(g, f)
+	s.warnAboutSteadyStateLagAboveThreshold(g, f)
 	s.warnAboutMetricSaturation(g, f)
-	s.warnAboutUnstableMetric(g.Autoscaler, f)
+	s.warnAboutOscillatingAutoscaler(g.Autoscaler, f)
 }
 
-// warnAboutUnstableMetric warns if the autoscaler scales the member count in proportion to a lag
-// that is not per member. Such a lag does not drop when members are added, only when they catch up,
-// so the group oscillates.
-func (s *resolver) warnAboutUnstableMetric(a *autoscale.Config, f *rawAutoscaler) {
+// warnAboutOscillatingAutoscaler warns if the autoscaler multiplies the member count by a lag
+// metric that is not divided by the number of members. Such a lag does not drop when members are
+// added, only when they catch up, so the group size oscillates.
+func (s *resolver) warnAboutOscillatingAutoscaler(a *autoscale.Config, f *rawAutoscaler) {
 	description := map[string]string{
 		"lag": "the lag of the whole group", "total_lag": "the lag of the whole group", "max_lag": "the lag of the worst partition",
 		"average_lag": "the lag of a partition", "lag_time": "the age of the oldest record",
@@ -56,14 +56,14 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	all, largest := s.partitionCounts(g)
 	usable, maxMembers := all, a.Max
 	if g.Config.Assignor == scenario.RangeAssignor {
-		usable = largest // the range assignor starts each topic at the first member
+		usable = largest // the range assignor assigns every topic starting at the first member, so only the largest topic counts
 	}
 	if isCappedByPartitions(a) {
 		maxMembers = min(maxMembers, all)
 	}
-	if useful := g.PodsFor(usable); maxMembers > useful {
+	if useful := g.PodCountForConsumers(usable); maxMembers > useful {
 		s.warn(f.keyPosition("max"), "%s are more than the %s that the group can spread over them, so that %d of them would have nothing to do; write max: %d",
-			g.FormatSize(maxMembers), quantity.FormatCount(usable, "partition"), maxMembers-useful, useful)
+			g.FormatPodCount(maxMembers), quantity.FormatCount(usable, "partition"), maxMembers-useful, useful)
 	}
 	if !isCappedByPartitions(a) || a.Behavior == nil {
 		return
@@ -71,9 +71,9 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	// KEDA caps the reported lag at the threshold times the partition count, so with n members the
 	// HPA sees a ratio of at most partitions/n.
 	tolerance := a.Behavior.Up.Tolerance
-	if stallSize := int(math.Ceil(float64(all) / (1 + tolerance))); stallSize < min(g.PodsFor(all), a.Max) {
+	if stallSize := int(math.Ceil(float64(all) / (1 + tolerance))); stallSize < min(g.PodCountForConsumers(all), a.Max) {
 		s.warn(f.keyPosition("behavior"), "however much waits, the group may stop growing at %s for %s: with a behavior block a tolerance of %s %% is too coarse for the last ones; write tolerance: %.2g in its scaleUp, or leave the block out",
-			g.FormatSize(stallSize), quantity.FormatCount(all, "partition"), quantity.FormatNumber(tolerance*100), math.Floor(100/float64(all))/100)
+			g.FormatPodCount(stallSize), quantity.FormatCount(all, "partition"), quantity.FormatNumber(tolerance*100), math.Floor(100/float64(all))/100)
 	}
 }
 
@@ -92,11 +92,12 @@ func (s *resolver) partitionCounts(g *scenario.Group) (all, largest int) {
 	return all, largest
 }
 
-// warnAboutIdleLag warns if a group that keeps up still exceeds the lag threshold. On average, its
-// uncommitted records amount to half a commit interval.
-func (s *resolver) warnAboutIdleLag(g *scenario.Group, f *rawAutoscaler) {
+// warnAboutSteadyStateLagAboveThreshold warns if a consumer group exceeds its autoscaler's lag
+// threshold even while it keeps up. Lag is measured from committed offsets, so on average it
+// includes half a commit interval of records that are already processed.
+func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *rawAutoscaler) {
 	a := g.Autoscaler
-	name, threshold := a.TargetSetting()
+	name, threshold := a.TargetKeyAndValue()
 	commitInterval := g.Config.AutoCommitInterval
 	if g.State != nil {
 		commitInterval = g.State.Checkpoint
@@ -137,7 +138,7 @@ func (s *resolver) minGroupInputRate(g *scenario.Group) float64 {
 // minProducerRate returns a producer's lowest rate in records per second. It is 0 for a producer
 // that waits for each acknowledgement, whose rate is not known in advance.
 func minProducerRate(p *scenario.Producer) float64 {
-	if p.Arrivals == scenario.AfterAck {
+	if p.Arrivals == scenario.SendAfterAck {
 		return 0
 	}
 	return minCurveRate(&p.Rate)
@@ -158,8 +159,9 @@ func minCurveRate(c *scenario.RateCurve) float64 {
 	return float64(c.Peak)
 }
 
-// warnAboutMetricSaturation warns if the target is close to or above what a fully busy member
-// reports. Such a metric shows that members are saturated, but not by how much.
+// warnAboutMetricSaturation warns if the autoscaler's CPU or throughput target is close to or above
+// the value that a fully busy consumer reports. The metric cannot rise above that value, so the
+// autoscaler adds consumers slowly or never.
 func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler) {
 	a := g.Autoscaler
 	capacity, unit := 1.0, "%"
@@ -189,8 +191,8 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 		return quantity.FormatInt(int64(v)) + unit
 	}
 	const (
-		minGrowthFactor = 1.2 // warn if a step adds less than 20 % of the members
-		recommendedLoad = 0.7 // fraction of a member's capacity
+		minGrowthFactor = 1.2 // warn if a scale-up can add less than 20 % more members
+		recommendedLoad = 0.7 // suggested target, as a fraction of one consumer's capacity
 	)
 	switch {
 	case target == 0:

@@ -21,8 +21,9 @@ consumers:
 func TestWarnsAboutAutoscalerMisconfigurations(t *testing.T) {
 	t.Parallel()
 	for autoscaler, want := range map[string]string{
-		// The uncommitted lag is 100,000/s · 5 s / 2, and the suggested threshold is 0.7 · 2500/s ·
-		// 2.5 s (O6).
+		// With a 5 s commit interval, the mean uncommitted lag is 100,000/s · 5 s / 2 = 250,000
+		// records. The suggested threshold is the lag of one member at 70 % load: 0.7 · 2500/s ·
+		// 2.5 s = 4375.
 		"{kind: keda, lag_threshold: 10}":                                                                           "250,000 records seem to wait when none does; for a member that processes 2,500/s write 4,375 or more",
 		"{kind: keda, lag_threshold: 5000}":                                                                         "",
 		"{kind: keda, lag_threshold: 5000, scale_to_zero_on_invalid_offset: true}":                                  "so that it never starts",

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestEachCaveatAppearsOnce(t *testing.T) {
+func TestEachAmbiguityWarningAppearsOnce(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: first
 duration: 24 h

@@ -10,34 +10,34 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// warnAboutConsumer warns about a group whose settings prevent it from consuming. The flow model
-// cannot simulate that, so the group is also marked as unsupported there.
+// warnAboutConsumer warns about a consumer group whose settings prevent it from consuming. The flow
+// model cannot simulate such a group, so the scenario is also marked as unsupported by that model.
 func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumerGroup]) {
 	s.warnAboutRetryBackoff(g, f.node.pos)
 	s.warnAboutFetchWait(g, f.node.pos)
 	switch c := &g.Config; {
 	case c.ResetNone:
 		s.warn(f.node.pos, "group %s reads nothing: it begins without a committed offset, and auto.offset.reset: none gives it none; write earliest or latest", g.Name)
-	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // franz-go's timeout always exceeds the broker's wait
+	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // only the Java client can time out here; franz-go's timeout always exceeds fetch.max.wait.ms
 		s.warn(f.node.pos, "group %s reads nothing until fetch.min.bytes have come within request.timeout.ms (%s), after which it gives up a fetch; make fetch.max.wait.ms (%s) shorter than that",
 			g.Name, quantity.FormatDuration(c.RequestTimeout), quantity.FormatDuration(c.FetchMaxWait))
 	default:
 		return
 	}
-	s.markUnsupportedBy(scenario.FlowModel, f.node, "not yet supported: a day with a group that its settings keep from reading ("+g.Name+"); change them as the warning says, or simulate a few minutes with --plane batch")
+	s.markUnsupportedByModels(scenario.FlowModel, f.node, "not yet supported: a day with a group that its settings keep from reading ("+g.Name+"); change them as the warning says, or simulate a few minutes with --plane batch")
 }
 
 // warnAboutRetryBackoff warns about blocking retries that wait for max.poll.interval.ms or longer.
 func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 	f, limit := g.Processing.Failing, g.Config.MaxPollInterval
-	if f == nil || f.Then != scenario.Block || g.Client != scenario.Java {
+	if f == nil || f.Then != scenario.BlockAndRetry || g.Client != scenario.Java {
 		return
 	}
 	calls := len(g.Processing.Calls) > 0
 	var longest, total time.Duration
 	for _, pause := range f.Pauses {
 		if total > 0 && total >= f.Lasts && !calls {
-			break // the record has succeeded by now
+			break // the record's failure has ended by now, so there are no further retries
 		}
 		longest, total = max(longest, pause), total+pause
 	}
@@ -57,7 +57,9 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 }
 
 // targetsAllMembers reports whether a target is every member of a group.
-func targetsAllMembers(t scenario.Target) bool { return t.Kind == scenario.TargetMember && t.Node == 0 }
+func targetsAllMembers(t scenario.Target) bool {
+	return t.Kind == scenario.TargetGroupMember && t.Node == 0
+}
 
 // warnAboutSlowRollingRestart warns if a rolling restart of a group's members cannot finish before
 // the scenario ends.
@@ -67,9 +69,9 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 	}
 	g := &s.spec.Groups[f.Target.Group]
 	remaining := s.spec.Duration - f.At
-	if perPod := f.Duration + g.Startup + f.Pause; float64(g.InitialPods())*perPod.Seconds() > remaining.Seconds() {
+	if perPod := f.Duration + g.Startup + f.Pause; float64(g.InitialPodCount())*perPod.Seconds() > remaining.Seconds() {
 		s.warn(pos, "%s restart for %s each, one after the other, and the scenario ends after %s; begin earlier, or make pause or startup shorter",
-			g.FormatSize(g.InitialPods()), quantity.FormatDuration(perPod.Round(time.Millisecond)), quantity.FormatDuration(remaining))
+			g.FormatPodCount(g.InitialPodCount()), quantity.FormatDuration(perPod.Round(time.Millisecond)), quantity.FormatDuration(remaining))
 	}
 }
 
@@ -90,7 +92,7 @@ func (s *resolver) warnAboutForwarding(g *scenario.Group, f *yamlValue[rawConsum
 	}
 	if record, settings := s.spec.UnforwardableRecordSize(g); record > 0 {
 		s.warn(f.node.pos, "group %s stops at its first record, as it can never write %s to topic %s; set %s to %d or more",
-			g.Name, quantity.FormatBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "), record+scenario.BatchOverhead)
+			g.Name, quantity.FormatBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "), record+scenario.BatchOverheadBytes)
 	}
 }
 
@@ -102,7 +104,7 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 		return
 	}
 	pos := f.node.pos
-	for _, n := range []*node{f.val.brokers.node, f.val.brokerList.node} {
+	for _, n := range []*node{f.val.brokerCount.node, f.val.brokerList.node} {
 		if n != nil {
 			pos = n.pos
 		}
@@ -115,7 +117,7 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 // committed offsets (OffsetMetadataManager.cleanupExpiredOffsets). The simulation never deletes
 // them.
 func (s *resolver) warnAboutExpiredOffsets(f *scenario.Fault, pos position) {
-	if f.Kind != scenario.ConsumerStop && f.Kind != scenario.ConsumerCrash || f.Target.Kind != scenario.TargetMember || f.Duration == scenario.Forever {
+	if f.Kind != scenario.ConsumerStop && f.Kind != scenario.ConsumerCrash || f.Target.Kind != scenario.TargetGroupMember || f.Duration == scenario.Forever {
 		return
 	}
 	g := &s.spec.Groups[f.Target.Group]
@@ -133,7 +135,7 @@ func (s *resolver) warnAboutStandby(p *scenario.Producer, f *rawProducer, consum
 	if p.Standby == nil {
 		return
 	}
-	pos := f.standby.node.pos
+	pos := f.standbyTarget.node.pos
 	if p.Standby.After > p.Config.DeliveryTimeout {
 		s.warn(pos, "producer %s gives records up after %s and turns to its standby after %s, so that it loses what it offers in between; let after be less",
 			p.Name, quantity.FormatDuration(p.Config.DeliveryTimeout), quantity.FormatDuration(p.Standby.After))
@@ -146,13 +148,13 @@ func (s *resolver) warnAboutStandby(p *scenario.Producer, f *rawProducer, consum
 
 // warnAboutStreamsSettings warns about explicit Kafka Streams settings that have no effect.
 func (s *resolver) warnAboutStreamsSettings(g *scenario.Group, pos position) {
-	rules := kafkaconfig.StreamsRules(new(scenario.StreamsConfig))
+	rules := kafkaconfig.StreamsSettingRules(new(scenario.StreamsConfig))
 	i := slices.IndexFunc(g.Settings, func(setting scenario.Setting) bool {
 		_, found := kafkaconfig.FindRule(rules, setting.Name)
-		return found && setting.DefaultOf == "" && (setting.Name != "num.standby.replicas" || g.Config.Streams.Standbys > 0)
+		return found && setting.DefaultSource == "" && (setting.Name != "num.standby.replicas" || g.Config.Streams.Standbys > 0)
 	})
 	switch {
-	case i < 0 || g.HasWarmups():
+	case i < 0 || g.UsesWarmupReplicas():
 	case g.State == nil:
 		s.warn(pos, "%s applies to stateful tasks, and group %s is simulated without state; add the size of its stores, as in state: {size: 20 GB}", g.Settings[i].Name, g.Name)
 	default:

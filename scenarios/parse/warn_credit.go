@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// warnAboutBurstCredit warns if the brokers can carry even the lowest load only while they have
-// burst credit. Temporary peaks are left to the simulation, which tracks the credit.
+// warnAboutBurstCredit warns if even the lowest load exceeds the sustained disk or network rate of
+// the brokers, so that they depend on cloud burst credit. Temporary peaks cause no warning, because
+// the simulation tracks the credit.
 func (s *resolver) warnAboutBurstCredit(cluster int, pos position) {
 	l := s.minBrokerThroughput(cluster)
 	seen := make(map[*scenario.Hardware]bool)
@@ -21,19 +22,19 @@ func (s *resolver) warnAboutBurstCredit(cluster int, pos position) {
 		seen[h] = true
 		for _, r := range []struct {
 			name             string
-			needs            float64
+			requiredRate     float64
 			sustained, burst unit.ByteRate
 			credit           time.Duration
 		}{
-			{"disk", l.in, h.DiskWrite, h.DiskBurst, h.DiskCredit},
-			{"network", max(l.in, l.out), h.NetworkBase, h.NetworkBurst, h.NetworkCredit},
+			{"disk", l.inBytesPerSecond, h.DiskWrite, h.DiskBurst, h.DiskCredit},
+			{"network", max(l.inBytesPerSecond, l.outBytesPerSecond), h.NetworkBase, h.NetworkBurst, h.NetworkCredit},
 		} {
-			if r.needs <= float64(r.sustained) || r.needs > float64(r.burst) {
+			if r.requiredRate <= float64(r.sustained) || r.requiredRate > float64(r.burst) {
 				continue
 			}
-			minutes := r.credit.Minutes() * float64(r.burst-r.sustained) / (r.needs - float64(r.sustained))
+			minutes := r.credit.Minutes() * float64(r.burst-r.sustained) / (r.requiredRate - float64(r.sustained))
 			s.warn(pos, "the load lives on burst credit: it needs %.0f MB/s of each broker's %s, which sustains %.0f MB/s; that holds for about %.0f min; add brokers, or take larger ones",
-				r.needs/1e6, r.name, float64(r.sustained)/1e6, math.Round(minutes))
+				r.requiredRate/1e6, r.name, float64(r.sustained)/1e6, math.Round(minutes))
 			return
 		}
 	}
@@ -41,7 +42,7 @@ func (s *resolver) warnAboutBurstCredit(cluster int, pos position) {
 
 // brokerThroughput is the inbound and outbound traffic of one broker in bytes per second, assuming
 // an even distribution.
-type brokerThroughput struct{ in, out float64 }
+type brokerThroughput struct{ inBytesPerSecond, outBytesPerSecond float64 }
 
 // minBrokerThroughput returns the traffic per broker when all producers are at their lowest rate.
 // Each record is written to all replicas, and sent to all followers and groups (AWS's sizing
@@ -60,8 +61,8 @@ func (s *resolver) minBrokerThroughput(cluster int) brokerThroughput {
 		bytes := minProducerRate(p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio / float64(len(p.TopicIndexes())) / brokers
 		for _, t := range p.TopicIndexes() {
 			if topic := &s.spec.Topics[t]; topic.Cluster == cluster {
-				l.in += bytes * float64(topic.ReplicationFactor)
-				l.out += bytes * float64(topic.ReplicationFactor-1+groups[t])
+				l.inBytesPerSecond += bytes * float64(topic.ReplicationFactor)
+				l.outBytesPerSecond += bytes * float64(topic.ReplicationFactor-1+groups[t])
 			}
 		}
 	}

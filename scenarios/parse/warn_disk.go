@@ -17,7 +17,7 @@ func peakDiskUsage(s *scenario.Spec, topic int, rate float64, elapsed time.Durat
 // warnAboutSharedDisk warns if a slow_disk fault on one broker affects others because they share a
 // disk, as containers on one host do.
 func (s *resolver) warnAboutSharedDisk(f *scenario.Fault, pos position) {
-	if f.Kind != scenario.SlowDisk || f.Target.Kind == scenario.TargetEach {
+	if f.Kind != scenario.SlowDisk || f.Target.Kind == scenario.TargetEachBroker {
 		return
 	}
 	sharers := 0

@@ -14,7 +14,7 @@ import (
 // warnAboutServiceNetworkFault warns about a network fault between a service and clients. Only
 // connections to brokers and controllers are simulated, so service calls are unaffected.
 func (s *resolver) warnAboutServiceNetworkFault(f *scenario.Fault, pos position) {
-	isClient := func(t scenario.Target) bool { return t.NamesClients() || t.Kind == scenario.TargetClients }
+	isClient := func(t scenario.Target) bool { return t.IsSpecificClient() || t.Kind == scenario.TargetClients }
 	for side := range f.Between {
 		i := slices.IndexFunc(f.Between[side], func(t scenario.Target) bool { return t.Kind == scenario.TargetService })
 		if i >= 0 && slices.ContainsFunc(f.Between[1-side], isClient) {
@@ -32,10 +32,10 @@ func (s *resolver) warnAboutConfigChangeDuration(f *scenario.Fault, pos position
 	}
 }
 
-// expectedFaultCount returns the approximate number of faults that a random fault generates per
-// run.
+// expectedFaultCount returns the approximate number of individual failures that a random fault
+// entry generates in one run.
 func expectedFaultCount(s *scenario.Spec, f *scenario.Fault) float64 {
-	if f.Process.Law == scenario.TracedFaults {
+	if f.Process.Law == scenario.TraceFileFaults {
 		return float64(len(tracedFailuresBefore(f.Process, s.Duration)))
 	}
 	failures := s.FailuresPerYear(f) * float64(s.Duration) / float64(scenario.Year)
@@ -72,8 +72,8 @@ func tracedFailuresBefore(p *scenario.FaultProcess, end time.Duration) []scenari
 	return all
 }
 
-// rareFaultThreshold is the fraction of runs with a random fault below which the fault-free runs
-// hide its effect.
+// rareFaultThreshold is the fraction of runs that must contain a random fault to avoid a warning.
+// With fewer such runs, the fault-free runs hide the fault's effect in the results.
 const rareFaultThreshold = 0.1
 
 // warnAboutRareFaults warns about random faults that occur in few or none of the runs.
@@ -91,13 +91,13 @@ func (s *resolver) warnAboutRareFaults() {
 		switch {
 		case len(f.Process.Failures) > 0 && len(tracedFailuresBefore(f.Process, s.spec.Duration)) == 0:
 			s.warn(pos, "no failure of the trace comes before the end of the load, after %s", quantity.FormatDuration(s.spec.Duration))
-		case f.Process.Law != scenario.TracedFaults && len(s.spec.FailureUnits(f)) == 0:
+		case f.Process.Law != scenario.TraceFileFaults && len(s.spec.FailureUnits(f)) == 0:
 			s.warn(pos, "nothing can fail: there is no %s to which a %s happens", f.Process.Each, f.Kind)
 		}
-		if f.Process.Law == scenario.TracedFaults {
+		if f.Process.Law == scenario.TraceFileFaults {
 			expected += expectedFaultCount(s.spec, f)
-		} else { // all units are up at the start, so downtime is ignored
-			expected += float64(len(s.spec.FailureUnits(f))) * float64(s.spec.Duration) / f.Process.MeanUptime()
+		} else { // ignore downtime, because all brokers, disks and other units are up at the start of a run
+			expected += float64(len(s.spec.FailureUnits(f))) * float64(s.spec.Duration) / f.Process.MeanUptimeNanos()
 		}
 	}
 	share := -math.Expm1(-expected) // probability of at least one failure in a run
@@ -109,7 +109,7 @@ func (s *resolver) warnAboutRareFaults() {
 		runs = fmt.Sprintf("about %.0f", n)
 	}
 	s.warn(s.file.faults.val[first].node.pos, "%s of %s will see a random fault, as on average one comes in %s of load; "+
-		"to see what it does give it a time with at; "+scenario.YearsHint,
+		"to see what it does give it a time with at; "+scenario.YearsFlagHint,
 		runs, quantity.FormatCount(s.spec.Replications, "run"), formatRoughDuration(float64(s.spec.Duration)/expected))
 }
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestIgnoredPartsOfFaultsAndFetchSettingsAreReported(t *testing.T) {
+func TestWarnsAboutIneffectiveFaultsAndSlowFetchSettings(t *testing.T) {
 	const base = `scenario: doubts
 duration: 1 min
 cluster: {brokers: 3}
@@ -22,7 +22,8 @@ consumers:
 		"faults: [{at: 1 s, kind: partition, between: [[members of g], [service db]]}]":                            "does not affect calls to or from db",
 		"faults: [{at: 1 s, kind: partition, between: [[members of g], [broker 1]]}]":                              "",
 		"faults: [{at: 1 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}, duration: 5 s}]": "duration of this config_change is ignored",
-		// A partition receives 200 KB/s, which is 1 MiB in 5.2 s.
+		// A partition receives 200 KB/s, so it fills the default max.partition.fetch.bytes of 1 MiB
+		// in 5.2 s.
 		"    config: {fetch.min.bytes: 20000000, fetch.max.wait.ms: 10000}": "group g cannot keep up",
 		"    config: {fetch.min.bytes: 20000000, fetch.max.wait.ms: 3000}":  "",
 		"    config: {fetch.min.bytes: 500000, fetch.max.wait.ms: 10000}":   "",

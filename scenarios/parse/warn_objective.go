@@ -18,15 +18,16 @@ func (s *resolver) warnAboutVacuousObjectives() {
 			s.warn(s.file.producers.val[i].node.pos, "producer %s writes nothing: its rate is 0; give it one", p.Name)
 		}
 	}
-	written := s.spec.WrittenTopics(func(int) bool { return true })
+	written := s.spec.TopicsReceivingRecords(func(int) bool { return true })
 	for i := range s.spec.Groups {
-		s.warnAboutEmptyTopics(i, written)
+		s.warnAboutTopicsWithoutProducers(i, written)
 	}
 	s.warnAboutAcksZeroObjective()
 }
 
-// warnAboutFaultInWarmup warns about a fault during the warm-up, which the metrics exclude. A fault
-// that starts at time 0 or has a lasting effect is accepted if it outlasts the warm-up.
+// warnAboutFaultInWarmup warns about an injected fault that starts during the warm-up, because the
+// metrics exclude the warm-up. There is no warning if the fault lasts beyond the warm-up and either
+// starts at time 0 or is of a kind with an ongoing effect.
 func (s *resolver) warnAboutFaultInWarmup(fault int) {
 	f, warmup := &s.spec.Faults[fault], s.spec.Warmup
 	if f.Process != nil || f.At >= warmup || (f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup) {
@@ -36,8 +37,8 @@ func (s *resolver) warnAboutFaultInWarmup(fault int) {
 		fault+1, s.spec.DescribeFault(f), quantity.FormatDuration(f.At), quantity.FormatDuration(warmup))
 }
 
-// warnAboutEmptyTopics warns about a group none of whose topics has a producer.
-func (s *resolver) warnAboutEmptyTopics(group int, written []bool) {
+// warnAboutTopicsWithoutProducers warns about a group none of whose topics has a producer.
+func (s *resolver) warnAboutTopicsWithoutProducers(group int, written []bool) {
 	const maxNames = 3
 	var names []string
 	for _, t := range s.spec.Groups[group].Topics {
@@ -52,8 +53,9 @@ func (s *resolver) warnAboutEmptyTopics(group int, written []bool) {
 		s.spec.Groups[group].Name, strings.Join(names, ", "))
 }
 
-// warnAboutAcksZeroObjective warns about the first objective on acknowledged record loss that
-// covers a producer with acks=0, whose losses it cannot detect.
+// warnAboutAcksZeroObjective warns if an objective on lost acknowledged records covers a producer
+// with acks=0. Such a producer gets no acknowledgements, so the objective cannot detect its losses.
+// Only the first such objective is reported.
 func (s *resolver) warnAboutAcksZeroObjective() {
 	var acksZero []*scenario.Producer
 	for i := range s.spec.Producers {
@@ -97,9 +99,9 @@ func metricCountsProducer(s *scenario.Spec, labels string, p *scenario.Producer)
 
 // isZeroRate reports whether a rate curve is always 0.
 func isZeroRate(c *scenario.RateCurve) bool {
-	maxNames := c.Peak
+	maxRate := c.Peak
 	for _, p := range c.Points {
-		maxNames = max(maxNames, p.Rate)
+		maxRate = max(maxRate, p.Rate)
 	}
-	return maxNames == 0
+	return maxRate == 0
 }

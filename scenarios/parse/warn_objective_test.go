@@ -28,7 +28,7 @@ objectives:
 `
 
 // Each override that makes an objective meaningless must cause a warning.
-func TestWarnsAboutVacuousObjectives(t *testing.T) {
+func TestWarnsAboutObjectivesThatPassTrivially(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		set  string
@@ -51,7 +51,7 @@ func TestWarnsAboutVacuousObjectives(t *testing.T) {
 		// 131.07 MB/s, so the credit lasts 49.82 · 30 / (123.9 − 81.25) = 35 min.
 		{"producers.checkout.rate=120k/s", "it needs 124 MB/s of each broker's disk, which sustains 81 MB/s; that holds for about 35 min"},
 		{"producers.checkout.rate=75k/s", ""},
-		{"producers.checkout.rate={shape: diurnal, peak: 120k/s, peak_to_trough: 5}", ""}, // burst credit recovers at night
+		{"producers.checkout.rate={shape: diurnal, peak: 120k/s, peak_to_trough: 5}", ""}, // no warning, because the disk's burst credit recovers during the night
 	} {
 		var messages []string
 		for _, w := range mustParse(t, objectivesScenario, c.set).Warnings {
@@ -64,7 +64,7 @@ func TestWarnsAboutVacuousObjectives(t *testing.T) {
 }
 
 // The entries of expect: are parsed like objectives, but are kept separately and are not hashed.
-func TestExpectDoesNotChangeObjectivesOrHash(t *testing.T) {
+func TestExpectKeyDoesNotChangeObjectivesOrHash(t *testing.T) {
 	t.Parallel()
 	without := mustParse(t, objectivesScenario)
 	with := mustParse(t, objectivesScenario+"expect:\n  - max(produce.stall) < 16 s\n")

@@ -19,7 +19,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 		if limit := topic.Config.MaxMessageBytes; size > int64(limit) {
 			s.warn(f.node.pos, "the brokers refuse a record of %s: topic %s takes batches of %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
 				quantity.FormatBytes(p.RecordSize.Mean), topic.Name, quantity.FormatBytes(limit), size)
-			s.markUnsupportedBy(scenario.FlowModel, f.node, fmt.Sprintf("not yet supported: a day with records that the brokers refuse; set the max.message.bytes of topic %s to %d or more, or simulate a few minutes with --plane batch",
+			s.markUnsupportedByModels(scenario.FlowModel, f.node, fmt.Sprintf("not yet supported: a day with records that the brokers refuse; set the max.message.bytes of topic %s to %d or more, or simulate a few minutes with --plane batch",
 				topic.Name, size))
 		}
 	}
@@ -43,7 +43,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 	n := f.rate.node
 	if n == nil {
-		n = f.curve.val.peak.node
+		n = f.rateCurve.val.peak.node
 	}
 	if n == nil || !strings.ContainsAny(n.text, "MG") || isByteRate(n.text) {
 		return
@@ -59,14 +59,15 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 	}
 }
 
-// warnAboutTraceStartTimes warns about rate traces that start at different times of day. Each trace
-// starts with the run, so one's morning could coincide with another's afternoon.
+// warnAboutTraceStartTimes warns about rate traces that start at different times of day. Every
+// trace is aligned with the start of the run, so the morning of one trace could coincide with the
+// afternoon of another.
 func (s *resolver) warnAboutTraceStartTimes() {
-	const tolerance = 15 * time.Minute // smaller offsets are only differences in sampling
+	const tolerance = 15 * time.Minute // start times this close differ only because of the traces' sampling intervals
 	var first timeseries.ClockTime
 	name := ""
 	for i := range s.spec.Producers {
-		startTime, file := s.spec.Producers[i].Rate.StartClockTime, &s.file.producers.val[i].val.curve.val.file
+		startTime, file := s.spec.Producers[i].Rate.StartClockTime, &s.file.producers.val[i].val.rateCurve.val.traceFile
 		if startTime == "" {
 			continue
 		}
@@ -91,7 +92,7 @@ func (s *resolver) warnAboutTransactionTimeout(subject string, p *scenario.Produ
 		return
 	}
 	which := "some of its transactions"
-	if p.AbortedShare(&s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster].Config) == 1 {
+	if p.AbortedRecordFraction(&s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster].Config) == 1 {
 		which = "all of its transactions"
 	}
 	s.warn(n.pos, "%s commits every %s, but transaction.timeout.ms is %s, so the brokers abort %s and read_committed consumers never get those records; commit more often with transactions.every, or raise transaction.timeout.ms",

@@ -8,7 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// The suggested setting removes the warning, and a record that fits after compression causes none.
+// A record larger than max.message.bytes causes a warning, and the setting that the warning
+// suggests removes it. A record that fits after compression causes no warning.
 func TestWarnsAboutRecordsAboveMaxMessageBytes(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: large
@@ -37,8 +38,8 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 2000000 B, client: java,
 	}
 }
 
-// The suggested replication factor for __transaction_state removes the warning, and so does a third
-// broker.
+// A cluster with too few brokers for __transaction_state causes a warning. Either the suggested
+// replication factor or a third broker removes it.
 func TestWarnsAboutTooFewBrokersForTransactionLog(t *testing.T) {
 	t.Parallel()
 	source := scenarioWithCluster("{brokers: 2}") + "producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, config: {transactional.id: a}}]\n"

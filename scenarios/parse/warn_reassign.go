@@ -10,29 +10,29 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A replicaLayout approximates the replica placement of a cluster before a run chooses it. It uses
-// the file's assignment or else round-robin, which gives each broker as many replicas and leaders
-// as Kafka does.
+// A replicaLayout approximates the replica placement of a cluster, for checks that run before the
+// simulation. It uses the assignment in the scenario file if there is one. Otherwise it uses
+// round-robin, which gives each broker as many replicas and leaders as Kafka does.
 type replicaLayout struct {
-	replicas [][]int
-	topics   []int
+	replicasByPartition   [][]int
+	topicIndexByPartition []int
 }
 
-func clusterLayout(s *scenario.Spec, cluster int) (l replicaLayout) {
+func approximateReplicaLayout(s *scenario.Spec, cluster int) (l replicaLayout) {
 	brokers, next := len(s.Clusters[cluster].InitialBrokers()), 0
 	for i := range s.Topics {
 		t := &s.Topics[i]
 		if t.Cluster != cluster {
 			continue
 		}
-		l.topics = append(l.topics, slices.Repeat([]int{i}, t.Partitions)...)
-		l.replicas = append(l.replicas, t.Assignment...)
+		l.topicIndexByPartition = append(l.topicIndexByPartition, slices.Repeat([]int{i}, t.Partitions)...)
+		l.replicasByPartition = append(l.replicasByPartition, t.Assignment...)
 		for range t.Partitions - len(t.Assignment) {
 			replicas := make([]int, t.ReplicationFactor)
 			for k := range replicas {
 				replicas[k] = (next+k)%brokers + 1
 			}
-			l.replicas, next = append(l.replicas, replicas), next+1
+			l.replicasByPartition, next = append(l.replicasByPartition, replicas), next+1
 		}
 	}
 	return l
@@ -40,26 +40,27 @@ func clusterLayout(s *scenario.Spec, cluster int) (l replicaLayout) {
 
 // throttledTraffic is the rate of new records, in bytes per second per broker, that counts against
 // the replication throttle.
-type throttledTraffic struct{ sendRate, receiveRate []float64 }
+type throttledTraffic struct{ sendRateByBroker, receiveRateByBroker []float64 }
 
-// addPartition adds a partition that receives rate bytes per second and is gaining the replicas in
-// adding. The leader's throttle counts traffic to all followers, including in-sync ones
-// (KafkaApis.handleFetchRequest, sizeOfThrottledPartitions).
+// addPartition adds the throttled traffic of one partition that is being reassigned. The partition
+// receives rate bytes per second, and adding lists its new replicas. The leader's throttle counts
+// traffic to all followers, including in-sync ones (KafkaApis.handleFetchRequest,
+// sizeOfThrottledPartitions).
 func (t *throttledTraffic) addPartition(rate float64, current, adding []int) {
 	if len(current) == 0 || len(adding) == 0 {
 		return
 	}
-	t.sendRate[current[0]] += rate * float64(len(current)-1+len(adding))
+	t.sendRateByBroker[current[0]] += rate * float64(len(current)-1+len(adding))
 	for _, b := range adding {
-		t.receiveRate[b] += rate
+		t.receiveRateByBroker[b] += rate
 	}
 }
 
 // addReplacedBroker adds the traffic of a broker that re-replicates all its partitions.
 func (t *throttledTraffic) addReplacedBroker(l *replicaLayout, inflow []float64, broker int) {
-	for p, replicas := range l.replicas {
+	for p, replicas := range l.replicasByPartition {
 		if slices.Contains(replicas, broker) {
-			t.addPartition(inflow[l.topics[p]], slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return b == broker }), []int{broker})
+			t.addPartition(inflow[l.topicIndexByPartition[p]], slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return b == broker }), []int{broker})
 		}
 	}
 }
@@ -71,25 +72,25 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 	if !s.spec.HasReplicaMoves() {
 		return
 	}
-	l := clusterLayout(s.spec, cluster)
+	l := approximateReplicaLayout(s.spec, cluster)
 	newTraffic := func() throttledTraffic {
 		return throttledTraffic{make([]float64, len(c.Brokers)+1), make([]float64, len(c.Brokers)+1)}
 	}
-	if c.ReplacesBrokers() && c.Operator.Throttle != scenario.Unthrottled {
+	if c.HasAutomaticBrokerReplacement() && c.Operator.Throttle != scenario.Unthrottled {
 		t := newTraffic()
-		t.addReplacedBroker(&l, s.spec.PartitionInflow(0), 1)
+		t.addReplacedBroker(&l, s.spec.PartitionWriteRatesByTopic(0), 1)
 		s.warnIfThrottleTooLow(&t, &s.rawClusterAt(cluster).val.operator.val.throttle.node.pos, float64(c.Operator.Throttle))
 	}
-	for _, i := range s.spec.ReplicaMoveFaults(cluster) {
+	for _, i := range s.spec.ReplicaMoveFaultIndexes(cluster) {
 		f, t := &s.spec.Faults[i], newTraffic()
-		inflow := s.spec.PartitionInflow(f.At)
+		inflow := s.spec.PartitionWriteRatesByTopic(f.At)
 		if f.Kind == scenario.ReplaceBroker {
 			t.addReplacedBroker(&l, inflow, max(1, f.Target.Node))
 		} else {
-			for p, to := range scenario.PlanReassignment(s.spec, f, l.replicas, l.topics) {
-				if from := l.replicas[p]; to != nil {
-					t.addPartition(inflow[l.topics[p]], from, slices.DeleteFunc(slices.Clone(to), func(b int) bool { return slices.Contains(from, b) }))
-					l.replicas[p] = to
+			for p, to := range scenario.PlanReassignment(s.spec, f, l.replicasByPartition, l.topicIndexByPartition) {
+				if from := l.replicasByPartition[p]; to != nil {
+					t.addPartition(inflow[l.topicIndexByPartition[p]], from, slices.DeleteFunc(slices.Clone(to), func(b int) bool { return slices.Contains(from, b) }))
+					l.replicasByPartition[p] = to
 				}
 			}
 		}
@@ -100,8 +101,8 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 }
 
 func (s *resolver) warnIfThrottleTooLow(t *throttledTraffic, pos *position, throttle float64) {
-	needs, reason := slices.Max(t.receiveRate), "a broker gets %s of new records for the replicas that it is to copy"
-	if sends := slices.Max(t.sendRate); sends > needs {
+	needs, reason := slices.Max(t.receiveRateByBroker), "a broker gets %s of new records for the replicas that it is to copy"
+	if sends := slices.Max(t.sendRateByBroker); sends > needs {
 		needs, reason = sends, "a leader sends %s of new records of the partitions that move, which the throttle counts for replicas in sync too"
 	}
 	if throttle <= needs {
@@ -126,9 +127,9 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 	if !s.spec.HasDiskCapacityLimit() {
 		return
 	}
-	l, inflow := clusterLayout(s.spec, cluster), s.spec.PartitionInflow(0)
+	l, inflow := approximateReplicaLayout(s.spec, cluster), s.spec.PartitionWriteRatesByTopic(0)
 	from, moved := time.Duration(0), ""
-	for _, i := range append(s.spec.ReplicaMoveFaults(cluster), -1) {
+	for _, i := range append(s.spec.ReplicaMoveFaultIndexes(cluster), -1) {
 		until := 100 * scenario.Year
 		if i >= 0 {
 			until = s.spec.Faults[i].At
@@ -141,9 +142,9 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 		if i < 0 || s.spec.Faults[i].Kind == scenario.ReplaceBroker {
 			continue
 		}
-		for p, to := range scenario.PlanReassignment(s.spec, &s.spec.Faults[i], l.replicas, l.topics) {
+		for p, to := range scenario.PlanReassignment(s.spec, &s.spec.Faults[i], l.replicasByPartition, l.topicIndexByPartition) {
 			if to != nil {
-				l.replicas[p] = to
+				l.replicasByPartition[p] = to
 			}
 		}
 		from, moved = until, fmt.Sprintf(", with the %s of line %d", s.spec.Faults[i].Kind, s.spec.Faults[i].Line)
@@ -156,8 +157,8 @@ func firstFullDisk(s *scenario.Spec, cluster int, l *replicaLayout, inflow []flo
 	brokers := s.Clusters[cluster].Brokers
 	fullAt := func(at time.Duration) *scenario.Broker {
 		used := make([]float64, len(brokers))
-		for p, replicas := range l.replicas {
-			bytes := peakDiskUsage(s, l.topics[p], inflow[l.topics[p]], at)
+		for p, replicas := range l.replicasByPartition {
+			bytes := peakDiskUsage(s, l.topicIndexByPartition[p], inflow[l.topicIndexByPartition[p]], at)
 			for _, id := range replicas {
 				if used[id-1] += bytes; brokers[id-1].Hardware.Disk > 0 && used[id-1] >= float64(brokers[id-1].Hardware.Disk) {
 					return &brokers[id-1]

@@ -7,8 +7,8 @@ func (s *resolver) warnAboutServices() {
 	for i := range s.spec.Requests {
 		q := &s.spec.Requests[i]
 		called = append(called, q.To)
-		if f := &s.file.requests.val[i].val; f.buffer.isSet() && (q.Retries == 0 || q.Backoff == 0) {
-			s.warn(f.buffer.node.pos, "buffer of %s holds nothing: it is for requests that wait for a retry, and none does without both retries and backoff", q.Name)
+		if f := &s.file.requestSources.val[i].val; f.retryBufferSize.isSet() && (q.Retries == 0 || q.Backoff == 0) {
+			s.warn(f.retryBufferSize.node.pos, "buffer of %s holds nothing: it is for requests that wait for a retry, and none does without both retries and backoff", q.Name)
 		}
 	}
 	for g := range s.spec.Groups {

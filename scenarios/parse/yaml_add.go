@@ -15,7 +15,7 @@ func addableListKeys() []string { return []string{"topics", "producers", "consum
 // mergeAddedFile appends the topics, clients and users of another file to the scenario. Other
 // scenario keys in that file are ignored.
 func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
-	inner := &parser{file: added.Name}
+	inner := &parser{fileName: added.Name}
 	extra := loadYAML(inner, []byte(added.Text), position{})
 	r.problems = append(r.problems, inner.problems...)
 	if extra == nil {

@@ -45,16 +45,16 @@ type decoder struct {
 
 // A mapField describes one key of a map.
 type mapField struct {
-	key      string
-	doc      string // description for the JSON Schema and the reference
-	required bool
-	decoder  decoder
+	key         string
+	description string // description for the JSON Schema and the reference
+	required    bool
+	decoder     decoder
 }
 
 // A mapSchema describes the keys of one kind of map.
 type mapSchema struct {
-	name   string // for messages, such as "a topic"
-	fields []mapField
+	displayName string // name of the map in error messages, such as "a topic"
+	fields      []mapField
 }
 
 // scalarDecoder returns a decoder for a scalar that parse converts to T.
@@ -81,9 +81,9 @@ func scalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error),
 	}}
 }
 
-// unquotedDecoder is like scalarDecoder, but rejects quoted text. It is used for numbers and
+// unquotedScalarDecoder is like scalarDecoder, but rejects quoted text. It is used for numbers and
 // booleans.
-func unquotedDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error), schema func() *jsonSchema) decoder {
+func unquotedScalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error), schema func() *jsonSchema) decoder {
 	f := scalarDecoder(dst, parse, schema)
 	decode := f.decode
 	f.decode = func(r *parser, label string, n *node) {
@@ -100,9 +100,9 @@ func unquotedDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error
 // intDecoder decodes an integer in the range [low, high].
 func intDecoder(dst *yamlValue[int], low, high int) decoder {
 	bounds := quantity.FormatInt(int64(low)) + " to " + quantity.FormatInt(int64(high))
-	return unquotedDecoder(dst, func(text string) (int, error) {
+	return unquotedScalarDecoder(dst, func(text string) (int, error) {
 		v, err := strconv.ParseInt(text, 10, 64)
-		if plain := quantity.StripSeparators(text); plain != text {
+		if plain := quantity.StripThousandsSeparators(text); plain != text {
 			return 0, fmt.Errorf("has its digits in groups; write %s", plain)
 		}
 		if errors.Is(err, strconv.ErrRange) {
@@ -125,7 +125,7 @@ func intDecoder(dst *yamlValue[int], low, high int) decoder {
 
 // seedDecoder decodes an unsigned 64-bit integer.
 func seedDecoder(dst *yamlValue[uint64]) decoder {
-	return unquotedDecoder(dst, func(text string) (uint64, error) {
+	return unquotedScalarDecoder(dst, func(text string) (uint64, error) {
 		v, err := strconv.ParseUint(text, 10, 64)
 		if err != nil {
 			return 0, fmt.Errorf("is not a seed; write a whole number from 0 to %d", uint64(math.MaxUint64))
@@ -136,7 +136,7 @@ func seedDecoder(dst *yamlValue[uint64]) decoder {
 
 // floatDecoder decodes a number without a unit in the range [low, high].
 func floatDecoder(dst *yamlValue[float64], low, high float64) decoder {
-	return unquotedDecoder(dst, func(text string) (float64, error) {
+	return unquotedScalarDecoder(dst, func(text string) (float64, error) {
 		v, err := quantity.DecodeNumber(text)
 		if err == nil && (v < low || v > high) {
 			err = fmt.Errorf("is out of range; write a number from %s to %s", quantity.FormatNumber(low), quantity.FormatNumber(high))
@@ -175,7 +175,7 @@ func durationDecoder(dst *yamlValue[time.Duration], low time.Duration) decoder {
 			err = fmt.Errorf("is too short; the least is %s", quantity.FormatDuration(low))
 		}
 		return v, err
-	}, quantityJSONSchema(quantity.DurationKind()))
+	}, quantityJSONSchema(quantity.DurationDimension()))
 }
 
 // sizeDecoder decodes a data size with a unit, from 1 byte to high.
@@ -186,7 +186,7 @@ func sizeDecoder(dst *yamlValue[unit.Bytes], high unit.Bytes) decoder {
 			err = fmt.Errorf("is out of range; write a size from 1 B to %s", quantity.FormatBytes(high))
 		}
 		return unit.Bytes(v), err
-	}, quantityJSONSchema(quantity.SizeKind()))
+	}, quantityJSONSchema(quantity.SizeDimension()))
 }
 
 // throughputDecoder decodes a rate in bytes per second, such as 200 MB/s.
@@ -194,15 +194,15 @@ func throughputDecoder(dst *yamlValue[unit.ByteRate]) decoder {
 	return scalarDecoder(dst, func(text string) (unit.ByteRate, error) {
 		v, err := quantity.ParseThroughput(text)
 		if err == nil && !scenario.IsValidThroughput(v) {
-			err = errors.New("is out of range; it must be " + scenario.ThroughputRange)
+			err = errors.New("is out of range; it must be " + scenario.ValidThroughputRangeText)
 		}
 		return v, err
-	}, quantityJSONSchema(quantity.ByteRateKind()))
+	}, quantityJSONSchema(quantity.ByteRateDimension()))
 }
 
 // boolDecoder decodes true or false.
 func boolDecoder(dst *yamlValue[bool]) decoder {
-	return unquotedDecoder(dst, func(text string) (bool, error) {
+	return unquotedScalarDecoder(dst, func(text string) (bool, error) {
 		switch text {
 		case "true":
 			return true, nil
@@ -292,7 +292,7 @@ func (r *parser) warnAboutThousandsSeparator(n *node) {
 	parts := regexp.MustCompile(`^([1-9]\d{0,2})\.(\d\d0)(\D.*)?$`).FindStringSubmatch(n.text)
 	if parts != nil && n.kind == scalarNode {
 		number := strings.TrimSuffix(strings.TrimRight(parts[1]+"."+parts[2], "0"), ".")
-		r.notes = append(r.notes, note{n.pos, quantity.Quote(n.text) + " is " + number + strings.TrimSpace(parts[3]) + ", for a point stands before decimals; if thousands are meant, write " +
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{n.pos, quantity.Quote(n.text) + " is " + number + strings.TrimSpace(parts[3]) + ", for a point stands before decimals; if thousands are meant, write " +
 			parts[1] + parts[2] + parts[3]})
 	}
 }

@@ -21,7 +21,7 @@ func mapDecoder[T any](dst *yamlValue[T], schemaOf func(*T) mapSchema) decoder {
 			dst.node = n
 			s := schemaOf(&dst.val)
 			if n.kind != mapNode {
-				r.errorf(n.pos, "%s is %s; it must be a map with the keys %s", label, n.describe(), s.keyList())
+				r.errorf(n.pos, "%s is %s; it must be a map with the keys %s", label, n.describe(), s.joinedKeyNames())
 				return
 			}
 			dst.valid = true
@@ -38,7 +38,7 @@ func (s mapSchema) keyNames() []string {
 	return names
 }
 
-func (s mapSchema) keyList() string { return strings.Join(s.keyNames(), ", ") }
+func (s mapSchema) joinedKeyNames() string { return strings.Join(s.keyNames(), ", ") }
 
 // decode decodes each key of the map n, in file order.
 func (s mapSchema) decode(r *parser, label string, n *node) {
@@ -47,8 +47,8 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 	seen := make(map[string]mapEntry)
 	for _, e := range n.entries {
 		f, ok := s.lookupField(e.key)
-		if before, duplicate := seen[f.key]; ok && duplicate && e.pos.override == "" {
-			r.errorf(e.pos, "%s and %s are the same in %s; keep one", before.key, e.key, s.name)
+		if before, duplicate := seen[f.key]; ok && duplicate && e.pos.overridePath == "" {
+			r.errorf(e.pos, "%s and %s are the same in %s; keep one", before.key, e.key, s.displayName)
 			continue
 		}
 		seen[f.key] = e
@@ -57,7 +57,7 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 			for _, key := range known {
 				suggested[key] = suggested[key] || hint == "did you mean "+key+"?"
 			}
-			r.errorf(e.pos, "unknown key %s in %s; %s", quantity.Quote(e.key), s.name, cmp.Or(s.settingHint(e.key), hint))
+			r.errorf(e.pos, "unknown key %s in %s; %s", quantity.Quote(e.key), s.displayName, cmp.Or(s.misplacedSettingHint(e.key), hint))
 			continue
 		}
 		if e.value = f.emptyIfNull(e.value); e.value.kind == emptyNode {
@@ -68,25 +68,25 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 	}
 	for _, f := range s.fields {
 		if f.required && n.get(f.key) == nil && !suggested[f.key] {
-			r.errorf(n.pos, "%s is missing in %s; add %s: %s", f.key, describeMap(s.name, label), f.key, f.doc)
+			r.errorf(n.pos, "%s is missing in %s; add %s: %s", f.key, describeMap(s.displayName, label), f.key, f.description)
 		}
 	}
 }
 
-// settingHint returns a hint on where a Kafka setting belongs if it was written as a key of this
+// misplacedSettingHint returns a hint on where a Kafka setting belongs if it was written as a key of this
 // map. It returns "" if moving the setting would not help.
-func (s mapSchema) settingHint(name string) string {
-	scope := map[string]kafkaconfig.Scope{
+func (s mapSchema) misplacedSettingHint(name string) string {
+	scope := map[string]kafkaconfig.SettingScope{
 		"a cluster": kafkaconfig.BrokerScope, "a topic": kafkaconfig.TopicScope, "a fault": kafkaconfig.TopicScope, "a producer": kafkaconfig.ProducerScope, "a consumer group": kafkaconfig.ConsumerScope,
-	}[s.name]
+	}[s.displayName]
 	if scope == 0 {
 		return ""
 	}
-	if _, used := kafkaconfig.FindRule(scope.Table().Rules(), name); used {
+	if _, used := kafkaconfig.FindRule(scope.Settings().Rules(), name); used {
 		return "it is a setting of Kafka, which belongs in config: {" + name + ": …}"
 	}
-	if other := kafkaconfig.ScopeOf(name); other != 0 && !scope.Defines(name) {
-		return fmt.Sprintf("it is a %s setting of Kafka, which belongs in %s", other, other.Location())
+	if other := kafkaconfig.ScopeOf(name); other != 0 && !scope.DefinesSetting(name) {
+		return fmt.Sprintf("it is a %s setting of Kafka, which belongs in %s", other, other.ConfigSectionDescription())
 	}
 	return ""
 }
@@ -106,8 +106,8 @@ func (f *mapField) emptyIfNull(value *node) *node {
 	return value
 }
 
-// describeMap returns the name of a kind of map for messages, followed by its label if it is a list
-// item.
+// describeMap returns the name of a YAML map for error messages, such as "a topic". For a list item
+// it appends the label, as in "a topic (topics[2])".
 func describeMap(name, label string) string {
 	if len(label) > 0 && label[len(label)-1] == ']' {
 		return name + " (" + label + ")"
@@ -115,7 +115,8 @@ func describeMap(name, label string) string {
 	return name
 }
 
-// keyAliases returns the alternative key names, each as {kind of map, alias, canonical key}.
+// keyAliases returns the alternative spellings of scenario keys. Each element holds the display
+// name of the enclosing map, the alias and the canonical key.
 func keyAliases() [][3]string {
 	return [][3]string{
 		{"the scenario", "runs", "replications"},
@@ -130,7 +131,7 @@ func keyAliases() [][3]string {
 // lookupField finds a field by its key or an alias.
 func (s mapSchema) lookupField(key string) (mapField, bool) {
 	for _, alias := range keyAliases() {
-		if alias[0] == s.name && alias[1] == key {
+		if alias[0] == s.displayName && alias[1] == key {
 			key = alias[2]
 		}
 	}
@@ -179,7 +180,7 @@ func namedMapDecoder[T any](dst *yamlValue[[]namedValue[T]], maxLen int, schemaO
 	return decoder{
 		schema: func() *jsonSchema {
 			var example T
-			return &jsonSchema{Type: "object", MinProperties: 1, Additional: schemaOf(&example).toJSONSchema()}
+			return &jsonSchema{Type: "object", MinProperties: 1, AdditionalProperties: schemaOf(&example).toJSONSchema()}
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
@@ -207,11 +208,11 @@ func namedMapDecoder[T any](dst *yamlValue[[]namedValue[T]], maxLen int, schemaO
 // unsupported kinds are left zero.
 type unionDecoder struct{ scalar, list, object decoder }
 
-func (e unionDecoder) decoder() decoder {
+func (u unionDecoder) toDecoder() decoder {
 	return decoder{
 		schema: func() *jsonSchema {
 			s := &jsonSchema{}
-			for _, f := range []decoder{e.scalar, e.list, e.object} {
+			for _, f := range []decoder{u.scalar, u.list, u.object} {
 				if f.schema != nil {
 					s.OneOf = append(s.OneOf, f.schema())
 				}
@@ -219,12 +220,12 @@ func (e unionDecoder) decoder() decoder {
 			return s
 		},
 		decode: func(r *parser, label string, n *node) {
-			chosen := e.scalar
+			chosen := u.scalar
 			switch {
-			case n.kind == mapNode && e.object.decode != nil:
-				chosen = e.object
-			case n.kind == listNode && e.list.decode != nil:
-				chosen = e.list
+			case n.kind == mapNode && u.object.decode != nil:
+				chosen = u.object
+			case n.kind == listNode && u.list.decode != nil:
+				chosen = u.list
 			}
 			chosen.decode(r, label, n)
 		},
@@ -239,7 +240,7 @@ const maxSettings = 500
 func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 	return decoder{
 		schema: func() *jsonSchema {
-			return &jsonSchema{Type: "object", Additional: &jsonSchema{Types: []string{"string", "number", "boolean"}}}
+			return &jsonSchema{Type: "object", AdditionalProperties: &jsonSchema{Types: []string{"string", "number", "boolean"}}}
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
@@ -269,13 +270,13 @@ func (e *mapEntry) toSetting() scenario.Setting {
 	return scenario.Setting{
 		Name: e.key, Value: e.value.text,
 		Line: e.pos.line, Column: e.pos.column,
-		ValueLine: e.value.pos.line, ValueColumn: e.value.pos.column, ImportLocation: e.pos.importedFrom, DefaultOf: e.pos.framework,
+		ValueLine: e.value.pos.line, ValueColumn: e.value.pos.column, ImportLocation: e.pos.importedFrom, DefaultSource: e.pos.defaultOfFramework,
 	}
 }
 
-// otherSettings returns the settings of a config: map that the models do not use directly. n may be
+// unmodelledSettings returns the settings of a config: map that the models do not use directly. n may be
 // nil.
-func (n *node) otherSettings() []scenario.Setting {
+func (n *node) unmodelledSettings() []scenario.Setting {
 	if n == nil {
 		return nil
 	}

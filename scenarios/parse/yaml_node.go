@@ -23,25 +23,25 @@ func loadYAML(r *parser, source []byte, pos position) *node {
 // reportSyntaxErrors reports the problems that the YAML parser found.
 func (r *parser) reportSyntaxErrors(problems []yamltree.Problem, pos position) {
 	for _, p := range problems {
-		r.errorf(pos.overrideOr(p.Position), "%s", p.Message)
+		r.errorf(pos.orFilePosition(p.Position), "%s", p.Message)
 	}
 }
 
-// overrideOr returns p if it belongs to an override, and otherwise the position filePos.
-func (p position) overrideOr(filePos yamltree.Position) position {
-	if p.override != "" {
+// orFilePosition returns p if p is the position of a --set override, and otherwise filePos.
+func (p position) orFilePosition(filePos yamltree.Position) position {
+	if p.overridePath != "" {
 		return p
 	}
 	return position{line: filePos.Line, column: filePos.Column}
 }
 
 func convertNode(from *yamltree.Node, pos position) *node {
-	n := &node{kind: from.Kind, pos: pos.overrideOr(from.Position), text: from.Text, quoted: from.Quoted}
+	n := &node{kind: from.Kind, pos: pos.orFilePosition(from.Position), text: from.Text, quoted: from.Quoted}
 	for _, item := range from.Items {
 		n.items = append(n.items, convertNode(item, pos))
 	}
 	for _, e := range from.Entries {
-		n.entries = append(n.entries, mapEntry{key: e.Key, pos: pos.overrideOr(e.Position), value: convertNode(e.Value, pos)})
+		n.entries = append(n.entries, mapEntry{key: e.Key, pos: pos.orFilePosition(e.Position), value: convertNode(e.Value, pos)})
 	}
 	return n
 }
@@ -57,15 +57,15 @@ const (
 // A node is a YAML value from a file or an override, with its position. Its text does not include
 // quotes.
 type node struct {
-	kind                yamltree.Kind
-	pos                 position
-	text                string
-	quoted              bool // quoted or block text, which is never a number or a boolean
-	items               []*node
-	entries             []mapEntry
-	overriddenInstances []overriddenInstance // for an entry with a count: the instances that overrides have changed
-	used                bool                 // the value has been read; unread parts of a manifest are not stored
-	extraSettings       []scenario.Setting   // for a config: map, the settings that the models do not use directly
+	kind             yamltree.Kind
+	pos              position
+	text             string
+	quoted           bool // quoted or block text, which is never a number or a boolean
+	items            []*node
+	entries          []mapEntry
+	overriddenCopies []overriddenCopy   // for a list entry repeated with count:, the copies that --set overrides have changed
+	wasRead          bool               // whether the parser has read the value; unread parts of a manifest are not stored in the Spec
+	extraSettings    []scenario.Setting // for a config: map, the settings that the models do not use directly
 }
 
 // A mapEntry is a key and its value in a YAML map.
@@ -77,18 +77,18 @@ type mapEntry struct {
 
 // A position is where a value was written: in the scenario file, an imported file or an override.
 type position struct {
-	line, column int    // 1-based; line is -n for the n-th override
-	override     string // path of the override; "" for a position in a file
-	importedFrom string // position in the imported file; line and column then locate the reference to that file
-	framework    string // framework that supplies the value as a default; "" if it is explicit
-	repeated     bool   // inside an entry with a count, whose problems are reported only once
+	line, column       int    // 1-based; for the n-th --set override, line is -n
+	overridePath       string // path of the override; "" for a position in a file
+	importedFrom       string // "file:line" within an imported file; line and column then locate the scenario's reference to that file
+	defaultOfFramework string // name of the framework, such as Spring Boot, whose default this value is; "" for an explicit value
+	isInRepeatedEntry  bool   // inside a list entry repeated with count:, so a problem is reported once for all copies
 }
 
 // get returns the value of a key and marks it as used. It returns nil if the key is absent.
 func (n *node) get(key string) *node {
 	for _, e := range n.entries {
 		if e.key == key {
-			e.value.used = true
+			e.value.wasRead = true
 			return e.value
 		}
 	}
@@ -112,8 +112,8 @@ func (n *node) describe() string {
 
 // describe returns the position as a phrase for messages, such as "in line 3".
 func (p position) describe() string {
-	if p.override != "" {
-		return "in --set " + p.override
+	if p.overridePath != "" {
+		return "in --set " + p.overridePath
 	}
 	return "in line " + strconv.Itoa(p.line)
 }

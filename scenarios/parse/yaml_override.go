@@ -30,12 +30,13 @@ func ParseOverride(text string) (scenario.Override, error) {
 	return scenario.Override{Path: path, Value: v}, nil
 }
 
-// applyOverrides applies all overrides to the tree. Overrides of a single instance of an entry with
-// a count are applied last, so that they build on the overrides of the whole entry.
+// applyOverrides applies all --set overrides to the YAML tree. A list entry with count: expands to
+// several copies. Overrides of a single copy are applied last, so that they build on the overrides
+// of the whole entry.
 func (r *parser) applyOverrides(root *node) {
 	var deferred []int
 	for i := range r.overrides {
-		if r.overrides[i].Path != scenario.AddAlertsPath && r.applyOverride(root, i, false) {
+		if r.overrides[i].Path != scenario.AppendAlertsOverridePath && r.applyOverride(root, i, false) {
 			deferred = append(deferred, i)
 		}
 	}
@@ -44,11 +45,12 @@ func (r *parser) applyOverrides(root *node) {
 	}
 }
 
-// applyOverride applies override i to the tree. If it targets a single instance of an entry with a
-// count and allowInstance is false, it changes nothing and returns true.
+// applyOverride applies override i to the YAML tree. If the override targets a single copy of a
+// list entry repeated with count:, and canChangeSingleCopy is false, it changes nothing and returns
+// true.
 func (r *parser) applyOverride(root *node, i int, allowInstance bool) bool {
 	o := r.overrides[i]
-	pos := position{line: -i - 1, override: o.Path}
+	pos := position{line: -i - 1, overridePath: o.Path}
 	replacement := r.parseOverrideValue(o, pos)
 	if replacement == nil {
 		return false
@@ -57,9 +59,9 @@ func (r *parser) applyOverride(root *node, i int, allowInstance bool) bool {
 		r.errorf(pos, "the path has an empty part; write it as in producers.playback.config.acks")
 		return false
 	}
-	w := overrideWalker{r: r, root: root, pos: pos, allowInstance: allowInstance}
-	w.set(root, o.Path, replacement)
-	return w.deferred
+	w := overrideWalker{parser: r, root: root, pos: pos, canChangeSingleCopy: allowInstance}
+	w.setAtPath(root, o.Path, replacement)
+	return w.isDeferred
 }
 
 // parseOverrideValue converts the value of an override to a node.
@@ -68,7 +70,7 @@ func (r *parser) parseOverrideValue(o scenario.Override, pos position) *node {
 		return loadYAML(r, []byte(o.Value), pos)
 	}
 	before := len(r.problems)
-	r.reportSyntaxErrors(yamltree.Scan([]byte(o.Value)), pos)
+	r.reportSyntaxErrors(yamltree.CheckSourceText([]byte(o.Value)), pos)
 	if len(r.problems) > before {
 		return nil
 	}
@@ -84,31 +86,31 @@ func (r *parser) parseOverrideValue(o scenario.Override, pos position) *node {
 
 // An overrideWalker follows the path of one override through the tree.
 type overrideWalker struct {
-	r           *parser
+	parser      *parser
 	root        *node
 	pos         position
 	visitedPath string // the part of the path already traversed
-	// allowInstance permits changes to a single instance of an entry with a count. If it is false,
-	// such a change only sets deferred.
-	allowInstance, deferred bool
+	// canChangeSingleCopy permits changes to a single copy of a list entry that is repeated with
+	// count:. If it is false, such a change is skipped and isDeferred is set.
+	canChangeSingleCopy, isDeferred bool
 }
 
-// set stores v at path, relative to n.
-func (w *overrideWalker) set(n *node, path string, v *node) {
+// setAtPath stores v at path, relative to n.
+func (w *overrideWalker) setAtPath(n *node, path string, v *node) {
 	switch n.kind {
 	case mapNode:
-		w.setKey(n, path, v)
+		w.setInMap(n, path, v)
 	case listNode:
-		w.setItem(n, path, v)
+		w.setInList(n, path, v)
 	case emptyNode: // a key without a value becomes a map
 		n.kind, n.pos = mapNode, w.pos
-		w.setKey(n, path, v)
+		w.setInMap(n, path, v)
 	case scalarNode:
-		w.r.errorf(w.pos, "%s is %s, which has nothing below it; set %s itself", w.visitedPath, quantity.Quote(n.text), w.visitedPath)
+		w.parser.errorf(w.pos, "%s is %s, which has nothing below it; set %s itself", w.visitedPath, quantity.Quote(n.text), w.visitedPath)
 	}
 }
 
-func (w *overrideWalker) setKey(n *node, path string, v *node) {
+func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 	key, rest, deeper := strings.Cut(path, ".")
 	if last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]; last == "config" || last == "client_options" || last == "hardware" || last == "features" {
 		key, rest, deeper = path, "", false
@@ -126,7 +128,7 @@ func (w *overrideWalker) setKey(n *node, path string, v *node) {
 		switch {
 		case e.key != key:
 		case deeper:
-			w.set(e.value, rest, v)
+			w.setAtPath(e.value, rest, v)
 			return
 		default:
 			e.pos, e.value = w.pos, v
@@ -136,48 +138,48 @@ func (w *overrideWalker) setKey(n *node, path string, v *node) {
 	child := v
 	if deeper {
 		child = &node{kind: mapNode, pos: w.pos}
-		w.set(child, rest, v)
+		w.setAtPath(child, rest, v)
 	}
 	n.entries = append(n.entries, mapEntry{key: key, pos: w.pos, value: child})
 }
 
-// setItem is the case of set for lists. It selects an entry by its name, which may contain dots, or
-// by its index.
-func (w *overrideWalker) setItem(n *node, path string, v *node) {
+// setInList stores v at path within the list n. The first part of the path selects an entry by its
+// name, which may contain dots, or by its index.
+func (w *overrideWalker) setInList(n *node, path string, v *node) {
 	f := matchListItem(n, path)
 	if f.index < 0 {
 		number, _, _ := strings.Cut(path, ".")
 		index, err := strconv.Atoi(number)
-		if err != nil && w.r.importTopicsAndUsers(w.root) { // the entry may come from a manifest that is not yet imported
-			w.setItem(n, path, v)
+		if err != nil && w.parser.importTopicsAndUsers(w.root) { // the entry may come from a manifest that is not yet imported
+			w.setInList(n, path, v)
 			return
 		}
 		if err != nil {
-			w.r.errorf(w.pos, "%s has no entry %s; %s", w.visitedPath, quantity.Quote(number), entryHint(number, f.names, len(n.items)))
+			w.parser.errorf(w.pos, "%s has no entry %s; %s", w.visitedPath, quantity.Quote(number), listEntryHint(number, f.entryNames, len(n.items)))
 			return
 		}
 		if index < 0 || index >= len(n.items) {
-			w.r.errorf(w.pos, "%s has no entry %d; %s", w.visitedPath, index, entryHint("", f.names, len(n.items)))
+			w.parser.errorf(w.pos, "%s has no entry %d; %s", w.visitedPath, index, listEntryHint("", f.entryNames, len(n.items)))
 			return
 		}
 		f.index, f.nameLength = index, len(number)
 	}
 	item, name := n.items[f.index], path[:f.nameLength]
-	if f.instance > 0 {
-		if w.deferred = !w.allowInstance; w.deferred {
+	if f.copyNumber > 0 {
+		if w.isDeferred = !w.canChangeSingleCopy; w.isDeferred {
 			return
 		}
-		if count, err := strconv.Atoi(item.get("count").text); err != nil || f.instance > count {
-			w.r.errorf(w.pos, "%s has no entry %s; count: %s says how many there are", w.visitedPath, name, item.get("count").text)
+		if count, err := strconv.Atoi(item.get("count").text); err != nil || f.copyNumber > count {
+			w.parser.errorf(w.pos, "%s has no entry %s; count: %s says how many there are", w.visitedPath, name, item.get("count").text)
 			return
 		}
-		item = item.detachInstance(f.instance)
+		item = item.cloneCopyForOverride(f.copyNumber)
 	}
 	w.visitedPath += "." + name
 	switch {
 	case len(path) > f.nameLength:
-		w.set(item, path[f.nameLength+1:], v)
-	case f.instance > 0:
+		w.setAtPath(item, path[f.nameLength+1:], v)
+	case f.copyNumber > 0:
 		*item = *v
 	default:
 		n.items[f.index] = v
@@ -187,8 +189,8 @@ func (w *overrideWalker) setItem(n *node, path string, v *node) {
 // A listItemMatch identifies the list entry that an override path starts with.
 type listItemMatch struct {
 	index, nameLength int      // index is -1 if no entry matches; nameLength is the length of the matched prefix
-	instance          int      // 1-based instance of an entry with a count; 0 for the whole entry
-	names             []string // names of all entries, for suggestions
+	copyNumber        int      // which copy of an entry repeated with count: the path selects, from 1; 0 for the whole entry
+	entryNames        []string // names of all entries, for suggestions
 }
 
 func matchListItem(n *node, path string) listItemMatch {
@@ -198,18 +200,18 @@ func matchListItem(n *node, path string) listItemMatch {
 		if name == "" {
 			continue
 		}
-		f.names = append(f.names, name)
+		f.entryNames = append(f.entryNames, name)
 		if (path == name || strings.HasPrefix(path, name+".")) && len(name) > f.nameLength {
-			f.index, f.nameLength, f.instance = i, len(name), 0
+			f.index, f.nameLength, f.copyNumber = i, len(name), 0
 		}
-		if number, length := matchInstancePath(path, name); number > 0 && length > f.nameLength && item.get("count") != nil {
-			f.index, f.nameLength, f.instance = i, length, number
+		if number, length := matchCopyInOverridePath(path, name); number > 0 && length > f.nameLength && item.get("count") != nil {
+			f.index, f.nameLength, f.copyNumber = i, length, number
 		}
 	}
 	return f
 }
 
-func entryHint(name string, names []string, length int) string {
+func listEntryHint(name string, names []string, length int) string {
 	switch {
 	case length == 0:
 		return "it is empty"

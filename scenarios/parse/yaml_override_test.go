@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestOverridesReplaceAndAdd(t *testing.T) {
+func TestOverridesReplaceValuesAndAddKeys(t *testing.T) {
 	t.Parallel()
 	source := smallScenario + "faults:\n  - {at: 1 s, kind: broker_crash, target: broker 1}\n"
 	cases := map[string]func(s *scenario.Spec) bool{

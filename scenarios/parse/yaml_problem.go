@@ -13,12 +13,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// maxProblems limits how many problems are listed for one file. More are stored, so that the
-// earliest ones in the file are likely to be among them.
+// maxProblems limits how many problems are listed for one file. Up to maxStoredProblems are
+// collected before sorting, so that the listed problems are likely to be the first ones in the
+// file.
 const (
 	maxProblems       = 100
 	maxStoredProblems = 1_000
-	maxMessageBytes   = 600 // some messages quote the file
+	maxMessageBytes   = 600 // limit on the length of a message, which may quote long text from the file
 )
 
 // RenderProblems formats problems for the terminal. Each has its position, the source line, and a
@@ -34,7 +35,7 @@ func RenderProblems(source []byte, problems []scenario.Problem) string {
 		if p.Line < 1 || p.Line > len(lines) {
 			continue
 		}
-		line, column := excerpt(adjustColumnForRedaction(strings.TrimSuffix(lines[p.Line-1], "\r"), strings.TrimSuffix(redacted[p.Line-1], "\r"), p.Column))
+		line, column := excerptLine(adjustColumnForRedaction(strings.TrimSuffix(lines[p.Line-1], "\r"), strings.TrimSuffix(redacted[p.Line-1], "\r"), p.Column))
 		gutter := fmt.Sprintf("%5d | ", p.Line)
 		fmt.Fprintf(&out, "%s%s\n%s| %s^\n", gutter, line, strings.Repeat(" ", len(gutter)-2), strings.Repeat(" ", column-1))
 	}
@@ -44,17 +45,17 @@ func RenderProblems(source []byte, problems []scenario.Problem) string {
 // adjustColumnForRedaction returns the redacted line, and the column in it that corresponds to
 // column in the original line.
 func adjustColumnForRedaction(line, redacted string, column int) (string, int) {
-	before, _, has := strings.Cut(redacted, diag.Redacted)
+	before, _, has := strings.Cut(redacted, diag.RedactedPlaceholder)
 	if first := utf8.RuneCountInString(before); has && line != redacted && column > first {
 		column = max(first, column+utf8.RuneCountInString(redacted)-utf8.RuneCountInString(line))
 	}
 	return redacted, column
 }
 
-// excerpt returns the part of a line around column that fits in a terminal, and the column within
+// excerptLine returns the part of a line around column that fits in a terminal, and the column within
 // that part. Control characters become spaces.
-func excerpt(line string, column int) (string, int) {
-	const width, before = 71, 40 // 80 columns including the line number
+func excerptLine(line string, column int) (string, int) {
+	const width, before = 71, 40 // with the line number, an excerpt of this width fits in 80 columns
 	runes := make([]rune, 0, len(line))
 	for _, r := range line {
 		if r < ' ' || r == 0x7f || r == utf8.RuneError {
@@ -76,49 +77,49 @@ func excerpt(line string, column int) (string, int) {
 
 // A parser holds the state of parsing one file, and collects its problems.
 type parser struct {
-	file              string
-	overrides         []scenario.Override
-	readFile          ReadFile // nil if other files cannot be read
-	problems          []scenario.Problem
-	reported          map[problemKey]bool // problems already reported for entries with a count
-	dropped           int                 // number of problems beyond maxStoredProblems
-	importedFileNames []string            // base names of the imported files
-	importedFiles     []*importedFile     // in the order in which they were read
-	kafkaSettings     settingIndex        // all Kafka settings; nil until a config file is imported
-	acceptedSettings  map[string]bool     // names of the settings that the models use
-	notes             []note              // minor warnings, such as manifest keys that are not modelled
-	caveats           []note              // warnings that may affect the results (Problem.Doubt)
-	importFailed      bool                // a referenced file could not be imported, so validation stops early
+	fileName            string
+	overrides           []scenario.Override
+	readFile            ReadFile // nil if other files cannot be read
+	problems            []scenario.Problem
+	reportedProblems    map[problemKey]bool // problems already reported for list entries repeated with count:
+	droppedProblemCount int                 // number of problems beyond maxStoredProblems
+	importedFileNames   []string            // base names of the imported files
+	importedFiles       []*importedFile     // files that the scenario refers to, in the order in which they were read
+	kafkaSettings       settingNameIndex    // all Kafka settings; nil until a config file is imported
+	acceptedSettings    map[string]bool     // names of the settings that the models use
+	minorWarnings       []positionedMessage // minor warnings, such as manifest keys that are not modelled
+	caveats             []positionedMessage // warnings that the simulation may differ from what the files specify (Problem.Doubt)
+	importFailed        bool                // a referenced file could not be imported, so validation stops early
 
-	ignored         []ignoredSetting
-	compactedTopics []compactedTopic
-	strimziNames    map[string]*scenario.StrimziNames // by the cluster's name in the scenario
+	ignoredSettings       []ignoredSetting
+	compactedTopics       []compactedTopic
+	strimziNamesByCluster map[string]*scenario.StrimziNames // keyed by the cluster's name in the scenario
 }
 
-// A problemKey identifies a message at a position, regardless of the names that are formatted into
-// it.
+// A problemKey identifies a problem by its position and its format string, so that messages that
+// differ only in their arguments have the same key.
 type problemKey struct {
 	pos     position
 	message string
 }
 
-// isDuplicate reports whether this message was already reported at pos for another instance of an
-// entry with a count. If not, it records the message.
-func (r *parser) isDuplicate(pos position, format string, args []any) bool {
-	if !pos.repeated {
+// isDuplicateProblem reports whether this message was already reported at pos for another copy of a
+// list entry that is repeated with count:. If not, it records the message.
+func (r *parser) isDuplicateProblem(pos position, format string, args []any) bool {
+	if !pos.isInRepeatedEntry {
 		return false
 	}
 	s := problemKey{pos, format}
 	if format == "%s" {
 		s.message = fmt.Sprint(args...)
 	}
-	if r.reported[s] {
+	if r.reportedProblems[s] {
 		return true
 	}
-	if r.reported == nil {
-		r.reported = make(map[problemKey]bool)
+	if r.reportedProblems == nil {
+		r.reportedProblems = make(map[problemKey]bool)
 	}
-	r.reported[s] = true
+	r.reportedProblems[s] = true
 	return false
 }
 
@@ -137,20 +138,20 @@ func (r *parser) errorf(pos position, format string, args ...any) {
 			return
 		}
 	}
-	if r.isDuplicate(pos, format, args) {
+	if r.isDuplicateProblem(pos, format, args) {
 		return
 	}
 	if len(r.problems) >= maxStoredProblems {
-		r.dropped++
+		r.droppedProblemCount++
 		return
 	}
-	p := scenario.Problem{File: r.file, Line: pos.line, Column: pos.column, Message: fmt.Sprintf(format, args...)}
+	p := scenario.Problem{File: r.fileName, Line: pos.line, Column: pos.column, Message: fmt.Sprintf(format, args...)}
 	if pos.importedFrom != "" {
 		p.Message = pos.importedFrom + ": " + p.Message
 	}
 	p.Message = r.redactSecrets(p.Message)
-	if pos.override != "" {
-		p = scenario.Problem{File: "--set " + pos.override, Message: p.Message}
+	if pos.overridePath != "" {
+		p = scenario.Problem{File: "--set " + pos.overridePath, Message: p.Message}
 	}
 	if len(p.Message) > maxMessageBytes {
 		p.Message = strings.ToValidUTF8(p.Message[:maxMessageBytes], "") + "…"
@@ -166,7 +167,7 @@ func (r *parser) addProblems(n *node, problems []scenario.Problem) {
 		case p.Line == 0:
 			pos = n.pos
 		case p.Line < 0: // a negative line number identifies an override
-			pos.override = r.overrides[-p.Line-1].Path
+			pos.overridePath = r.overrides[-p.Line-1].Path
 		}
 		r.errorf(pos, "%s", p.Message)
 	}
@@ -178,7 +179,7 @@ func (r *parser) sortedProblems() []scenario.Problem {
 	slices.SortStableFunc(r.problems, compareByPosition)
 	all := slices.Compact(r.problems)
 	if len(all) > maxProblems {
-		rest := scenario.Problem{File: r.file, Message: fmt.Sprintf("%d more problems are not listed", len(all)-maxProblems+r.dropped)}
+		rest := scenario.Problem{File: r.fileName, Message: fmt.Sprintf("%d more problems are not listed", len(all)-maxProblems+r.droppedProblemCount)}
 		all = append(all[:maxProblems:maxProblems], rest)
 	}
 	return all
@@ -218,8 +219,9 @@ func didYouMean(name string, known []string, nouns string) string {
 	return nouns + ": " + strings.Join(known, ", ")
 }
 
-// redactSecrets hides the secrets in a message. A file name such as secrets.properties is not
-// treated as a secret key, because it is followed by a line number and the error text.
+// redactSecrets hides the secrets in an error message. In a position such as
+// "secrets.properties:3:", the name of an imported file is not mistaken for a secret key, so the
+// error text after it stays visible.
 func (r *parser) redactSecrets(message string) string {
 	if !diag.IsSecret(message) {
 		return message
@@ -243,13 +245,13 @@ func redactedLines(source string) []string {
 	key := regexp.MustCompile(`^[\s#{\[-]*["']?([\w./-]+)["']?\s*:(\s|$)`)
 	inSecret := false
 	for i, line := range lines {
-		if before, after, has := strings.Cut(line, diag.Redacted+`"`); has && after != "" && !strings.ContainsRune(",}] ", rune(after[0])) {
-			lines[i] = before + diag.Redacted
+		if before, after, has := strings.Cut(line, diag.RedactedPlaceholder+`"`); has && after != "" && !strings.ContainsRune(",}] ", rune(after[0])) {
+			lines[i] = before + diag.RedactedPlaceholder
 		}
 		if match := key.FindStringSubmatch(line); match != nil {
 			inSecret = diag.IsSecret(match[1])
 		} else if inSecret && strings.TrimSpace(line) != "" {
-			lines[i] = diag.Redacted
+			lines[i] = diag.RedactedPlaceholder
 		}
 	}
 	return lines

@@ -11,38 +11,40 @@ import (
 // A list entry with count: 30 and the name events-* expands to events-1 through events-30. It is
 // decoded once and copied, so later stages see thirty entries.
 
-// repeatInfo identifies one instance of a list entry that has a count.
+// repeatInfo identifies one of the copies that a list entry with a count: key expands to.
 type repeatInfo struct {
-	count   yamlValue[int]
-	number  int // 1-based; 0 if the entry has no count
-	total   int
-	pattern string // the name as written, including the *
+	count       yamlValue[int]
+	copyNumber  int // which copy this is, from 1; 0 if the entry has no count: key
+	copyCount   int
+	namePattern string // the name as written, including the *
 }
 
-// numberWildcard is the placeholder for the instance number in a name pattern.
+// numberWildcard is the character in a name pattern, such as events-*, that is replaced by the
+// number of each copy.
 const numberWildcard = "*"
 
-// maxRepeatCount limits the sum of the counts in a list, because a short file could otherwise
-// expand to a huge scenario.
+// maxRepeatCount limits the sum of the count: values in a list, because a short file could
+// otherwise expand to a huge scenario.
 const maxRepeatCount = 10_000
 
-// countField returns the count key, which expands one list entry into several.
-func countField(a *repeatInfo, nouns string) mapField {
+// repeatCountField returns the count key, which expands one list entry into several.
+func repeatCountField(a *repeatInfo, nouns string) mapField {
 	return mapField{
 		"count", "how many " + nouns + " this stands for, which are alike: with 30, the name events-* gives events-1 to events-30", false,
 		intDecoder(&a.count, 1, maxRepeatCount),
 	}
 }
 
-// A repeatableList describes a list of at most maxLen entries, each of which may have a count.
+// A repeatableList describes a list of at most maxLen entries. Each entry may have a count: key,
+// which expands it to that many copies.
 type repeatableList[T any] struct {
-	maxLen        int
-	element       func(*yamlValue[T]) decoder
-	repeatAndName func(*T) (*repeatInfo, *yamlValue[string]) // returns pointers to an entry's repeatInfo and name
+	maxLen              int
+	elementDecoder      func(*yamlValue[T]) decoder
+	repeatInfoAndNameOf func(*T) (*repeatInfo, *yamlValue[string]) // returns pointers to an entry's repeatInfo and name
 }
 
 func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
-	f := listDecoder(dst, s.maxLen, s.element)
+	f := listDecoder(dst, s.maxLen, s.elementDecoder)
 	read := f.decode
 	f.decode = func(r *parser, label string, n *node) {
 		for _, item := range n.items {
@@ -57,7 +59,7 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 		var all []yamlValue[T]
 		total := 0
 		for i := range dst.val {
-			c, name := s.repeatAndName(&dst.val[i].val)
+			c, name := s.repeatInfoAndNameOf(&dst.val[i].val)
 			checkCountPattern(r, c, name)
 			if !c.count.valid {
 				all = append(all, dst.val[i])
@@ -68,7 +70,7 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 				break
 			}
 			for k := range c.count.val {
-				all = append(all, s.instance(r, fmt.Sprintf("%s[%d]", label, i), &dst.val[i], n.items[i], k+1))
+				all = append(all, s.expandCopy(r, fmt.Sprintf("%s[%d]", label, i), &dst.val[i], n.items[i], k+1))
 			}
 		}
 		dst.val = all
@@ -76,30 +78,31 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 	return f
 }
 
-// instance returns the k-th instance (1-based) of an entry with a count.
-func (s repeatableList[T]) instance(r *parser, label string, template *yamlValue[T], templateNode *node, k int) yamlValue[T] {
+// expandCopy returns the k-th copy (1-based) of a list entry that has a count: key.
+func (s repeatableList[T]) expandCopy(r *parser, label string, template *yamlValue[T], templateNode *node, k int) yamlValue[T] {
 	result := *template
-	shared, pattern := s.repeatAndName(&template.val)
-	overridden := templateNode.findOverriddenInstance(k)
+	shared, pattern := s.repeatInfoAndNameOf(&template.val)
+	overridden := templateNode.findOverriddenCopy(k)
 	if overridden != nil {
 		result = yamlValue[T]{}
-		s.element(&result).decode(r, label, overridden)
+		s.elementDecoder(&result).decode(r, label, overridden)
 	}
-	a, name := s.repeatAndName(&result.val)
+	a, name := s.repeatInfoAndNameOf(&result.val)
 	if overridden != nil && a.count.valid && a.count.val != shared.count.val {
 		r.errorf(a.count.node.pos, "count belongs to all entries that are alike; set it by the name that has a * in it")
 	}
-	a.number, a.total, a.pattern = k, shared.count.val, pattern.val
-	name.val = instanceName(name.val, k)
+	a.copyNumber, a.copyCount, a.namePattern = k, shared.count.val, pattern.val
+	name.val = nameOfCopy(name.val, k)
 	return result
 }
 
-// instanceName returns a name pattern with its * replaced by k.
-func instanceName(name string, k int) string {
+// nameOfCopy returns a name pattern with its * replaced by k.
+func nameOfCopy(name string, k int) string {
 	return strings.Replace(name, numberWildcard, strconv.Itoa(k), 1)
 }
 
-// checkCountPattern reports a count whose name has no *, and a name with a * but no count.
+// checkCountPattern reports an error if an entry has a count: key but no * in its name, or a * in
+// its name but no count: key.
 func checkCountPattern(r *parser, c *repeatInfo, name *yamlValue[string]) {
 	if !name.valid {
 		return
@@ -115,10 +118,11 @@ func checkCountPattern(r *parser, c *repeatInfo, name *yamlValue[string]) {
 	name.valid = false // suppress follow-up errors in references to this name
 }
 
-// namePatternDecoder decodes a name that may contain one * for the instance number.
+// namePatternDecoder decodes a name that may contain one *, which count: replaces with the number
+// of each copy.
 func namePatternDecoder(dst *yamlValue[string]) decoder {
 	return scalarDecoder(dst, func(text string) (string, error) {
-		const longest = "100000" // a number at least as long as any instance number
+		const longest = "100000" // at least as many digits as any number that can replace the *
 		_, err := quantity.DecodeName(strings.Replace(text, numberWildcard, longest, 1))
 		if strings.Count(text, numberWildcard) > 1 {
 			return "", fmt.Errorf("has more than one *, which stands for a number; keep one")
@@ -129,36 +133,38 @@ func namePatternDecoder(dst *yamlValue[string]) decoder {
 	})
 }
 
-// An overriddenInstance is one instance of an entry with a count that an override has changed.
-type overriddenInstance struct {
-	number int
-	entry  *node
+// An overriddenCopy is one copy of a list entry repeated with count:, after a --set override has
+// changed that copy alone.
+type overriddenCopy struct {
+	copyNumber int
+	entry      *node
 }
 
-// findOverriddenInstance returns the tree of the given instance if an override has changed it, or
-// nil.
-func (n *node) findOverriddenInstance(number int) *node {
-	for _, overridden := range n.overriddenInstances {
-		if overridden.number == number {
+// findOverriddenCopy returns the YAML tree of the given copy of a repeated list entry, or nil if no
+// override has changed that copy.
+func (n *node) findOverriddenCopy(number int) *node {
+	for _, overridden := range n.overriddenCopies {
+		if overridden.copyNumber == number {
 			return overridden.entry
 		}
 	}
 	return nil
 }
 
-// detachInstance returns a separate tree for the given instance, cloning n on first use.
-func (n *node) detachInstance(number int) *node {
-	if overridden := n.findOverriddenInstance(number); overridden != nil {
+// cloneCopyForOverride returns a separate YAML tree for one copy of the repeated list entry n, so
+// that an override can change that copy alone. It clones n on first use.
+func (n *node) cloneCopyForOverride(number int) *node {
+	if overridden := n.findOverriddenCopy(number); overridden != nil {
 		return overridden
 	}
 	overridden := n.clone()
-	n.overriddenInstances = append(n.overriddenInstances, overriddenInstance{number, overridden})
+	n.overriddenCopies = append(n.overriddenCopies, overriddenCopy{number, overridden})
 	return overridden
 }
 
 func (n *node) clone() *node {
 	out := *n
-	out.overriddenInstances = nil
+	out.overriddenCopies = nil
 	out.items = make([]*node, len(n.items))
 	for i, item := range n.items {
 		out.items[i] = item.clone()
@@ -170,26 +176,26 @@ func (n *node) clone() *node {
 	return &out
 }
 
-// markRepeated marks all positions in an entry with a count, so that a problem common to all its
-// instances is reported once.
+// markRepeated marks all positions within a list entry that has a count: key, so that a problem
+// common to all its copies is reported once.
 func (n *node) markRepeated() {
-	n.pos.repeated = true
+	n.pos.isInRepeatedEntry = true
 	for _, item := range n.items {
 		item.markRepeated()
 	}
 	for i := range n.entries {
-		n.entries[i].pos.repeated = true
+		n.entries[i].pos.isInRepeatedEntry = true
 		n.entries[i].value.markRepeated()
 	}
-	for _, overridden := range n.overriddenInstances {
+	for _, overridden := range n.overriddenCopies {
 		overridden.entry.markRepeated()
 	}
 }
 
-// matchInstancePath matches the start of an override path against a name pattern, and returns the
-// instance number and the length of the match. For events-7.partitions and events-* it returns 7
-// and 8. It returns zeros if there is no match.
-func matchInstancePath(path, name string) (number, length int) {
+// matchCopyInOverridePath matches the start of an override path against a name pattern. It returns
+// the number that stands for the * and the length of the match. For events-7.partitions and
+// events-* it returns 7 and 8. It returns zeros if there is no match.
+func matchCopyInOverridePath(path, name string) (number, length int) {
 	before, after, hasWildcard := strings.Cut(name, numberWildcard)
 	rest, hasPrefix := strings.CutPrefix(path, before)
 	if !hasWildcard || !hasPrefix {

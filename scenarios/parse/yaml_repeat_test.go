@@ -21,7 +21,7 @@ func repeatedEntriesScenario(t *testing.T) string {
 	return string(source)
 }
 
-func TestCountExpandsToNumberedEntries(t *testing.T) {
+func TestCountKeyExpandsToNumberedEntries(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, repeatedEntriesScenario(t))
 	if len(s.Topics) != 31 || len(s.Producers) != 31 || len(s.Groups) != 31 {
@@ -46,12 +46,12 @@ func TestCountExpandsToNumberedEntries(t *testing.T) {
 		t.Errorf("targets %+v, %+v", s.Faults[0].Target, s.Faults[1].Target)
 	}
 	changed := mustParse(t, strings.Replace(repeatedEntriesScenario(t), "topic: events-*", "topics: [events-*, errors]", 1), "producers.service-*.config.transactional.id=x")
-	if len(changed.Warnings) != 2 || len(changed.UnsupportedBy(scenario.BatchModel)) != 2 { // one each for all 30 producers, plus the burst credit warning and the gateway's unsupported topics
+	if len(changed.Warnings) != 2 || len(changed.UnsupportedBy(scenario.BatchModel)) != 2 { // the 30 producers share one warning and one unsupported feature; the other two concern burst credit and the gateway
 		t.Errorf("what is alike is not said once: %v, %v", changed.Warnings, changed.Unsupported)
 	}
 }
 
-func TestCountEqualsExplicitEntries(t *testing.T) {
+func TestCountKeyIsEquivalentToExplicitEntries(t *testing.T) {
 	t.Parallel()
 	const head = "scenario: x\nduration: 1 min\ncluster: {brokers: 1}\n"
 	short := mustParse(t, head+`topics: [{name: t*-x, count: 2, partitions: 1, replication_factor: 1}]
@@ -65,8 +65,8 @@ producers: [{name: p-1, topic: t1-x, rate: 1/s, record_size: 1 KiB}, {name: p-2,
 	}
 }
 
-// An override can name one instance or the pattern for all instances. The override of an instance
-// wins, regardless of order.
+// For a list entry repeated with count:, an override can name one copy (events-7) or the pattern
+// for all copies (events-*). The override of one copy wins, regardless of order.
 func TestOverridesOfRepeatedEntries(t *testing.T) {
 	t.Parallel()
 	source := repeatedEntriesScenario(t)

@@ -54,7 +54,7 @@ func FormatDuration(d time.Duration) string {
 	var parts []string
 	for _, u := range []struct {
 		name string
-		of   time.Duration
+		size time.Duration
 	}{
 		{"h", time.Hour},
 		{"min", time.Minute},
@@ -63,9 +63,9 @@ func FormatDuration(d time.Duration) string {
 		{"us", time.Microsecond},
 		{"ns", 1},
 	} {
-		if n := int64(d / u.of); n > 0 {
+		if n := int64(d / u.size); n > 0 {
 			parts = append(parts, strconv.FormatInt(n, 10)+" "+u.name)
-			d %= u.of
+			d %= u.size
 		}
 	}
 	return strings.Join(parts, " ")
@@ -76,12 +76,12 @@ func FormatDuration(d time.Duration) string {
 func FormatBytes(b unit.Bytes) string {
 	for _, u := range []struct {
 		name string
-		of   unit.Bytes
+		size unit.Bytes
 	}{
 		{"GiB", unit.GiB}, {"GB", unit.GB}, {"MiB", unit.MiB}, {"MB", unit.MB}, {"KiB", unit.KiB}, {"KB", unit.KB},
 	} {
-		if b >= u.of && b%u.of == 0 {
-			return FormatInt(int64(b/u.of)) + " " + u.name
+		if b >= u.size && b%u.size == 0 {
+			return FormatInt(int64(b/u.size)) + " " + u.name
 		}
 	}
 	return FormatInt(int64(b)) + " B"

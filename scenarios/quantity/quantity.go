@@ -25,9 +25,9 @@ const Unbounded = math.MaxInt64
 // The largest quantities that a scenario file may contain. They keep the sums and products that the
 // models compute within 63 bits: a century is 3.2e18 ns, and the limit is 9.2e18.
 const (
-	MaxDuration = 100 * 365 * 24 * time.Hour
-	MaxSize     = 1 << 50 // 1 PiB
-	MaxRate     = 1e9     // records per second
+	MaxDuration      = 100 * 365 * 24 * time.Hour
+	MaxSizeBytes     = 1 << 50 // 1 PiB
+	MaxRatePerSecond = 1e9     // records per second
 )
 
 // Fragments of the regular expressions in the JSON Schema.
@@ -38,23 +38,23 @@ const (
 
 // A Unit is a unit's name and its size in base units.
 type Unit struct {
-	Name   string
-	Factor float64
+	Name               string
+	BaseUnitMultiplier float64
 }
 
-// A Kind is a kind of quantity, such as a duration or a size, together with its units.
-type Kind struct {
-	Noun     string // name in messages, such as "a duration"
-	Example  string // example value in messages, such as "2 min"
-	UnitList string // list of units for messages
-	Pattern  string // regular expression for the JSON Schema, without anchors
-	units    []Unit
+// A Dimension is a kind of quantity, such as a duration or a size, together with its units.
+type Dimension struct {
+	DisplayName  string // name of the dimension in error messages, such as "a duration"
+	Example      string // example value in messages, such as "2 min"
+	UnitListText string // list of units for messages
+	Pattern      string // regular expression for the JSON Schema, without anchors
+	units        []Unit
 }
 
-// DurationKind describes durations and their units.
-func DurationKind() Kind {
-	return Kind{
-		Noun: "a duration", Example: "2 min", UnitList: "ns, us, ms, s, min, h, d",
+// DurationDimension describes durations and their units.
+func DurationDimension() Dimension {
+	return Dimension{
+		DisplayName: "a duration", Example: "2 min", UnitListText: "ns, us, ms, s, min, h, d",
 		Pattern: numberPattern + ` *` + timeUnitPattern + `( *` + numberPattern + ` *` + timeUnitPattern + `)*`,
 		units: []Unit{
 			{"ns", 1},
@@ -70,10 +70,10 @@ func DurationKind() Kind {
 	}
 }
 
-// SizeKind describes amounts of data and their units.
-func SizeKind() Kind {
-	return Kind{
-		Noun: "a size", Example: "1 KiB", UnitList: "B; KB, MB, GB, TB of 1,000; KiB, MiB, GiB, TiB of 1,024",
+// SizeDimension describes amounts of data and their units.
+func SizeDimension() Dimension {
+	return Dimension{
+		DisplayName: "a size", Example: "1 KiB", UnitListText: "B; KB, MB, GB, TB of 1,000; KiB, MiB, GiB, TiB of 1,024",
 		Pattern: numberPattern + ` *([KMGT]i?)?B`,
 		units: []Unit{
 			{"B", 1},
@@ -89,30 +89,30 @@ func SizeKind() Kind {
 	}
 }
 
-// ByteRateKind describes throughputs and their units.
-func ByteRateKind() Kind {
-	kind := Kind{
-		Noun: "a throughput", Example: "40 MB/s", UnitList: "B/s, KB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s",
-		Pattern: numberPattern + ` *([KMGT]i?)?B */ *s`, units: SizeKind().units,
+// ByteRateDimension describes throughputs and their units.
+func ByteRateDimension() Dimension {
+	dimension := Dimension{
+		DisplayName: "a throughput", Example: "40 MB/s", UnitListText: "B/s, KB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s",
+		Pattern: numberPattern + ` *([KMGT]i?)?B */ *s`, units: SizeDimension().units,
 	}
-	for i := range kind.units {
-		kind.units[i].Name += "/s"
+	for i := range dimension.units {
+		dimension.units[i].Name += "/s"
 	}
-	return kind
+	return dimension
 }
 
-// RateKind describes frequencies and their units.
-func RateKind() Kind {
-	kind := Kind{
-		Noun: "a rate", Example: "2000/s", UnitList: "/s, /min, /h, /d, with k, M or G before it",
+// EventRateDimension describes frequencies and their units.
+func EventRateDimension() Dimension {
+	dimension := Dimension{
+		DisplayName: "a rate", Example: "2000/s", UnitListText: "/s, /min, /h, /d, with k, M or G before it",
 		Pattern: numberPattern + ` *[kMG]? */ *(s|min|h|d)`,
 	}
 	for _, prefix := range []Unit{{"", 1}, {"k", 1e3}, {"M", 1e6}, {"G", 1e9}} {
 		for _, per := range []Unit{{"/s", 1}, {"/min", 60}, {"/h", 3600}, {"/d", 86400}} {
-			kind.units = append(kind.units, Unit{prefix.Name + per.Name, prefix.Factor / per.Factor})
+			dimension.units = append(dimension.units, Unit{prefix.Name + per.Name, prefix.BaseUnitMultiplier / per.BaseUnitMultiplier})
 		}
 	}
-	return kind
+	return dimension
 }
 
 // suggestUnit returns the unit that the user most likely meant by an unknown unit, or "" if there
@@ -183,18 +183,19 @@ func suggestBandwidthUnit(unitName string) string {
 }
 
 // parse parses text as one number with a unit and returns it in base units (nanoseconds for
-// durations). Zero needs no unit. The error is phrased to follow the input text in a sentence.
-func (k Kind) parse(text string) (float64, error) {
-	number, rest := CutNumber(text)
+// durations). Zero needs no unit. An error message, such as "has no unit", omits its subject, so
+// the caller must prefix it with the input text.
+func (d Dimension) parse(text string) (float64, error) {
+	number, rest := CutLeadingNumber(text)
 	if number == "" {
-		return 0, k.syntaxError("is not " + k.Noun)
+		return 0, d.syntaxError("is not " + d.DisplayName)
 	}
-	if plain := StripSeparators(text); plain != text {
+	if plain := StripThousandsSeparators(text); plain != text {
 		return 0, fmt.Errorf("has its digits in groups; write %s", plain)
 	}
 	value, err := strconv.ParseFloat(number, 64)
 	if err != nil {
-		return 0, k.syntaxError(fmt.Sprintf("begins with %s, which is not a number", Quote(number)))
+		return 0, d.syntaxError(fmt.Sprintf("begins with %s, which is not a number", Quote(number)))
 	}
 	name := rest
 	if before, after, ok := strings.Cut(rest, "/"); ok {
@@ -204,18 +205,18 @@ func (k Kind) parse(text string) (float64, error) {
 		if number == "0" {
 			return 0, nil
 		}
-		return 0, k.syntaxError("has no unit")
+		return 0, d.syntaxError("has no unit")
 	}
-	for _, u := range k.units {
+	for _, u := range d.units {
 		if u.Name == name {
-			return value * u.Factor, nil
+			return value * u.BaseUnitMultiplier, nil
 		}
 	}
 	suggestion := suggestUnit(name)
-	if slices.ContainsFunc(k.units, func(u Unit) bool { return u.Name == name+"/s" }) {
+	if slices.ContainsFunc(d.units, func(u Unit) bool { return u.Name == name+"/s" }) {
 		suggestion = name + "/s"
 	}
-	for _, u := range k.units {
+	for _, u := range d.units {
 		if u.Name == suggestion {
 			return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), number+strings.Repeat(" ", spacesBeforeUnit(suggestion))+suggestion)
 		}
@@ -223,7 +224,7 @@ func (k Kind) parse(text string) (float64, error) {
 	if suggestion != "" {
 		return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), suggestion)
 	}
-	return 0, k.syntaxError("has the unknown unit " + Quote(name))
+	return 0, d.syntaxError("has the unknown unit " + Quote(name))
 }
 
 // spacesBeforeUnit returns the number of spaces between a number and its unit: 0 for record rates
@@ -235,12 +236,12 @@ func spacesBeforeUnit(name string) int {
 	return 1
 }
 
-func (k Kind) syntaxError(what string) error {
-	return fmt.Errorf("%s; write %s such as %s (units: %s)", what, k.Noun, k.Example, k.UnitList)
+func (d Dimension) syntaxError(what string) error {
+	return fmt.Errorf("%s; write %s such as %s (units: %s)", what, d.DisplayName, d.Example, d.UnitListText)
 }
 
-// CutNumber splits text after its leading unsigned decimal number.
-func CutNumber(text string) (number, rest string) {
+// CutLeadingNumber splits text after its leading unsigned decimal number.
+func CutLeadingNumber(text string) (number, rest string) {
 	end := strings.IndexFunc(text, func(r rune) bool { return (r < '0' || r > '9') && r != '.' })
 	if end < 0 {
 		end = len(text)
@@ -248,9 +249,9 @@ func CutNumber(text string) (number, rest string) {
 	return text[:end], strings.TrimLeft(text[end:], " ")
 }
 
-// StripSeparators removes the thousands separators from the number at the start of text, so that
+// StripThousandsSeparators removes the thousands separators from the number at the start of text, so that
 // 1,000/s becomes 1000/s.
-func StripSeparators(text string) string {
+func StripThousandsSeparators(text string) string {
 	digits := func(s string) int {
 		if n := strings.IndexFunc(s, func(r rune) bool { return r < '0' || r > '9' }); n >= 0 {
 			return n
@@ -278,23 +279,23 @@ func DecodeDuration(text string) (time.Duration, error) {
 		since := time.Duration(clock.Hour())*time.Hour + time.Duration(clock.Minute())*time.Minute
 		return 0, fmt.Errorf("is a time of day; write %s, counted from the beginning", FormatDuration(since))
 	}
-	kind := DurationKind()
+	dimension := DurationDimension()
 	// Sum the parts as integer nanoseconds, because a float64 is exact only up to 104 days.
 	var total time.Duration
 	smallest := math.Inf(1)
 	for rest := strings.TrimSpace(text); ; {
 		part := rest
-		_, after := CutNumber(rest)
+		_, after := CutLeadingNumber(rest)
 		if i := strings.IndexAny(after, "0123456789."); i > 0 {
 			part, rest = rest[:len(rest)-len(after)+i], after[i:]
 		} else {
 			rest = ""
 		}
-		value, err := kind.parse(strings.TrimSpace(part))
+		value, err := dimension.parse(strings.TrimSpace(part))
 		if err != nil {
 			return 0, err
 		}
-		scale := unitScale(kind, part)
+		scale := unitScale(dimension, part)
 		if scale >= smallest {
 			return 0, errors.New("does not go from large units to small ones; write it as in 1 h 30 min")
 		}
@@ -313,11 +314,11 @@ func DecodeDuration(text string) (time.Duration, error) {
 }
 
 // unitScale returns the factor of the unit that part ends with, or 1 if it has no unit.
-func unitScale(kind Kind, part string) float64 {
-	_, rest := CutNumber(strings.TrimSpace(part))
-	for _, u := range kind.units {
+func unitScale(dimension Dimension, part string) float64 {
+	_, rest := CutLeadingNumber(strings.TrimSpace(part))
+	for _, u := range dimension.units {
 		if u.Name == rest {
-			return u.Factor
+			return u.BaseUnitMultiplier
 		}
 	}
 	return 1
@@ -325,11 +326,11 @@ func unitScale(kind Kind, part string) float64 {
 
 // DecodeBytes parses a size such as 1 KiB and returns it in bytes.
 func DecodeBytes(text string) (int64, error) {
-	value, err := SizeKind().parse(strings.TrimSpace(text))
+	value, err := SizeDimension().parse(strings.TrimSpace(text))
 	switch {
 	case err != nil:
 		return 0, err
-	case value > MaxSize:
+	case value > MaxSizeBytes:
 		return 0, errors.New("is more than 1 PiB; the largest size is 1024 TiB")
 	case value != math.Trunc(value):
 		return 0, errors.New("is not a whole number of bytes; write a size such as 1 KiB")
@@ -339,8 +340,8 @@ func DecodeBytes(text string) (int64, error) {
 
 // DecodeByteRate parses a throughput such as 40 MB/s and returns it in bytes per second.
 func DecodeByteRate(text string) (float64, error) {
-	value, err := ByteRateKind().parse(strings.TrimSpace(text))
-	if err == nil && value > MaxSize {
+	value, err := ByteRateDimension().parse(strings.TrimSpace(text))
+	if err == nil && value > MaxSizeBytes {
 		return 0, errors.New("is more than 1 PiB/s; the largest throughput is 1024 TiB/s")
 	}
 	return value, err
@@ -348,8 +349,8 @@ func DecodeByteRate(text string) (float64, error) {
 
 // DecodeRate parses a rate such as 2000/s, 1M/s or 120/min and returns it in events per second.
 func DecodeRate(text string) (float64, error) {
-	value, err := RateKind().parse(strings.TrimSpace(text))
-	if err == nil && value > MaxRate {
+	value, err := EventRateDimension().parse(strings.TrimSpace(text))
+	if err == nil && value > MaxRatePerSecond {
 		return 0, errors.New("is more than 1e9 a second; the highest rate is 1G/s")
 	}
 	return value, err

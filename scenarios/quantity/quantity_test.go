@@ -38,7 +38,7 @@ func TestDecodeBytesDistinguishesDecimalAndBinaryUnits(t *testing.T) {
 	t.Parallel()
 	good := map[string]int64{
 		"0": 0, "1 B": 1, "1 KB": 1000, "1 KiB": 1024, "1.5 KiB": 1536, "64 MiB": 64 << 20, "64MB": 64_000_000,
-		"1 GB": 1e9, "1 GiB": 1 << 30, "1 TB": 1e12, "1 TiB": 1 << 40, "1024 TiB": MaxSize,
+		"1 GB": 1e9, "1 GiB": 1 << 30, "1 TB": 1e12, "1 TiB": 1 << 40, "1024 TiB": MaxSizeBytes,
 	}
 	for text, want := range good {
 		if got, err := DecodeBytes(text); err != nil || got != want {
@@ -99,7 +99,7 @@ func TestDecodeRatesAndRatios(t *testing.T) {
 	}
 }
 
-// A duration that a message prints must be valid in a scenario file.
+// Error messages print durations, so a formatted duration must parse back to the same value.
 func TestFormattedQuantitiesRoundTrip(t *testing.T) {
 	t.Parallel()
 	for _, d := range []time.Duration{0, 1, 1500, 90 * time.Second, 25 * time.Hour, MaxDuration, 1234567890123456789} {

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// AddAlertsPath is the override path that appends a rule file to the scenario's alert rule files.
+// AppendAlertsOverridePath is the override path that appends a rule file to the scenario's alert rule files.
 // The --alerts flag uses it.
-const AddAlertsPath = "alerts+"
+const AppendAlertsOverridePath = "alerts+"
 
 // A RuleFile is a Prometheus rule file. Package alerts parses its text.
 type RuleFile struct {
@@ -36,12 +36,12 @@ func (s *Scrape) EffectiveInterval() time.Duration {
 
 // Default names of Prometheus scrape jobs.
 const (
-	JobKafka    = "kafka"
-	JobExporter = "kafka-exporter"
-	JobBurrow   = "burrow"
-	JobMinion   = "kminion"
-	JobKubelet  = "kubelet"
-	JobClients  = "kafka-clients"
+	JobKafka         = "kafka"
+	JobKafkaExporter = "kafka-exporter"
+	JobBurrow        = "burrow"
+	JobKMinion       = "kminion"
+	JobKubelet       = "kubelet"
+	JobClients       = "kafka-clients"
 )
 
 // JobName returns the user's name for the scrape job with the given default name.

@@ -15,7 +15,7 @@ type (
 	// ModelSet is a bit set of simulation models.
 	ModelSet = diag.ModelSet
 
-	// Setting is one Kafka setting as it was written.
+	// Setting is the name and value of one Kafka setting, as written in a scenario file.
 	Setting = kafkaconfig.Setting
 	// BrokerConfig holds the broker settings that the models use.
 	BrokerConfig = kafkaconfig.BrokerConfig
@@ -30,11 +30,11 @@ type (
 	// Quota holds a client's quotas.
 	Quota = kafkaconfig.Quota
 	// Client is a Kafka client library.
-	Client = kafkaconfig.Client
+	Client = kafkaconfig.ClientLibrary
 	// Acks is a producer's acks setting.
 	Acks = kafkaconfig.Acks
 	// Protocol is the rebalance protocol of a consumer group.
-	Protocol = kafkaconfig.Protocol
+	Protocol = kafkaconfig.RebalanceProtocol
 	// Assignor is a partition assignment strategy.
 	Assignor = kafkaconfig.Assignor
 )
@@ -45,7 +45,8 @@ const (
 	Unbounded = quantity.Unbounded
 )
 
-// The batch model and the flow model.
+// BatchModel and FlowModel identify the simulation models in a ModelSet. The batch model simulates
+// every request, and the flow model simulates rates.
 const (
 	BatchModel = diag.BatchModel
 	FlowModel  = diag.FlowModel

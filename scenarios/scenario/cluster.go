@@ -10,18 +10,18 @@ import (
 type Cluster struct {
 	Name        string
 	Version     Version
-	Brokers     []Broker // ordered by ID, 1..n
+	Brokers     []Broker // ordered by broker ID, which starts at 1
 	Controllers int      // number of dedicated controllers (IDs from 101); 0 means combined mode
-	Combined    int      `json:",omitempty"` // number of brokers that are also controllers; 0 means the default
+	Combined    int      `json:",omitempty"` // number of brokers that are also controllers; 0 selects the default in VoterCount
 	// ControllerRacks holds the rack of each dedicated controller.
-	ControllerRacks []string `json:",omitempty"`
-	Fleet           Fleet    `json:"-"` // preset that adds random faults to Spec.Faults; zero if there is none
-	ELR             bool     // whether the feature eligible.leader.replicas.version is 1
+	ControllerRacks []string      `json:",omitempty"`
+	Fleet           FailurePreset `json:"-"` // preset that adds random faults to Spec.Faults; zero if there is none
+	ELR             bool          // whether the feature eligible.leader.replicas.version is 1
 	Config          BrokerConfig
-	Settings        []Setting        `json:",omitempty"` // Config as written, for real brokers; not part of the hash
-	OtherSettings   []Setting        `json:"-"`          // settings that were converted to scenario keys or that the models ignore
-	Added           int              `json:",omitempty"` // number of trailing Brokers that add_brokers faults add
-	Operator        *operator.Config `json:",omitempty"` // nil if no operator manages the cluster
+	Settings        []Setting        `json:",omitempty"` // broker settings as written, for real brokers; not hashed
+	OtherSettings   []Setting        `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
+	Added           int              `json:",omitempty"` // number of entries at the end of Brokers that join during the run (add_brokers)
+	Operator        *operator.Config `json:",omitempty"` // nil if no Kubernetes operator manages the cluster
 	Strimzi         *StrimziNames    `json:"-"`          // nil unless the cluster was imported from manifests
 }
 
@@ -43,9 +43,10 @@ type Broker struct {
 	Hardware *Hardware
 }
 
-// VoterCount returns the number of controllers in the cluster's quorum. This is the number of
-// dedicated controllers, or in combined mode the configured number of brokers. By default it is 3,
-// or 1 if there are fewer than three brokers.
+// VoterCount returns the number of controllers in the cluster's KRaft quorum. These are the
+// dedicated controllers if there are any, and otherwise the brokers that are also controllers
+// (combined mode). Combined mode defaults to 3 voters, or to 1 if there are fewer than three
+// brokers.
 func (c *Cluster) VoterCount() int {
 	switch n := len(c.InitialBrokers()); {
 	case c.Controllers > 0:
@@ -59,10 +60,10 @@ func (c *Cluster) VoterCount() int {
 	}
 }
 
-// VotingBrokers returns the zero-based indexes of the brokers that are also controllers in combined
+// VoterBrokerIndexes returns the zero-based indexes of the brokers that are also controllers in combined
 // mode, in ascending order. It picks the first broker of each rack, then the second, and so on, so
 // that the quorum survives the loss of a rack. Without racks it picks the first brokers.
-func (c *Cluster) VotingBrokers() []int {
+func (c *Cluster) VoterBrokerIndexes() []int {
 	countByRack := make(map[string]int)
 	indexInRack := make([]int, len(c.InitialBrokers())) // for each broker, the number of earlier brokers in its rack
 	order := make([]int, len(indexInRack))
@@ -97,11 +98,11 @@ func (c *Cluster) AllRacks() []string {
 	return slices.DeleteFunc(slices.Compact(racks), func(rack string) bool { return rack == "" })
 }
 
-// AffectedControllers returns the IDs (from 101) of the dedicated controllers that the fault
-// affects because the target t is their rack. Only rack losses and network faults affect them;
-// broker faults do not. If a fault between two sides names a controller explicitly, the controller
-// belongs to the side that names it.
-func (f *Fault) AffectedControllers(c *Cluster, t *Target) []int {
+// AffectedControllerIDs returns the IDs of the dedicated controllers in the rack that target t
+// names. IDs start at 101. The result is nil unless the fault is a rack loss or a network fault,
+// because broker faults do not affect dedicated controllers. A controller that Fault.Between names
+// explicitly is left out, because it belongs to the side of the network fault that names it.
+func (f *Fault) AffectedControllerIDs(c *Cluster, t *Target) []int {
 	if t.Kind != TargetRack || f.Kind != RackLoss && f.Kind != NetworkPartition && f.Kind != NetworkDelay && f.Kind != NetworkLoss {
 		return nil
 	}
@@ -123,7 +124,7 @@ func (c *Cluster) VoterRacks() []string {
 		return c.ControllerRacks
 	}
 	var racks []string
-	for _, b := range c.VotingBrokers() {
+	for _, b := range c.VoterBrokerIndexes() {
 		racks = append(racks, c.Brokers[b].Rack)
 	}
 	return racks
@@ -160,22 +161,22 @@ func RoundRobinRacks(racks []string, n int) []string {
 // brokers of add_brokers faults, which come last in Brokers and are empty until they are added.
 func (c *Cluster) InitialBrokers() []Broker { return c.Brokers[:len(c.Brokers)-c.Added] }
 
-// CanCreateOffsetsTopic reports whether __consumer_offsets can be created. Without that topic no
-// group finds its coordinator. Creation requires that offsets.topic.replication.factor brokers have
-// registered, fenced or not (StripedReplicaPlacer.place). Otherwise a broker tries to create the
-// topic on each FindCoordinator request and fails every time (KafkaApis.getCoordinator,
-// INVALID_REPLICATION_FACTOR).
+// CanCreateOffsetsTopic reports whether __consumer_offsets can be created. Without that topic, no
+// consumer group can find its coordinator. Creation requires at least
+// offsets.topic.replication.factor registered brokers, fenced or not (StripedReplicaPlacer.place).
+// With fewer brokers, each FindCoordinator request triggers an attempt to create the topic, which
+// fails with INVALID_REPLICATION_FACTOR (KafkaApis.getCoordinator).
 func (c *Cluster) CanCreateOffsetsTopic() bool {
 	return c.Config.OffsetsReplicationFactor <= len(c.InitialBrokers())
 }
 
-// ReplacesBrokers reports whether the cluster has an operator that replaces failed brokers.
-func (c *Cluster) ReplacesBrokers() bool {
+// HasAutomaticBrokerReplacement reports whether the cluster has an operator that replaces failed brokers.
+func (c *Cluster) HasAutomaticBrokerReplacement() bool {
 	return c.Operator != nil && c.Operator.ReplaceAfter != Forever
 }
 
 // IsOperatorRestart reports whether a fault is a rolling restart of brokers that the cluster's
 // operator performs.
 func (s *Spec) IsOperatorRestart(f *Fault) bool {
-	return f.Kind == RollingRestart && f.Target.Kind != TargetMember && s.Clusters[f.Target.Cluster].Operator != nil
+	return f.Kind == RollingRestart && f.Target.Kind != TargetGroupMember && s.Clusters[f.Target.Cluster].Operator != nil
 }

@@ -3,25 +3,26 @@ package scenario
 // StrimziNames are the Kubernetes names that a cluster's Strimzi manifests imply. They label the
 // series that alert rules read and do not affect the simulation.
 type StrimziNames struct {
-	Cluster, Namespace string // empty if the manifests do not give them
+	Cluster, Namespace string // Kafka resource name and namespace; empty if the manifests omit them
 	// Brokers and Controllers are the pods in the order of the simulated nodes. Controllers has only
 	// the pods that are not brokers.
 	Brokers, Controllers []StrimziPod
-	NextID               int // higher than every node ID in use
+	NextID               int // next unused Kafka node ID
 }
 
 // A StrimziPod is a node of a node pool. Strimzi names it CLUSTER-POOL-ID.
 type StrimziPod struct {
 	Pool   string
 	NodeID int
-	Volume string // the ID of its first JBOD volume; empty without JBOD
+	Volume string // ID of the pod's first JBOD volume; empty without JBOD
 }
 
 // DefaultNodePool is the pool name in the pods of a Kafka resource that has no node pools.
 const DefaultNodePool = "kafka"
 
-// Pod returns the pod of a broker (IDs from 1) or a dedicated controller (IDs from 101). Nodes that
-// the scenario adds to the manifests join the last pool of their role.
+// Pod returns the Strimzi pod of a broker (IDs from 1) or a dedicated controller (IDs from 101). If
+// the scenario has more nodes than the imported manifests, the extra nodes join the last node pool
+// of their role.
 func (c *Cluster) Pod(id int, isBroker bool) StrimziPod {
 	n := c.Strimzi
 	if n == nil || len(n.Brokers) == 0 {

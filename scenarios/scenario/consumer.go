@@ -37,9 +37,9 @@ type Distribution uint8
 
 // Distributions of the processing time.
 const (
-	FixedTime Distribution = iota + 1
-	ExponentialTime
-	LognormalTime
+	FixedDistribution Distribution = iota + 1
+	ExponentialDistribution
+	LognormalDistribution
 )
 
 // A Group is a consumer group.
@@ -51,12 +51,12 @@ type Group struct {
 	Protocol      Protocol
 	Processing    Processing
 	Commit        CommitMode
-	Delivery      Delivery `json:",omitempty"` // AtMostOnce or ExactlyOnce; 0 means that Commit decides
+	Delivery      Delivery `json:",omitempty"` // AtMostOnce or ExactlyOnce; if 0, the commit mode determines the guarantee
 	Client        Client
 	Config        ConsumerConfig
-	Settings      []Setting         `json:",omitempty"` // Config as written, for real clients; not part of the hash
-	ClientOptions []Setting         `json:"-"`          // client_options as written
-	OtherSettings []Setting         `json:"-"`          // settings that were converted to scenario keys or that the models ignore
+	Settings      []Setting         `json:",omitempty"` // consumer settings as written, for real clients; not hashed
+	ClientOptions []Setting         `json:"-"`          // the client_options key as written in the scenario file
+	OtherSettings []Setting         `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
 	Autoscaler    *autoscale.Config // nil if the number of members is fixed
 	// Startup is the time from the start of a member's process until it joins the group. The
 	// initial members have already started when the run begins.
@@ -66,12 +66,13 @@ type Group struct {
 	// records that the group consumes and has no rate or record size of its own.
 	Writer *Producer   `json:",omitempty"`
 	State  *GroupState `json:",omitempty"` // nil if the group is stateless
-	Nodes  *NodePool   `json:",omitempty"` // nil if node capacity is unlimited
+	Nodes  *NodePool   `json:",omitempty"` // Kubernetes node pool of the group's pods; nil means unlimited capacity
 	// Concurrency is the number of consumers in each pod; 0 means 1. Members is a multiple of it.
 	// The Autoscaler's limits and the capacity of Nodes count pods.
 	Concurrency int `json:",omitempty"`
-	// MembersAreConsumers is true if Concurrency was imported from a file, so that the scenario's members
-	// key counts consumers instead of pods.
+	// MembersAreConsumers is true if the members key in the scenario file counts consumers instead
+	// of pods. This is the case when Concurrency was imported from an application's configuration
+	// file.
 	MembersAreConsumers bool `json:"-"`
 }
 
@@ -87,10 +88,10 @@ func (g *Group) MaxMembers() int {
 type Processing struct {
 	Time         time.Duration // mean processing time per record
 	Distribution Distribution
-	P99          time.Duration // 99th percentile if lognormal; 0 otherwise
+	P99          time.Duration // 99th percentile of a lognormal processing time; otherwise 0
 	Threads      int
 	Calls        []int               `json:",omitempty"` // indexes into Spec.Services of the services called, in call order
-	ServiceWait  time.Duration       `json:"-"`          // mean time waiting for service calls while the services have free threads
+	ServiceWait  time.Duration       `json:"-"`          // mean time spent in service calls, assuming no queueing in the services
 	Failing      *ProcessingFailures `json:",omitempty"` // nil if processing never fails
 }
 
@@ -102,11 +103,12 @@ const connectSessionTimeout = 10 * time.Second
 // workers can take over.
 func (g *Group) CanReassignConnectTasks() bool { return g.Config.TaskDelay > 0 && g.MaxMembers() > 1 }
 
-// TaskRestartTime returns when a Kafka Connect task restarts if its worker is lost at lostAt. Tasks
-// restart scheduled.rebalance.max.delay.ms after the first worker was lost, and no earlier even if
-// the worker is back (handleLostAssignments in IncrementalCooperativeAssignor.java).
-// previousRestart is the restart time of tasks that were lost earlier.
-func (g *Group) TaskRestartTime(f *Fault, lostAt, previousRestart time.Duration) time.Duration {
+// ConnectTaskRestartTime returns when a Kafka Connect task restarts if its worker is lost at
+// lostAt. Connect restarts lost tasks scheduled.rebalance.max.delay.ms after it loses the first
+// worker, even if that worker returns sooner (handleLostAssignments in
+// IncrementalCooperativeAssignor.java). previousRestart is the restart time of tasks that were lost
+// earlier.
+func (g *Group) ConnectTaskRestartTime(f *Fault, lostAt, previousRestart time.Duration) time.Duration {
 	if f.Kind == ConsumerCrash {
 		lostAt += connectSessionTimeout
 	}
@@ -129,36 +131,40 @@ func (s *Spec) ProtocolMigrationTime(group int) time.Duration {
 	return at
 }
 
-// MigratedGroup returns a copy of a group as it is after migrating to the KIP-848 consumer
-// protocol, without the settings that the broker controls in that protocol.
-func (s *Spec) MigratedGroup(group int) Group {
+// GroupAfterProtocolMigration returns a copy of a consumer group as it is after migrating to the
+// KIP-848 consumer protocol. The copy omits the client settings that the broker controls in that
+// protocol.
+func (s *Spec) GroupAfterProtocolMigration(group int) Group {
 	g := s.Groups[group]
 	g.Protocol, g.Config.Assignor = ConsumerProtocol, StickyAssignor
 	g.Config.ApplyBrokerConfig(g.Protocol, &s.Clusters[g.Cluster].Config)
-	g.Settings = slices.DeleteFunc(slices.Clone(g.Settings), func(s Setting) bool { return kafkaconfig.IsBrokerControlled(s.Name) || s.Name == "group.protocol" })
+	g.Settings = slices.DeleteFunc(slices.Clone(g.Settings), func(s Setting) bool {
+		return kafkaconfig.IsBrokerControlledSetting(s.Name) || s.Name == "group.protocol"
+	})
 	return g
 }
 
-// A FetchWait estimates how fetch.min.bytes delays a group at the scenario's mean load.
-type FetchWait struct {
+// A FetchWaitEstimate describes how fetch.min.bytes delays a consumer group at the scenario's mean
+// load.
+type FetchWaitEstimate struct {
 	// Wait is how long a broker holds a fetch, at most fetch.max.wait.ms.
 	Wait time.Duration
-	// LimitsThroughput is true if every fetch waits in full and then returns less than has arrived
-	// meanwhile, so that lag keeps growing.
+	// LimitsThroughput is true if every fetch waits for the full fetch.max.wait.ms and then returns
+	// less data than was produced during the wait. Consumer lag then keeps growing.
 	LimitsThroughput bool
 }
 
-// EstimateFetchWait estimates the fetch wait of a group with the given number of members, assuming
-// that partitions and load are spread evenly. A broker responds once the partitions of a fetch have
-// fetch.min.bytes together, and each counts up to max.partition.fetch.bytes
-// (DelayedFetch.tryComplete).
-func (s *Spec) EstimateFetchWait(g *Group, members int) FetchWait {
+// EstimateFetchWait estimates how long brokers hold the fetch requests of a group with the given
+// number of members. It assumes that partitions and load are spread evenly. A broker responds once
+// the fetched partitions together have fetch.min.bytes available. Each partition contributes at
+// most max.partition.fetch.bytes to that sum (DelayedFetch.tryComplete).
+func (s *Spec) EstimateFetchWait(g *Group, members int) FetchWaitEstimate {
 	c := &g.Config
 	if c.FetchMinBytes <= 1 || members < 1 {
-		return FetchWait{}
+		return FetchWaitEstimate{}
 	}
-	inflow := s.PartitionInflow(0)
-	var partitions, total, busiest float64 // rates are in bytes per second
+	inflow := s.PartitionWriteRatesByTopic(0)
+	var partitions, total, busiest float64 // total and busiest are produce rates in bytes per second
 	for _, t := range g.Topics {
 		n := float64(s.Topics[t].Partitions)
 		partitions, total, busiest = partitions+n, total+n*inflow[t], max(busiest, inflow[t])
@@ -166,9 +172,9 @@ func (s *Spec) EstimateFetchWait(g *Group, members int) FetchWait {
 	fetches := min(partitions, float64(members*len(s.Clusters[g.Cluster].Brokers))) // number of concurrent fetch requests
 	limit, longest := float64(c.PartitionFetchMax), c.FetchMaxWait.Seconds()
 	if math.Ceil(partitions/fetches)*limit < float64(c.FetchMinBytes) {
-		return FetchWait{Wait: c.FetchMaxWait, LimitsThroughput: busiest*longest > limit}
+		return FetchWaitEstimate{Wait: c.FetchMaxWait, LimitsThroughput: busiest*longest > limit}
 	}
-	return FetchWait{Wait: time.Duration(min(longest, float64(c.FetchMinBytes)*fetches/total) * float64(time.Second))}
+	return FetchWaitEstimate{Wait: time.Duration(min(longest, float64(c.FetchMinBytes)*fetches/total) * float64(time.Second))}
 }
 
 // A Standby is a topic in another cluster to which a producer fails over while its primary topics
@@ -176,7 +182,7 @@ func (s *Spec) EstimateFetchWait(g *Group, members int) FetchWait {
 type Standby struct {
 	Topic int           // index into Spec.Topics
 	After time.Duration // time without an acknowledgement before the producer fails over
-	Back  time.Duration // how long the primary topics must be healthy before it fails back
+	Back  time.Duration // time that the primary topics must be healthy before the producer fails back
 }
 
 // A GroupState describes the state of a stateful consumer group, such as windows or sums. After a
@@ -184,17 +190,18 @@ type Standby struct {
 type GroupState struct {
 	Size       unit.Bytes // total state size of all members
 	Checkpoint time.Duration
-	Restore    unit.ByteRate `json:",omitempty"` // rate at which a member loads the state that it takes over
+	Restore    unit.ByteRate `json:",omitempty"` // rate at which a consumer restores the state of newly assigned partitions
 }
 
-// DefaultRestoreRate is half of RocksDB's bulk load rate on a local SSD, which is 402 MB/s (RocksDB
-// wiki, Performance Benchmarks, 7.2.2). Kafka Streams has not used bulk loading since 2.6, so
-// compactions run during a restore.
-const DefaultRestoreRate = 200 * unit.ByteRate(unit.MB)
+// DefaultStateRestoreRate is the default rate at which a stateful consumer restores its state. It
+// is about half of RocksDB's bulk load rate on a local SSD, 402 MB/s (RocksDB wiki, Performance
+// Benchmarks, 7.2.2). The rate is halved because Kafka Streams has not used bulk loading since 2.6,
+// so compactions run during a restore.
+const DefaultStateRestoreRate = 200 * unit.ByteRate(unit.MB)
 
-// HasWarmups reports whether the group has state and assigns it with the HighAvailabilityTaskAssignor
+// UsesWarmupReplicas reports whether the group has state and assigns it with the HighAvailabilityTaskAssignor
 // of Kafka Streams. That assignor runs in the group's leader, so it needs the classic protocol.
-func (g *Group) HasWarmups() bool {
+func (g *Group) UsesWarmupReplicas() bool {
 	return g.State != nil && g.Config.Streams != StreamsConfig{} && g.Protocol != ConsumerProtocol
 }
 
@@ -202,18 +209,18 @@ func (g *Group) HasWarmups() bool {
 // another cluster. The mirror is assumed to have every record, so the models use the original
 // topics to represent it.
 type MirrorSwitch struct {
-	Offsets SwitchOffsets
-	// Every is MirrorMaker 2's emit.checkpoints.interval.seconds and
-	// sync.group.offsets.interval.seconds.
+	Offsets MirrorResumeOffsets
+	// Every is the interval at which MirrorMaker 2 translates the group's offsets
+	// (emit.checkpoints.interval.seconds and sync.group.offsets.interval.seconds).
 	Every time.Duration
 }
 
-// SwitchOffsets selects the offsets at which a group resumes after it switches to a mirror cluster.
-type SwitchOffsets uint8
+// MirrorResumeOffsets selects the offsets at which a group resumes after it switches to a mirror cluster.
+type MirrorResumeOffsets uint8
 
 // Offsets at which a group can resume in a mirror cluster.
 const (
-	TranslatedOffsets SwitchOffsets = iota + 1 // committed offsets as translated by MirrorMaker 2
+	TranslatedOffsets MirrorResumeOffsets = iota + 1 // committed offsets as translated by MirrorMaker 2
 	LatestOffsets
 	EarliestOffsets
 )

@@ -6,9 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// UnforwardableRecordSize returns the mean size of the records that a group consumes if they are
-// too large for it to forward, along with the settings that are too small. It returns 0 if the
-// group can forward them.
+// UnforwardableRecordSize checks whether a group consumes records that are too large to forward to
+// its output topic. If so, it returns their mean size and the settings whose size limits are too
+// low. Otherwise it returns 0 and nil.
 func (s *Spec) UnforwardableRecordSize(g *Group) (record unit.Bytes, settings []string) {
 	if g.Writer == nil {
 		return 0, nil
@@ -19,7 +19,7 @@ func (s *Spec) UnforwardableRecordSize(g *Group) (record unit.Bytes, settings []
 			record = max(record, p.RecordSize.Mean)
 		}
 	}
-	if name, limit := g.Writer.SendLimit(); record+BatchOverhead > limit {
+	if name, limit := g.Writer.SendSizeLimit(); record+BatchOverheadBytes > limit {
 		settings = append(settings, name+" in producers: [{name: "+g.Name+", config: {…}}]")
 	}
 	if to := &s.Topics[*g.Forward]; g.Writer.SingleRecordBatchSize(record) > int64(to.Config.MaxMessageBytes) {
@@ -31,8 +31,8 @@ func (s *Spec) UnforwardableRecordSize(g *Group) (record unit.Bytes, settings []
 	return record, settings
 }
 
-// RejectedRecordMessage returns the message for a group member that has stopped at a record that it
-// can never produce.
+// RejectedRecordMessage returns the message to show when a consumer of the group is stuck on a
+// record, because every attempt to write the record to the output or retry topic is rejected.
 func (s *Spec) RejectedRecordMessage(g *Group) string {
 	if g.Forward == nil {
 		return "a member of group " + g.Name + " stopped at a record that its retry topic or its own producer refuses"

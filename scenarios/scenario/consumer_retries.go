@@ -2,23 +2,23 @@ package scenario
 
 import "time"
 
-// OnFailure is the action that a consumer takes when processing a record fails.
-type OnFailure uint8
+// FailureAction is the action that a consumer takes when processing a record fails.
+type FailureAction uint8
 
 // Actions after a processing failure.
 const (
-	Block      OnFailure = iota + 1 // retry the record and hold back later records of its partition
-	Skip                            // move on and never process the record
-	DeadLetter                      // set the record aside for manual inspection
-	RetryTopic                      // write the record to a retry topic that the group consumes later
+	BlockAndRetry FailureAction = iota + 1 // retry the record and hold back later records of its partition
+	SkipRecord                             // skip the failed record without processing it
+	DeadLetter                             // set the record aside for manual inspection
+	RetryTopic                             // write the record to a retry topic that the group consumes later
 )
 
 // String returns the action's name in a scenario file.
-func (o OnFailure) String() string {
+func (o FailureAction) String() string {
 	switch o {
-	case Block:
+	case BlockAndRetry:
 		return "block"
-	case Skip:
+	case SkipRecord:
 		return "skip"
 	case DeadLetter:
 		return "dead_letter"
@@ -33,18 +33,20 @@ func (o OnFailure) String() string {
 type ProcessingFailures struct {
 	Share  float64         // fraction of records that fail, excluding failed service calls
 	Lasts  time.Duration   // how long a record keeps failing after its first attempt; may be Forever
-	Then   OnFailure       // action after the first failure
+	Then   FailureAction   // action after the first failure
 	Pauses []time.Duration `json:",omitempty"` // backoff before each retry; if empty, all retries are immediate
-	Last   OnFailure       `json:",omitempty"` // action when the last retry fails
+	Last   FailureAction   `json:",omitempty"` // action when the last retry fails
 	Writer *Producer       `json:",omitempty"` // producer for the group's retry topic; nil if there is none
-	// Backoff follows from the group's framework. It is not part of the hash, so that stored scenarios keep theirs.
+	// Backoff is how the consumer waits between blocking retries, which depends on the
+	// application's framework. It is excluded from the scenario hash so that the hashes of stored
+	// scenarios do not change.
 	Backoff Backoff `json:"-"`
 }
 
 // RetriesCallsForever reports whether a consumer repeats a failed service call until it succeeds,
 // so that service errors never fail a processing attempt.
 func (f *ProcessingFailures) RetriesCallsForever() bool {
-	return f == nil || f.Then == Block && len(f.Pauses) == 0
+	return f == nil || f.Then == BlockAndRetry && len(f.Pauses) == 0
 }
 
 // Backoff is how a consumer waits between the tries of a blocking retry (on_failure: block).

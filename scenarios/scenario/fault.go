@@ -11,42 +11,42 @@ type Fault struct {
 	Kind     FaultKind
 	Target   Target
 	Duration time.Duration // Forever if it never heals; for RollingRestart, the downtime of each broker or member (default 0)
-	Line     int           // line in the scenario file, for messages
+	Line     int           // line number of the fault in the scenario file, for messages
 
 	Between [2][]Target   // the two sides of a NetworkPartition; optional for NetworkDelay and NetworkLoss
 	Delay   time.Duration // NetworkDelay: one-way delay added to each message
 	Jitter  time.Duration // NetworkDelay: the delay varies uniformly by ±Jitter
 	Loss    float64       // NetworkLoss: fraction of packets lost, 0..1
-	Factor  float64       // slowdown factor of the slow-down faults, at least 1
+	Factor  float64       // slowdown factor of slow_disk, slow_cpu and similar faults; at least 1
 	Share   float64       `json:",omitempty"` // ServiceErrors: fraction of calls that fail, 0..1
 	Pause   time.Duration // RollingRestart: time from one node's return to the next node's stop
 	Topic   int           // ConfigChange, AddPartitions: index into Spec.Topics, or -1
 	Change  []ConfigChangeValue
 	// Partitions is the topic's partition count after an AddPartitions fault.
 	Partitions int `json:",omitempty"`
-	To         int `json:",omitempty"` // Evacuation: index of the cluster that producers move to
+	To         int `json:",omitempty"` // ClusterEvacuation: index of the cluster that producers move to
 	// Protocol is the rebalance protocol with which members return from a RollingRestart. Zero
 	// leaves it unchanged.
 	Protocol Protocol `json:",omitempty"`
 
-	Process *FaultProcess // random process of the fault; nil if it occurs once, at At
+	Process *FaultProcess // distribution of a random fault's occurrences; nil if it occurs once, at At
 	// IsSampled is true if the fault was sampled from a random fault process for a single run.
 	IsSampled bool `json:"-"`
 
-	Move   *ReplicaMove  `json:",omitempty"` // set for the fault kinds that move replicas
-	Switch *MirrorSwitch `json:",omitempty"` // set for GroupSwitch
+	Move   *ReplicaMove  `json:",omitempty"` // reassignment parameters; nil unless the fault moves replicas
+	Switch *MirrorSwitch `json:",omitempty"` // mirror failover parameters; nil unless Kind is GroupSwitchToMirror
 }
 
 // ConfigChangeValue is one topic setting that a config_change fault applies.
 type ConfigChangeValue struct {
-	Name  string // Kafka's name of a setting that TopicConfig holds
+	Name  string // Kafka topic setting name, such as min.insync.replicas
 	Value string
 }
 
-// EvacuationTopic returns the topic in the given cluster that receives a producer's records for a
-// topic while the producer's own cluster is evacuated. This is the producer's standby topic if it
-// is in that cluster, and otherwise the topic with the same name. If neither exists, it returns -1
-// and the producer does not move.
+// EvacuationTopic returns the index of the topic that a producer writes to instead of topic after
+// an evacuation fault moves it to the given cluster. This is the producer's standby topic if the
+// standby is in that cluster, and otherwise that cluster's topic of the same name. If neither
+// exists, the result is -1 and the producer does not move.
 func (s *Spec) EvacuationTopic(p *Producer, topic, cluster int) int {
 	if p.Standby != nil && s.Topics[p.Standby.Topic].Cluster == cluster {
 		return p.Standby.Topic

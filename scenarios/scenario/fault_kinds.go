@@ -13,7 +13,7 @@ type FaultKind uint8
 const (
 	BrokerCrash FaultKind = iota + 1 // the process dies; the page cache survives
 	BrokerStop                       // SIGTERM, controlled shutdown
-	BrokerPause                      // the process is paused
+	BrokerPause                      // the broker process is paused, as by SIGSTOP
 	MachineLoss                      // unsynced bytes are lost and the address becomes unreachable
 	DiskLoss                         // all log directories are lost; the broker stops and returns empty
 	NetworkPartition
@@ -30,7 +30,7 @@ const (
 	RollingRestart
 	ConsumerStop // the consumer closes cleanly: it commits and leaves the group
 	AddPartitions
-	Evacuation // a cluster's producers move to another cluster
+	ClusterEvacuation // a cluster's producers move to another cluster
 	SlowCPU
 	ServiceSlow
 	ServiceCrash
@@ -40,7 +40,7 @@ const (
 	AddBrokers
 	RemoveBroker
 	ReplaceBroker
-	GroupSwitch
+	GroupSwitchToMirror
 )
 
 // A FaultScope is the part of the system that a kind of fault affects.
@@ -49,18 +49,18 @@ type FaultScope uint8
 // Fault scopes.
 const (
 	AffectsBrokers     FaultScope = iota + 1
-	AffectsControllers            // controllers only, no brokers
+	AffectsControllers            // the fault affects controllers but no brokers
 	AffectsClients
 	AffectsNetwork
 	AffectsTopics
-	AffectsLoad // changes the cluster to which clients write
+	AffectsProducerRouting // the fault changes the cluster to which clients write
 	AffectsServices
 )
 
 // FaultTraits holds the properties of a fault kind that the models and reports need, apart from its
 // behaviour.
 type FaultTraits struct {
-	Name        string // name in scenario files
+	Name        string // the fault kind's name in scenario files
 	Description string
 	Scope       FaultScope
 	// StopsTarget is true if the fault's targets do no work while the fault lasts.
@@ -70,10 +70,10 @@ type FaultTraits struct {
 	// IsOngoing is true if the fault is a condition that persists for its whole duration, rather
 	// than an event that the cluster handles once.
 	IsOngoing bool
-	// UnmeasurableReason explains why the fault cannot be injected into real Kafka in containers.
+	// RealKafkaUnsupportedReason explains why the fault cannot be injected into real Kafka in containers.
 	// It is empty if it can.
-	UnmeasurableReason string
-	Rule               FaultRule
+	RealKafkaUnsupportedReason string
+	Syntax                     FaultSyntax
 }
 
 // AllFaultKinds returns all fault kinds in numeric order, starting at 1.
@@ -99,143 +99,143 @@ func (k FaultKind) Traits() FaultTraits {
 // between them.
 func (k FaultKind) AffectsServers() bool {
 	scope := k.Traits().Scope
-	return scope != AffectsClients && scope != AffectsLoad && scope != AffectsServices && k != AddPartitions
+	return scope != AffectsClients && scope != AffectsProducerRouting && scope != AffectsServices && k != AddPartitions
 }
 
 // String returns the kind's name in a scenario file.
 func (k FaultKind) String() string { return k.Traits().Name }
 
-// A FaultRule lists the targets and keys that a fault kind requires or allows.
-type FaultRule struct {
-	Targets []TargetKind
+// A FaultSyntax lists the targets and keys that a fault kind requires or allows.
+type FaultSyntax struct {
+	AllowedTargets []TargetKind
 	// TargetOptional is true if the target may be omitted, in which case the fault affects every
 	// broker.
-	TargetOptional bool
-	RequiredKeys   []string // in addition to at, kind and target
-	OptionalKeys   []string
-	AllowsBetween  bool     // the fault may name two sides instead of a target
-	RandomUnits    []string // units that a random fault of this kind may affect
+	TargetOptional      bool
+	RequiredKeys        []string // YAML keys required in addition to at, kind and target
+	OptionalKeys        []string
+	AllowsBetweenKey    bool     // the fault may list two sets of nodes under between instead of a target
+	AllowedFailureUnits []string // what may fail in a random fault of this kind, such as "broker" or "rack"
 }
 
 // AllFaultTraits returns the traits of every fault kind, in the order of the FaultKind constants.
 func AllFaultTraits() []FaultTraits { //nolint:funlen // a table
-	brokers := []TargetKind{TargetBroker, TargetLeaderOf, TargetFollowerOf, TargetRandomBroker, TargetEach, TargetRack, TargetCluster}
+	brokers := []TargetKind{TargetBroker, TargetLeaderOf, TargetFollowerOf, TargetRandomBroker, TargetEachBroker, TargetRack, TargetCluster}
 	controllers := []TargetKind{TargetController, TargetActiveController}
 	servers := append(slices.Clip(brokers), controllers...)
-	networkTargets := append(slices.Clip(servers), TargetProducer, TargetMember, TargetClients)
+	networkTargets := append(slices.Clip(servers), TargetProducer, TargetGroupMember, TargetClients)
 	machines := []string{"broker", "disk", "machine"}
 	failureDomains := append(slices.Clip(machines), "rack", "cluster")
 	clients := []string{"client"}
-	anyBroker := FaultRule{Targets: brokers, RandomUnits: failureDomains}
+	anyBroker := FaultSyntax{AllowedTargets: brokers, AllowedFailureUnits: failureDomains}
 	const pageCacheSurvives = "the page cache of a container outlives it, so the unsynced bytes that a lost machine takes along stay here"
-	member := FaultRule{Targets: []TargetKind{TargetMember}, RandomUnits: clients}
-	service := func(needs ...string) FaultRule {
-		return FaultRule{Targets: []TargetKind{TargetService}, RequiredKeys: needs}
+	member := FaultSyntax{AllowedTargets: []TargetKind{TargetGroupMember}, AllowedFailureUnits: clients}
+	service := func(requiredKeys ...string) FaultSyntax {
+		return FaultSyntax{AllowedTargets: []TargetKind{TargetService}, RequiredKeys: requiredKeys}
 	}
 	return []FaultTraits{
-		{Name: "broker_crash", Description: "the process dies; what it wrote stays in the page cache", Scope: AffectsBrokers, StopsTarget: true, Rule: anyBroker},
-		{Name: "broker_stop", Description: "the process is asked to stop, and hands its leaders over first", Scope: AffectsBrokers, StopsTarget: true, Rule: anyBroker},
-		{Name: "broker_pause", Description: "the process is paused: connections stay open, nothing is answered", Scope: AffectsBrokers, StopsTarget: true, Rule: anyBroker},
+		{Name: "broker_crash", Description: "the process dies; what it wrote stays in the page cache", Scope: AffectsBrokers, StopsTarget: true, Syntax: anyBroker},
+		{Name: "broker_stop", Description: "the process is asked to stop, and hands its leaders over first", Scope: AffectsBrokers, StopsTarget: true, Syntax: anyBroker},
+		{Name: "broker_pause", Description: "the process is paused: connections stay open, nothing is answered", Scope: AffectsBrokers, StopsTarget: true, Syntax: anyBroker},
 		{
 			Name: "machine_loss", Description: "the machine dies, with all that was not yet on its disk", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,
-			UnmeasurableReason: pageCacheSurvives,
-			Rule:               FaultRule{Targets: servers, RandomUnits: failureDomains},
+			RealKafkaUnsupportedReason: pageCacheSurvives,
+			Syntax:                     FaultSyntax{AllowedTargets: servers, AllowedFailureUnits: failureDomains},
 		},
 		{
 			Name: "disk_loss", Description: "all log directories are lost; the broker returns empty and replicates what it must",
-			Scope: AffectsBrokers, StopsTarget: true, DestroysData: true, Rule: anyBroker,
+			Scope: AffectsBrokers, StopsTarget: true, DestroysData: true, Syntax: anyBroker,
 		},
 		{
 			Name: "partition", Description: "nothing gets through between two sets of nodes", Scope: AffectsNetwork,
-			Rule: FaultRule{RequiredKeys: []string{"between"}, AllowsBetween: true},
+			Syntax: FaultSyntax{RequiredKeys: []string{"between"}, AllowsBetweenKey: true},
 		},
 		{
 			Name: "network_delay", Description: "messages take longer", Scope: AffectsNetwork, IsOngoing: true,
-			Rule: FaultRule{Targets: networkTargets, RequiredKeys: []string{"delay"}, OptionalKeys: []string{"jitter"}, AllowsBetween: true, RandomUnits: machines},
+			Syntax: FaultSyntax{AllowedTargets: networkTargets, RequiredKeys: []string{"delay"}, OptionalKeys: []string{"jitter"}, AllowsBetweenKey: true, AllowedFailureUnits: machines},
 		},
 		{
 			Name: "network_loss", Description: "a share of the packets is lost", Scope: AffectsNetwork, IsOngoing: true,
-			Rule: FaultRule{Targets: networkTargets, RequiredKeys: []string{"loss"}, AllowsBetween: true, RandomUnits: machines},
+			Syntax: FaultSyntax{AllowedTargets: networkTargets, RequiredKeys: []string{"loss"}, AllowsBetweenKey: true, AllowedFailureUnits: machines},
 		},
 		{
 			Name: "slow_disk", Description: "the disk takes `factor` times as long", Scope: AffectsBrokers, IsOngoing: true,
-			UnmeasurableReason: "all containers write to one disk through one page cache, so no broker's disk alone can be slowed down",
-			Rule:               FaultRule{Targets: brokers, RequiredKeys: []string{"factor"}, RandomUnits: machines},
+			RealKafkaUnsupportedReason: "all containers write to one disk through one page cache, so no broker's disk alone can be slowed down",
+			Syntax:                     FaultSyntax{AllowedTargets: brokers, RequiredKeys: []string{"factor"}, AllowedFailureUnits: machines},
 		},
 		{
 			Name: "rack_loss", Description: "all machines of a rack die at once", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,
-			UnmeasurableReason: pageCacheSurvives, Rule: FaultRule{Targets: []TargetKind{TargetRack}, RandomUnits: []string{"rack"}},
+			RealKafkaUnsupportedReason: pageCacheSurvives, Syntax: FaultSyntax{AllowedTargets: []TargetKind{TargetRack}, AllowedFailureUnits: []string{"rack"}},
 		},
 		{
 			Name: "controller_crash", Description: "a controller's process dies", Scope: AffectsControllers, StopsTarget: true,
-			Rule: FaultRule{Targets: controllers, RandomUnits: []string{"controller"}},
+			Syntax: FaultSyntax{AllowedTargets: controllers, AllowedFailureUnits: []string{"controller"}},
 		},
-		{Name: "consumer_crash", Description: "a member of a group dies without LeaveGroup", Scope: AffectsClients, StopsTarget: true, Rule: member},
-		{Name: "consumer_pause", Description: "a member is paused", Scope: AffectsClients, StopsTarget: true, Rule: member},
+		{Name: "consumer_crash", Description: "a member of a group dies without LeaveGroup", Scope: AffectsClients, StopsTarget: true, Syntax: member},
+		{Name: "consumer_pause", Description: "a member is paused", Scope: AffectsClients, StopsTarget: true, Syntax: member},
 		{
 			Name: "producer_crash", Description: "a producer dies with what is in its memory", Scope: AffectsClients, StopsTarget: true,
-			Rule: FaultRule{Targets: []TargetKind{TargetProducer}, RandomUnits: clients},
+			Syntax: FaultSyntax{AllowedTargets: []TargetKind{TargetProducer}, AllowedFailureUnits: clients},
 		},
 		{
 			Name: "slow_downstream", Description: "processing takes `factor` times as long", Scope: AffectsClients, IsOngoing: true,
-			Rule: FaultRule{Targets: []TargetKind{TargetMember, TargetClients}, RequiredKeys: []string{"factor"}, RandomUnits: clients},
+			Syntax: FaultSyntax{AllowedTargets: []TargetKind{TargetGroupMember, TargetClients}, RequiredKeys: []string{"factor"}, AllowedFailureUnits: clients},
 		},
 		{
 			Name: "config_change", Description: "settings of a topic change", Scope: AffectsTopics, IsOngoing: true,
-			Rule: FaultRule{RequiredKeys: []string{"config"}, OptionalKeys: []string{"topic"}},
+			Syntax: FaultSyntax{RequiredKeys: []string{"config"}, OptionalKeys: []string{"topic"}},
 		},
 		{
 			Name: "rolling_restart", Description: "brokers or members restart one after the other", Scope: AffectsBrokers, StopsTarget: true,
-			Rule: FaultRule{Targets: []TargetKind{TargetEach, TargetRack, TargetCluster, TargetMember}, TargetOptional: true, OptionalKeys: []string{"pause", "protocol"}},
+			Syntax: FaultSyntax{AllowedTargets: []TargetKind{TargetEachBroker, TargetRack, TargetCluster, TargetGroupMember}, TargetOptional: true, OptionalKeys: []string{"pause", "protocol"}},
 		},
-		{Name: "consumer_stop", Description: "a member closes and leaves its group", Scope: AffectsClients, StopsTarget: true, Rule: member},
+		{Name: "consumer_stop", Description: "a member closes and leaves its group", Scope: AffectsClients, StopsTarget: true, Syntax: member},
 		{
 			Name: "add_partitions", Description: "a topic gets more partitions", Scope: AffectsTopics, IsOngoing: true,
-			UnmeasurableReason: "what a run records is accounted for by the partitions that its topics begin with",
-			Rule:               FaultRule{RequiredKeys: []string{"topic", "partitions"}},
+			RealKafkaUnsupportedReason: "what a run records is accounted for by the partitions that its topics begin with",
+			Syntax:                     FaultSyntax{RequiredKeys: []string{"topic", "partitions"}},
 		},
 		{
-			Name: "evacuation", Description: "a cluster's load moves to another one", Scope: AffectsLoad, IsOngoing: true,
-			Rule: FaultRule{Targets: []TargetKind{TargetCluster}, RequiredKeys: []string{"to"}},
+			Name: "evacuation", Description: "a cluster's load moves to another one", Scope: AffectsProducerRouting, IsOngoing: true,
+			Syntax: FaultSyntax{AllowedTargets: []TargetKind{TargetCluster}, RequiredKeys: []string{"to"}},
 		},
 		{
 			Name: "slow_cpu", Description: "the broker's processors take `factor` times as long, as on an overbooked host", Scope: AffectsBrokers, IsOngoing: true,
-			UnmeasurableReason: "a container that is limited runs at full speed until its share of each 100 ms is used up",
-			Rule:               FaultRule{Targets: brokers, RequiredKeys: []string{"factor"}, RandomUnits: machines},
+			RealKafkaUnsupportedReason: "a container that is limited runs at full speed until its share of each 100 ms is used up",
+			Syntax:                     FaultSyntax{AllowedTargets: brokers, RequiredKeys: []string{"factor"}, AllowedFailureUnits: machines},
 		},
 		{
 			Name: "service_slow", Description: "an instance of a service takes `factor` times as long for its own work", Scope: AffectsServices, IsOngoing: true,
-			Rule: service("factor"),
+			Syntax: service("factor"),
 		},
-		{Name: "service_crash", Description: "an instance of a service dies, with all that it works on", Scope: AffectsServices, IsOngoing: true, Rule: service()},
+		{Name: "service_crash", Description: "an instance of a service dies, with all that it works on", Scope: AffectsServices, IsOngoing: true, Syntax: service()},
 		{
 			Name: "service_errors", Description: "an instance of a service answers a share of its calls with an error", Scope: AffectsServices, IsOngoing: true,
-			Rule: service("share"),
+			Syntax: service("share"),
 		},
 		{
 			Name: "node_loss", Description: "the node of a group's first member dies with all members on it, which start again where there is room", Scope: AffectsClients, StopsTarget: true,
-			UnmeasurableReason: "members run as processes of this machine, and on no nodes", Rule: FaultRule{Targets: []TargetKind{TargetNode}},
+			RealKafkaUnsupportedReason: "members run as processes of this machine, and on no nodes", Syntax: FaultSyntax{AllowedTargets: []TargetKind{TargetConsumerNode}},
 		},
 		{
 			Name: "reassign", Description: "the replicas of `topics` move to the brokers in `to`", Scope: AffectsBrokers,
-			Rule: FaultRule{RequiredKeys: []string{"to"}, OptionalKeys: []string{"topics", "throttle"}},
+			Syntax: FaultSyntax{RequiredKeys: []string{"to"}, OptionalKeys: []string{"topics", "throttle"}},
 		},
 		{
 			Name: "add_brokers", Description: "`count` empty brokers take their share of the replicas", Scope: AffectsBrokers,
-			Rule: FaultRule{RequiredKeys: []string{"count"}, OptionalKeys: []string{"throttle"}},
+			Syntax: FaultSyntax{RequiredKeys: []string{"count"}, OptionalKeys: []string{"throttle"}},
 		},
 		{
 			Name: "remove_broker", Description: "a broker's replicas move to the others; then it stops", Scope: AffectsBrokers,
-			Rule: FaultRule{Targets: []TargetKind{TargetBroker}, OptionalKeys: []string{"throttle"}},
+			Syntax: FaultSyntax{AllowedTargets: []TargetKind{TargetBroker}, OptionalKeys: []string{"throttle"}},
 		},
 		{
 			Name: "replace_broker", Description: "a broker stops, and after `duration` an empty machine with its id copies its replicas", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,
-			Rule: FaultRule{Targets: []TargetKind{TargetBroker, TargetLeaderOf, TargetFollowerOf, TargetRandomBroker}, OptionalKeys: []string{"throttle"}},
+			Syntax: FaultSyntax{AllowedTargets: []TargetKind{TargetBroker, TargetLeaderOf, TargetFollowerOf, TargetRandomBroker}, OptionalKeys: []string{"throttle"}},
 		},
 		{
 			Name: "group_switch", Description: "a group stops, and after `duration` goes on in a mirror of its topics, at the `offsets` that it finds there", Scope: AffectsClients, StopsTarget: true,
-			UnmeasurableReason: "neither a second cluster nor MirrorMaker 2 is started",
-			Rule:               FaultRule{Targets: []TargetKind{TargetMember}, OptionalKeys: []string{"offsets", "every"}},
+			RealKafkaUnsupportedReason: "neither a second cluster nor MirrorMaker 2 is started",
+			Syntax:                     FaultSyntax{AllowedTargets: []TargetKind{TargetGroupMember}, OptionalKeys: []string{"offsets", "every"}},
 		},
 	}
 }

@@ -14,7 +14,7 @@ const (
 	ExponentialFaults FaultDistribution = iota // the failure rate does not depend on age
 	WeibullFaults
 	LognormalFaults
-	TracedFaults // failure times come from a trace file
+	TraceFileFaults // failure times come from a trace file
 )
 
 // String returns the name of the distribution as a scenario file writes it.
@@ -26,27 +26,28 @@ func (l FaultDistribution) String() string {
 		return "weibull"
 	case LognormalFaults:
 		return "lognormal"
-	case TracedFaults:
+	case TraceFileFaults:
 		return "trace"
 	default:
 		return "unknown law"
 	}
 }
 
-// FaultProcess describes a random fault: the time between failures of each unit, and a fixed or
-// random downtime.
+// FaultProcess describes a fault that recurs at random. Each failure unit, such as a broker or a
+// rack, fails independently. FaultProcess holds the distribution of the time between a unit's
+// failures, and a fixed or random downtime.
 type FaultProcess struct {
 	Law         FaultDistribution `json:",omitempty"`
 	MTBF        time.Duration     // mean time between failures, for exponential and Weibull faults
-	PerYear     float64           `json:",omitempty"` // failures per unit and Year; replaces MTBF, because a Duration ends at 292 years
+	PerYear     float64           `json:",omitempty"` // failures per unit per year; used if the MTBF would overflow time.Duration (292 years)
 	Shape       float64           `json:",omitempty"` // shape parameter of the Weibull distribution
 	Median, P99 time.Duration     `json:",omitempty"` // parameters of the lognormal distribution
 	Failures    []TracedFailure   `json:",omitempty"` // the failures read from a trace file
 	Each        string            // unit that fails: broker, disk, machine, rack, cluster, controller or client; "" for a trace
 	Duration    RandomDuration
 
-	// Together selects the brokers that fail when a unit fails. The zero value selects only the
-	// unit itself.
+	// Together selects which brokers go down in one correlated failure. With the zero value, only
+	// the failing unit (such as one broker or one rack) goes down.
 	Together CorrelatedFailure `json:",omitzero"`
 	// Emptied is the fraction of the affected machines that return without their data
 	// (MachineLoss).
@@ -58,9 +59,9 @@ type FaultProcess struct {
 	Human bool `json:",omitempty"`
 }
 
-// CorrelatedFailure selects the brokers that a single failure of a unit affects together: some
-// brokers of a rack or cluster, or a broker along with others in its rack. One of Brokers, Share
-// and Copies determines how many.
+// CorrelatedFailure selects the brokers that go down together in one random failure. They are
+// either some of the brokers in a failing rack or cluster, or a failing broker and other brokers in
+// its rack. One of the fields Brokers, Share and Copies determines their number.
 type CorrelatedFailure struct {
 	Brokers int           // fixed number of affected brokers
 	Share   float64       // probability that each broker is affected
@@ -91,18 +92,19 @@ type RandomDuration struct {
 // target.
 const SkippedRandomFaultsWarning = "random faults were skipped where their target was down already, or not there"
 
-// z99 is the 99th percentile of the standard normal distribution.
-const z99 = 2.3263478740408408
+// normalP99ZScore is the 99th percentile of the standard normal distribution.
+const normalP99ZScore = 2.3263478740408408
 
 // lognormalMean returns the mean of a lognormal distribution: median × exp(σ²/2), with σ =
 // ln(p99/median)/z99.
 func lognormalMean(median, p99 time.Duration) float64 {
-	sigma := math.Log(float64(p99)/float64(median)) / z99
+	sigma := math.Log(float64(p99)/float64(median)) / normalP99ZScore
 	return float64(median) * math.Exp(sigma*sigma/2)
 }
 
-// MeanUptime returns the mean time from a unit's recovery to its next failure, in nanoseconds.
-func (p *FaultProcess) MeanUptime() float64 {
+// MeanUptimeNanos returns the mean time from the recovery of a broker or other failure unit to its
+// next failure, in nanoseconds.
+func (p *FaultProcess) MeanUptimeNanos() float64 {
 	switch {
 	case p.Law == LognormalFaults:
 		return lognormalMean(p.Median, p.P99)
@@ -112,9 +114,10 @@ func (p *FaultProcess) MeanUptime() float64 {
 	return float64(p.MTBF)
 }
 
-// MeanDowntime returns the mean time that a failed unit stays down, in nanoseconds.
-func (d *RandomDuration) MeanDowntime() float64 {
-	if d.Distribution == LognormalTime {
+// MeanDowntimeNanos returns the mean of the distribution in nanoseconds, which is how long a failed
+// component stays down on average.
+func (d *RandomDuration) MeanDowntimeNanos() float64 {
+	if d.Distribution == LognormalDistribution {
 		return lognormalMean(d.Median, d.P99)
 	}
 	return float64(d.Mean)
@@ -136,11 +139,12 @@ func (s *Spec) FailureUnits(f *Fault) []Target {
 	return units
 }
 
-// failureUnits returns the cluster's units of the given type. Each broker has one disk and one
-// machine, so both are represented by the broker.
-func (c *Cluster) failureUnits(each string, clusterIndex int) []Target {
+// failureUnits returns one target for each component of the given type in the cluster, such as each
+// broker or each rack. A broker has one disk and one machine, so the broker's target represents
+// both.
+func (c *Cluster) failureUnits(unitType string, clusterIndex int) []Target {
 	var units []Target
-	switch each {
+	switch unitType {
 	case "broker", "disk", "machine":
 		units = slices.Grow(units, len(c.Brokers))
 		for b := range c.Brokers {
@@ -157,7 +161,7 @@ func (c *Cluster) failureUnits(each string, clusterIndex int) []Target {
 			units = append(units, Target{Kind: TargetController, Cluster: clusterIndex, Node: 101 + v})
 		}
 		if c.Controllers == 0 {
-			for _, b := range c.VotingBrokers() {
+			for _, b := range c.VoterBrokerIndexes() {
 				units = append(units, Target{Kind: TargetController, Cluster: clusterIndex, Node: b + 1})
 			}
 		}
@@ -183,27 +187,29 @@ func (s *Spec) clientTargets(kind FaultKind, cluster int) []Target {
 		g := &s.Groups[i]
 		for n := range g.MaxMembers() {
 			if g.Cluster == cluster {
-				all = append(all, Target{Kind: TargetMember, Cluster: cluster, Group: i, Node: n + 1})
+				all = append(all, Target{Kind: TargetGroupMember, Cluster: cluster, Group: i, Node: n + 1})
 			}
 		}
 	}
 	return all
 }
 
-// FailuresPerYear returns the mean number of failures of a random fault in a Year, summed over all
-// its units. A unit can fail only while it is up, and a unit that never recovers counts as replaced
-// immediately. The result is 0 for a trace.
+// FailuresPerYear returns the expected number of occurrences of a random fault per year, summed
+// over all components (such as brokers or racks) that it can affect. A component can fail only
+// while it is up. A component that never recovers counts as replaced immediately. The result is 0
+// if the failure times come from a trace file.
 func (s *Spec) FailuresPerYear(f *Fault) float64 {
 	p := f.Process
-	if p.Law == TracedFaults {
+	if p.Law == TraceFileFaults {
 		return 0
 	}
-	downtime := p.Duration.MeanDowntime()
+	downtime := p.Duration.MeanDowntimeNanos()
 	if p.Duration.Mean == Forever {
 		downtime = 0
 	}
-	return float64(len(s.FailureUnits(f))) * float64(Year) / (p.MeanUptime() + downtime)
+	return float64(len(s.FailureUnits(f))) * float64(Year) / (p.MeanUptimeNanos() + downtime)
 }
 
-// YearsHint is the suffix of warnings that do not apply when the scenario is simulated over years.
-const YearsHint = "--years says what it costs in years"
+// YearsFlagHint ends a warning by suggesting the --years flag. Warnings with this suffix do not
+// apply when the yearly model is already in use.
+const YearsFlagHint = "--years says what it costs in years"

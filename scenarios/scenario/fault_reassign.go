@@ -21,27 +21,27 @@ type ReplicaMove struct {
 	// Throttle is leader.replication.throttled.rate and follower.replication.throttled.rate on each
 	// participating broker.
 	Throttle unit.ByteRate
-	Topics   []int         // topics to move, ascending; nil means all, with RemoveBroker including internal topics
-	Onto     []int         // brokers that host the topics afterwards, ascending; nil for ReplaceBroker
-	Fill     []int         // the brokers in Onto that take over replicas from the others
+	Topics   []int         // indexes of the topics to move, ascending; nil means all (for RemoveBroker, internal topics too)
+	Onto     []int         // IDs of the brokers that host the topics after the move, ascending; nil for ReplaceBroker
+	Fill     []int         // the subset of Onto that takes over replicas from other brokers
 	Away     time.Duration // ReplaceBroker: downtime until the new machine starts
 }
 
 // MovesReplicas reports whether faults of this kind have a ReplicaMove.
 func (k FaultKind) MovesReplicas() bool {
-	return slices.Contains(k.Traits().Rule.OptionalKeys, "throttle")
+	return slices.Contains(k.Traits().Syntax.OptionalKeys, "throttle")
 }
 
 // HasReplicaMoves reports whether a fault or an operator in the scenario may copy replicas between
 // brokers.
 func (s *Spec) HasReplicaMoves() bool {
 	return slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Move != nil }) ||
-		slices.ContainsFunc(s.Clusters, func(c Cluster) bool { return c.ReplacesBrokers() })
+		slices.ContainsFunc(s.Clusters, func(c Cluster) bool { return c.HasAutomaticBrokerReplacement() })
 }
 
-// ReplicaMoveFaults returns the indexes of a cluster's faults that move replicas, sorted by start
+// ReplicaMoveFaultIndexes returns the indexes of a cluster's faults that move replicas, sorted by start
 // time.
-func (s *Spec) ReplicaMoveFaults(cluster int) (faults []int) {
+func (s *Spec) ReplicaMoveFaultIndexes(cluster int) (faults []int) {
 	for i := range s.Faults {
 		if f := &s.Faults[i]; f.Move != nil && f.Target.Cluster == cluster {
 			faults = append(faults, i)
@@ -51,18 +51,18 @@ func (s *Spec) ReplicaMoveFaults(cluster int) (faults []int) {
 	return faults
 }
 
-// A Reassignment holds the replicas of each partition before and after a fault. To is nil for
-// partitions that do not move.
+// A Reassignment holds the replicas of each partition before and after a fault that moves replicas.
+// ReplicasAfter is nil for partitions that do not move.
 type Reassignment[B moves.BrokerID] struct {
-	FaultIndex int
-	From, To   [][]B
+	FaultIndex                    int
+	ReplicasBefore, ReplicasAfter [][]B
 }
 
 // Reassignments returns a cluster's reassignments in time order. Each starts from the result of the
 // previous one. assignment holds the initial replicas of each partition and topics holds each
 // partition's topic index. Indexes beyond the scenario's topics denote Kafka's internal topics.
 func Reassignments[B moves.BrokerID](s *Spec, cluster int, assignment [][]B, topics []int) (all []Reassignment[B]) {
-	for _, i := range s.ReplicaMoveFaults(cluster) {
+	for _, i := range s.ReplicaMoveFaultIndexes(cluster) {
 		if f := &s.Faults[i]; f.Kind != ReplaceBroker {
 			to := PlanReassignment(s, f, assignment, topics)
 			all = append(all, Reassignment[B]{i, assignment, to})
@@ -80,9 +80,9 @@ func Reassignments[B moves.BrokerID](s *Spec, cluster int, assignment [][]B, top
 // PlanReassignment returns the replicas of each partition after a fault that moves replicas, with
 // nil for partitions that do not move.
 func PlanReassignment[B moves.BrokerID](s *Spec, f *Fault, assignment [][]B, topics []int) [][]B {
-	order := moves.Request{TargetBrokers: f.Move.Onto, BrokersToFill: f.Move.Fill}
+	request := moves.Request{TargetBrokers: f.Move.Onto, BrokersToFill: f.Move.Fill}
 	for _, b := range s.Clusters[f.Target.Cluster].Brokers {
-		order.Racks = append(order.Racks, b.Rack)
+		request.RackByBroker = append(request.RackByBroker, b.Rack)
 	}
 	selected := make([][]B, len(assignment))
 	for p, t := range topics {
@@ -91,7 +91,7 @@ func PlanReassignment[B moves.BrokerID](s *Spec, f *Fault, assignment [][]B, top
 			selected[p] = assignment[p]
 		}
 	}
-	return moves.Plan(selected, topics, order)
+	return moves.PlanReassignment(selected, topics, request)
 }
 
 // describeReassignment describes the topics and destination brokers of a reassign or add_brokers

@@ -11,15 +11,15 @@ const (
 	TargetLeaderOf
 	TargetFollowerOf
 	TargetActiveController
-	TargetMember
+	TargetGroupMember
 	TargetProducer
 	TargetRack
 	TargetCluster
 	TargetRandomBroker
-	TargetEach // every broker
+	TargetEachBroker // targets every broker
 	TargetClients
 	TargetService
-	TargetNode // the node on which a group member runs
+	TargetConsumerNode // the node on which a group member runs
 )
 
 // A Target selects what a fault affects. It is resolved when the fault begins.
@@ -33,8 +33,9 @@ type Target struct {
 	Producer  int // index into Spec.Producers; Node is the instance from 1, or 0 for all
 	Service   int `json:",omitempty"` // index into Spec.Services; Node is the instance from 1, or 0 for all
 	Rack      string
-	// OneCluster limits TargetClients to the clients of Cluster, which the fault names. It is not
-	// part of the hash, so that stored scenarios keep theirs.
+	// OneCluster is true if a TargetClients target covers only the clients of Cluster instead of
+	// all clients. It is excluded from the scenario hash so that the hashes of stored scenarios do
+	// not change.
 	OneCluster bool `json:"-"`
 }
 
@@ -53,7 +54,7 @@ func (k TargetKind) String() string {
 		return "follower of TOPIC-P"
 	case TargetActiveController:
 		return "active controller"
-	case TargetMember:
+	case TargetGroupMember:
 		return "member N of GROUP"
 	case TargetProducer:
 		return "producer NAME"
@@ -63,22 +64,22 @@ func (k TargetKind) String() string {
 		return "cluster NAME"
 	case TargetRandomBroker:
 		return "random"
-	case TargetEach:
+	case TargetEachBroker:
 		return "each"
 	case TargetClients:
 		return "clients"
 	case TargetService:
 		return "instance N of SERVICE"
-	case TargetNode:
+	case TargetConsumerNode:
 		return "node of GROUP"
 	}
 	return "unknown target"
 }
 
-// NamesClients reports whether a target names particular clients, as opposed to servers or all
-// clients.
-func (t *Target) NamesClients() bool {
-	return t.Kind == TargetMember || t.Kind == TargetProducer || t.Kind == TargetService || t.Kind == TargetNode
+// IsSpecificClient reports whether the target is a particular producer, consumer, service or
+// consumer node. It returns false for brokers, controllers and the target that covers all clients.
+func (t *Target) IsSpecificClient() bool {
+	return t.Kind == TargetGroupMember || t.Kind == TargetProducer || t.Kind == TargetService || t.Kind == TargetConsumerNode
 }
 
 // IncludesAllClientsOf reports whether the target includes all clients of a cluster.

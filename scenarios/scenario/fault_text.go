@@ -18,7 +18,7 @@ func (s *Spec) DescribeFault(f *Fault) string {
 // describeFaultTarget describes what a fault affects.
 func (s *Spec) describeFaultTarget(f *Fault) string {
 	switch {
-	case f.Process != nil && f.Process.Law == TracedFaults:
+	case f.Process != nil && f.Process.Law == TraceFileFaults:
 		return "at the times of a file"
 	case f.Process != nil:
 		return "each " + f.Process.Each + ", at random"
@@ -37,7 +37,7 @@ func (s *Spec) describeFaultTarget(f *Fault) string {
 	if f.Kind == Reassign || f.Kind == AddBrokers {
 		return s.describeReassignment(f)
 	}
-	if f.Kind == Evacuation {
+	if f.Kind == ClusterEvacuation {
 		return s.DescribeTarget(&f.Target) + " to cluster " + s.Clusters[f.To].Name
 	}
 	return s.DescribeTarget(&f.Target)
@@ -64,12 +64,12 @@ func (s *Spec) DescribeTarget(t *Target) string {
 		return fmt.Sprintf("leader of %s-%d", s.Topics[t.Topic].Name, t.Partition)
 	case TargetFollowerOf:
 		return fmt.Sprintf("follower of %s-%d", s.Topics[t.Topic].Name, t.Partition)
-	case TargetMember:
+	case TargetGroupMember:
 		if t.Node == 0 {
 			return "members of " + s.Groups[t.Group].Name
 		}
 		return fmt.Sprintf("member %d of %s", t.Node, s.Groups[t.Group].Name)
-	case TargetNode:
+	case TargetConsumerNode:
 		return "node of " + s.Groups[t.Group].Name
 	case TargetProducer:
 		if t.Node > 0 {
@@ -89,7 +89,7 @@ func (s *Spec) DescribeTarget(t *Target) string {
 		if t.OneCluster {
 			return "clients of cluster " + s.Clusters[t.Cluster].Name
 		}
-	case TargetActiveController, TargetRandomBroker, TargetEach:
+	case TargetActiveController, TargetRandomBroker, TargetEachBroker:
 	}
 	return t.Kind.String()
 }

@@ -12,13 +12,13 @@ type MachineKind uint8
 
 // Machine kinds with known failure rates.
 const (
-	AWSNVMe MachineKind = iota + 1 // AWS instances with local disks, which are lost with the instance
-	AWSEBS                         // AWS instances with EBS volumes, which outlive the instance
-	OwnHDD                         // on-premises machines with hard disks in one data centre room
+	AWSNVMe       MachineKind = iota + 1 // AWS instances with local disks, which are lost with the instance
+	AWSEBS                               // AWS instances with EBS volumes, which outlive the instance
+	OnPremisesHDD                        // on-premises machines with hard disks in one data centre room
 )
 
 // AllMachineKinds returns every machine kind whose failure rates are known.
-func AllMachineKinds() []MachineKind { return []MachineKind{AWSNVMe, AWSEBS, OwnHDD} }
+func AllMachineKinds() []MachineKind { return []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD} }
 
 // Name returns the kind's name as a scenario file writes it, or "" for the zero value.
 func (m MachineKind) Name() string {
@@ -27,67 +27,71 @@ func (m MachineKind) Name() string {
 		return "aws_nvme"
 	case AWSEBS:
 		return "aws_ebs"
-	case OwnHDD:
+	case OnPremisesHDD:
 		return "own_hdd"
 	default:
 		return ""
 	}
 }
 
-// FailureRateLevel selects the low, likely or high estimate of failure rates. HighRates also
+// FailureRateLevel selects the low, likely or high estimate of failure rates. HighFailureRates also
 // assumes slow re-replication.
 type FailureRateLevel uint8
 
-// Failure rate levels of a fleet.
+// The low, likely and high estimates of failure rates.
 const (
-	LowRates FailureRateLevel = iota + 1
-	LikelyRates
-	HighRates
+	LowFailureRates FailureRateLevel = iota + 1
+	LikelyFailureRates
+	HighFailureRates
 )
 
-// A Fleet is a preset of all random faults of a cluster, both hardware failures and human errors.
-type Fleet struct {
-	Machines MachineKind
-	Rates    FailureRateLevel
-	Line     int // line in the scenario file, for messages
+// A FailurePreset expands to all random faults of a cluster, both hardware failures and human
+// errors. The fleet key of a scenario file selects it.
+type FailurePreset struct {
+	MachineKind MachineKind
+	RateLevel   FailureRateLevel
+	SourceLine  int // line number of the fleet key in the scenario file, for messages
 }
 
-// HasFleet reports whether any cluster takes its random faults from a fleet preset.
-func (s *Spec) HasFleet() bool {
-	return slices.ContainsFunc(s.Clusters, func(c Cluster) bool { return c.Fleet.Machines != 0 })
+// HasFailurePreset reports whether any cluster takes its random faults from a preset (the fleet
+// key).
+func (s *Spec) HasFailurePreset() bool {
+	return slices.ContainsFunc(s.Clusters, func(c Cluster) bool { return c.Fleet.MachineKind != 0 })
 }
 
-// WithFailureRates returns the scenario with its fleets at another failure rate level, or s itself
-// if it has no fleet. The result has the same hash as a file that specifies that level.
+// WithFailureRates returns the scenario with its failure presets set to the low, likely or high
+// estimate r. It returns s itself if no cluster has a preset. The result has the same hash as a
+// scenario file that specifies r.
 func (s *Spec) WithFailureRates(r FailureRateLevel) *Spec {
-	return s.withFleets(func(c *Cluster) Fleet {
-		if c.Fleet.Machines == 0 {
-			return Fleet{}
+	return s.withFailurePresets(func(c *Cluster) FailurePreset {
+		if c.Fleet.MachineKind == 0 {
+			return FailurePreset{}
 		}
-		return Fleet{Machines: c.Fleet.Machines, Rates: r, Line: c.Fleet.Line}
+		return FailurePreset{MachineKind: c.Fleet.MachineKind, RateLevel: r, SourceLine: c.Fleet.SourceLine}
 	})
 }
 
-// WithDefaultFleet returns the scenario with the typical random faults of its hardware, at the
+// WithDefaultFailurePreset returns the scenario with the typical random faults of its hardware, at the
 // likely rates. It returns s itself if the scenario already has random faults.
-func (s *Spec) WithDefaultFleet() *Spec {
+func (s *Spec) WithDefaultFailurePreset() *Spec {
 	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Process != nil }) {
 		return s
 	}
-	return s.withFleets(func(c *Cluster) Fleet {
-		return Fleet{Machines: c.Brokers[0].Hardware.machineKind(), Rates: LikelyRates}
+	return s.withFailurePresets(func(c *Cluster) FailurePreset {
+		return FailurePreset{MachineKind: c.Brokers[0].Hardware.machineKind(), RateLevel: LikelyFailureRates}
 	})
 }
 
-// withFleets returns the scenario with each cluster's fleet replaced by the result of fleetOf. The
-// zero Fleet means no fleet.
-func (s *Spec) withFleets(fleetOf func(*Cluster) Fleet) *Spec {
+// withFailurePresets returns the scenario with each cluster's failure preset replaced by the result
+// of presetOf, and with the presets' random faults regenerated. The zero FailurePreset means no
+// preset.
+func (s *Spec) withFailurePresets(presetOf func(*Cluster) FailurePreset) *Spec {
 	changed := *s
 	changed.Clusters = slices.Clone(s.Clusters)
 	changed.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process != nil && f.Process.Cause != "" })
 	for i := range changed.Clusters {
-		changed.Clusters[i].Fleet = fleetOf(&s.Clusters[i])
-		changed.Faults = append(changed.Faults, changed.FleetFaults(i)...)
+		changed.Clusters[i].Fleet = presetOf(&s.Clusters[i])
+		changed.Faults = append(changed.Faults, changed.FailurePresetFaults(i)...)
 	}
 	if slices.EqualFunc(s.Clusters, changed.Clusters, func(a, b Cluster) bool { return a.Fleet == b.Fleet }) {
 		return s
@@ -102,7 +106,7 @@ func (h *Hardware) machineKind() MachineKind {
 	family, size, _ := strings.Cut(h.Name, ".")
 	digit := strings.IndexAny(family, "0123456789")
 	if digit < 0 || size == "" {
-		return OwnHDD
+		return OnPremisesHDD
 	}
 	switch family[:digit] {
 	case "i", "im", "is", "d", "h":
@@ -110,33 +114,33 @@ func (h *Hardware) machineKind() MachineKind {
 	case "m", "c", "r", "t", "x":
 		return AWSEBS
 	}
-	return OwnHDD
+	return OnPremisesHDD
 }
 
-// ReplicationRate returns the rate at which a broker of the cluster's fleet re-replicates missed or
-// lost data. It returns 0 if the cluster has no fleet.
-func (c *Cluster) ReplicationRate() unit.ByteRate {
-	switch rates := c.Fleet.Rates - LowRates; c.Fleet.Machines {
+// ReReplicationRate returns the rate at which a broker copies missed or lost data from other
+// replicas, according to the cluster's failure preset. It returns 0 if the cluster has no preset.
+func (c *Cluster) ReReplicationRate() unit.ByteRate {
+	switch rates := c.Fleet.RateLevel - LowFailureRates; c.Fleet.MachineKind {
 	case AWSNVMe:
-		return replicationRates().nvme[rates]
+		return reReplicationRatesByDiskType().nvme[rates]
 	case AWSEBS:
-		return replicationRates().ebs[rates]
-	case OwnHDD:
-		return replicationRates().hdd[rates]
+		return reReplicationRatesByDiskType().ebs[rates]
+	case OnPremisesHDD:
+		return reReplicationRatesByDiskType().hdd[rates]
 	}
 	return 0
 }
 
-// FleetFaults returns the random faults that a cluster's fleet preset expands to.
-func (s *Spec) FleetFaults(cluster int) []Fault {
+// FailurePresetFaults returns the random faults that a cluster's failure preset expands to.
+func (s *Spec) FailurePresetFaults(cluster int) []Fault {
 	c := &s.Clusters[cluster]
 	var all []Fault
 	for _, row := range failureModes() {
-		if !slices.Contains(row.machineKinds, c.Fleet.Machines) {
+		if !slices.Contains(row.machineKinds, c.Fleet.MachineKind) {
 			continue
 		}
-		for _, f := range row.faults(c) {
-			f.Duration, f.Line, f.Topic = Forever, c.Fleet.Line, -1
+		for _, f := range row.randomFaults(c) {
+			f.Duration, f.Line, f.Topic = Forever, c.Fleet.SourceLine, -1
 			if len(s.Clusters) > 1 {
 				f.Target = Target{Kind: TargetCluster, Cluster: cluster}
 			}
@@ -146,31 +150,31 @@ func (s *Spec) FleetFaults(cluster int) []Fault {
 	return all
 }
 
-// faults returns the random faults of a failure mode: one fault, or two if some of the failures are
+// randomFaults returns the random faults of a failure mode: one fault, or two if some of the failures are
 // more severe than the rest.
-func (r *failureMode) faults(c *Cluster) []Fault {
-	level := c.Fleet.Rates - LowRates
+func (m *failureMode) randomFaults(c *Cluster) []Fault {
+	level := c.Fleet.RateLevel - LowFailureRates
 	typical := FaultProcess{
-		PerYear: r.failuresPerYear[level], Each: r.failureUnit, Duration: RandomDuration{Distribution: LognormalTime, Median: r.downtime.median, P99: r.downtime.p99},
-		Together: r.correlation, Emptied: r.dataLossShare[level], Cause: r.cause, Human: r.isHumanError,
+		PerYear: m.failuresPerYear[level], Each: m.failureUnit, Duration: RandomDuration{Distribution: LognormalDistribution, Median: m.downtime.median, P99: m.downtime.p99},
+		Together: m.correlation, Emptied: m.dataLossBrokerFraction[level], Cause: m.cause, Human: m.isHumanError,
 	}
-	typical.Together.Share = r.affectedShare[level]
-	kind, severe := r.kind, typical
-	if r.failureUnit == "rack" && len(c.AllRacks()) == 0 { // without racks, all brokers count as one rack
+	typical.Together.Share = m.affectedBrokerFraction[level]
+	kind, severe := m.faultKind, typical
+	if m.failureUnit == "rack" && len(c.AllRacks()) == 0 { // without racks, all brokers count as one rack
 		typical.Each, severe.Each = "cluster", "cluster"
 		if kind == RackLoss {
 			kind = MachineLoss
 		}
 	}
 	switch {
-	case r.hasBursts && len(c.Racks()) < len(c.Brokers):
-		typical.PerYear *= 1 - burstShare
-		severe.PerYear *= burstShare / 2 // each burst accounts for two failures
-		severe.Together = CorrelatedFailure{Brokers: 2, Within: burstWindow}
+	case m.hasCorrelatedBursts && len(c.Racks()) < len(c.Brokers):
+		typical.PerYear *= 1 - correlatedFailureFraction
+		severe.PerYear *= correlatedFailureFraction / 2 // each correlated burst consists of two failures
+		severe.Together = CorrelatedFailure{Brokers: 2, Within: correlatedFailureWindow}
 		return []Fault{{Kind: kind, Process: &typical}, {Kind: kind, Process: &severe}}
-	case r.totalLossShare > 0:
-		typical.PerYear *= 1 - r.totalLossShare
-		severe.PerYear *= r.totalLossShare
+	case m.totalDataLossProbability > 0:
+		typical.PerYear *= 1 - m.totalDataLossProbability
+		severe.PerYear *= m.totalDataLossProbability
 		severe.Emptied = 0
 		return []Fault{{Kind: kind, Process: &typical}, {Kind: DiskLoss, Process: &severe}}
 	}

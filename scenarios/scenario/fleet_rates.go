@@ -7,26 +7,27 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// rateEstimates holds one value for each failure rate level: low, likely and high.
-type rateEstimates [3]float64
+// lowLikelyHighEstimates holds the low, likely and high estimates of a failure rate or fraction,
+// indexed by FailureRateLevel minus 1.
+type lowLikelyHighEstimates [3]float64
 
-// A failureMode is one kind of failure in a fleet, with the sources of its figures.
-// docs/failure-rates.md lists all failure modes and their sources.
+// A failureMode is one kind of random failure in a failure preset, such as a dead disk, with its
+// rates and their sources. docs/failure-rates.md lists all failure modes and their sources.
 type failureMode struct {
-	machineKinds    []MachineKind
-	cause           string
-	failureUnit     string // the unit that fails independently, such as "broker" or "rack"
-	kind            FaultKind
-	failuresPerYear rateEstimates // per failure unit
-	downtime        downtimeDistribution
-	correlation     CorrelatedFailure
-	affectedShare   rateEstimates // fraction of a rack's or cluster's brokers affected; 0 if correlation selects them
-	dataLossShare   rateEstimates // fraction of affected brokers that return without their data
-	totalLossShare  float64       // fraction of events in which all affected brokers lose their data
-	hasBursts       bool          // some failures affect two machines of one rack
-	isHumanError    bool
-	evidence        evidenceLevel
-	sources         string // basis of the figures; docs/failure-rates.md links the names in brackets
+	machineKinds             []MachineKind
+	cause                    string
+	failureUnit              string // the unit that fails independently, such as "broker" or "rack"
+	faultKind                FaultKind
+	failuresPerYear          lowLikelyHighEstimates // annual failure rate of each broker, rack or other failureUnit
+	downtime                 downtimeDistribution
+	correlation              CorrelatedFailure
+	affectedBrokerFraction   lowLikelyHighEstimates // fraction of a rack's or cluster's brokers that fail; 0 if the correlation field applies
+	dataLossBrokerFraction   lowLikelyHighEstimates // fraction of affected brokers that return without their data
+	totalDataLossProbability float64                // fraction of events in which all affected brokers lose their data
+	hasCorrelatedBursts      bool                   // some failures affect two machines of one rack
+	isHumanError             bool
+	evidence                 evidenceLevel
+	citations                string // sources of the rates; docs/failure-rates.md has links for the [bracketed] names
 }
 
 // downtimeDistribution is a lognormal downtime, given by its median and 99th percentile.
@@ -36,31 +37,32 @@ type downtimeDistribution struct{ median, p99 time.Duration }
 type evidenceLevel string
 
 const (
-	evidencePublished evidenceLevel = "published" // published by the system's vendor or operator
-	evidenceQuoted    evidenceLevel = "quoted"    // taken from a paper as quoted by others
-	evidenceJudgement evidenceLevel = "judgement" // interpolated between published figures, or estimated without any
+	evidencePublished        evidenceLevel = "published" // the rate was published by the system's vendor or operator
+	evidenceQuotedSecondhand evidenceLevel = "quoted"    // the rate comes from a paper, as quoted by other authors
+	evidenceEstimated        evidenceLevel = "judgement" // interpolated between published figures, or estimated without any
 )
 
-func fromMTBFHours(low, likely, high float64) rateEstimates {
-	return rateEstimates{Year.Hours() / low, Year.Hours() / likely, Year.Hours() / high}
+func annualRatesFromMTBFHours(low, likely, high float64) lowLikelyHighEstimates {
+	return lowLikelyHighEstimates{Year.Hours() / low, Year.Hours() / likely, Year.Hours() / high}
 }
 
-func fromPercent(low, likely, high float64) rateEstimates {
-	return rateEstimates{low / 100, likely / 100, high / 100}
+func annualRatesFromPercent(low, likely, high float64) lowLikelyHighEstimates {
+	return lowLikelyHighEstimates{low / 100, likely / 100, high / 100}
 }
 
-func fromMonthlyRates(low, likely, high float64) rateEstimates {
-	return rateEstimates{12 * low, 12 * likely, 12 * high}
+func annualRatesFromMonthlyRates(low, likely, high float64) lowLikelyHighEstimates {
+	return lowLikelyHighEstimates{12 * low, 12 * likely, 12 * high}
 }
 
-// burstShare is the fraction of machine failures that occur in bursts, each within burstWindow of
-// another (Ford et al., OSDI 2010, section 4.1). A burst is modelled as two failures in one rack.
+// correlatedFailureFraction is the fraction of machine failures that occur in bursts, that is,
+// within correlatedFailureWindow of another failure (Ford et al., OSDI 2010, section 4.1). A burst
+// is modelled as two failures in one rack.
 const (
-	burstShare  = 0.37
-	burstWindow = 120 * time.Second
+	correlatedFailureFraction = 0.37
+	correlatedFailureWindow   = 120 * time.Second
 )
 
-// failureModes returns all random failure modes of fleets.
+// failureModes returns every kind of random failure that a failure preset can contain.
 func failureModes() []failureMode {
 	return slices.Concat(processFailureModes(), machineFailureModes(), diskFailureModes(), outageFailureModes(), operationalFailureModes())
 }
@@ -68,12 +70,12 @@ func failureModes() []failureMode {
 func processFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OwnHDD}, cause: "a process crashes", failureUnit: "broker", kind: BrokerCrash, failuresPerYear: fromMTBFHours(17_500, 4_400, 1_000),
-			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, evidence: evidenceJudgement, sources: "unpublished; servers fail 0.6 ([Dean]) to 2.8 times ([Ford]); back: [Strimzi], [MSK]",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, cause: "a process crashes", failureUnit: "broker", faultKind: BrokerCrash, failuresPerYear: annualRatesFromMTBFHours(17_500, 4_400, 1_000),
+			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, evidence: evidenceEstimated, citations: "unpublished; servers fail 0.6 ([Dean]) to 2.8 times ([Ford]); back: [Strimzi], [MSK]",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OwnHDD}, cause: "a broker freezes", failureUnit: "broker", kind: BrokerPause, failuresPerYear: fromMTBFHours(88_000, 17_500, 2_200),
-			downtime: downtimeDistribution{20 * time.Second, 5 * time.Minute}, evidence: evidenceJudgement, sources: "unpublished; as often as a reboot; back: [frozen]",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, cause: "a broker freezes", failureUnit: "broker", faultKind: BrokerPause, failuresPerYear: annualRatesFromMTBFHours(88_000, 17_500, 2_200),
+			downtime: downtimeDistribution{20 * time.Second, 5 * time.Minute}, evidence: evidenceEstimated, citations: "unpublished; as often as a reboot; back: [frozen]",
 		},
 	}
 }
@@ -81,24 +83,24 @@ func processFailureModes() []failureMode {
 func machineFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS}, cause: "a machine reboots", failureUnit: "machine", kind: MachineLoss, failuresPerYear: fromMTBFHours(35_000, 17_500, 4_400), hasBursts: true,
-			downtime: downtimeDistribution{5 * time.Minute, time.Hour}, evidence: evidenceJudgement, sources: "servers fail 0.6 ([Dean]) to 2.8 times ([Ford])",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS}, cause: "a machine reboots", failureUnit: "machine", faultKind: MachineLoss, failuresPerYear: annualRatesFromMTBFHours(35_000, 17_500, 4_400), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{5 * time.Minute, time.Hour}, evidence: evidenceEstimated, citations: "servers fail 0.6 ([Dean]) to 2.8 times ([Ford])",
 		},
 		{
-			machineKinds: []MachineKind{OwnHDD}, cause: "a machine reboots", failureUnit: "machine", kind: MachineLoss, failuresPerYear: fromMTBFHours(17_500, 8_800, 3_100), hasBursts: true,
-			downtime: downtimeDistribution{15 * time.Minute, 4 * time.Hour}, evidence: evidenceJudgement, sources: "servers fail 0.6 ([Dean]) to 2.8 times ([Ford])",
+			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a machine reboots", failureUnit: "machine", faultKind: MachineLoss, failuresPerYear: annualRatesFromMTBFHours(17_500, 8_800, 3_100), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{15 * time.Minute, 4 * time.Hour}, evidence: evidenceEstimated, citations: "servers fail 0.6 ([Dean]) to 2.8 times ([Ford])",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe}, cause: "a machine is gone", failureUnit: "machine", kind: DiskLoss, failuresPerYear: fromMTBFHours(440_000, 88_000, 22_000), hasBursts: true,
-			downtime: downtimeDistribution{10 * time.Minute, 2 * time.Hour}, evidence: evidenceQuoted, sources: "0.8 % a month at [Yahoo], more at [LinkedIn]; a new one: [Percival]",
+			machineKinds: []MachineKind{AWSNVMe}, cause: "a machine is gone", failureUnit: "machine", faultKind: DiskLoss, failuresPerYear: annualRatesFromMTBFHours(440_000, 88_000, 22_000), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{10 * time.Minute, 2 * time.Hour}, evidence: evidenceQuotedSecondhand, citations: "0.8 % a month at [Yahoo], more at [LinkedIn]; a new one: [Percival]",
 		},
 		{
-			machineKinds: []MachineKind{AWSEBS}, cause: "a machine is gone", failureUnit: "machine", kind: MachineLoss, failuresPerYear: fromMTBFHours(440_000, 88_000, 22_000), hasBursts: true,
-			downtime: downtimeDistribution{8 * time.Minute, time.Hour}, evidence: evidenceQuoted, sources: "0.8 % a month at [Yahoo]; a new one gets its volume: [Zalando]",
+			machineKinds: []MachineKind{AWSEBS}, cause: "a machine is gone", failureUnit: "machine", faultKind: MachineLoss, failuresPerYear: annualRatesFromMTBFHours(440_000, 88_000, 22_000), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{8 * time.Minute, time.Hour}, evidence: evidenceQuotedSecondhand, citations: "0.8 % a month at [Yahoo]; a new one gets its volume: [Zalando]",
 		},
 		{
-			machineKinds: []MachineKind{OwnHDD}, cause: "a machine is gone", failureUnit: "machine", kind: DiskLoss, failuresPerYear: fromMTBFHours(175_000, 88_000, 22_000), hasBursts: true,
-			downtime: downtimeDistribution{6 * time.Hour, 5 * Day}, evidence: evidenceQuoted, sources: "0.8 % a month at [Yahoo]; back: [Los Alamos]",
+			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a machine is gone", failureUnit: "machine", faultKind: DiskLoss, failuresPerYear: annualRatesFromMTBFHours(175_000, 88_000, 22_000), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{6 * time.Hour, 5 * Day}, evidence: evidenceQuotedSecondhand, citations: "0.8 % a month at [Yahoo]; back: [Los Alamos]",
 		},
 	}
 }
@@ -106,16 +108,16 @@ func machineFailureModes() []failureMode {
 func diskFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{AWSNVMe}, cause: "a disk dies", failureUnit: "disk", kind: DiskLoss, failuresPerYear: fromPercent(0.2, 1, 2.7),
-			downtime: downtimeDistribution{10 * time.Minute, 2 * time.Hour}, evidence: evidenceJudgement, sources: "0.2 % a year at [NetApp], 1 to 2.6 % at [Google]",
+			machineKinds: []MachineKind{AWSNVMe}, cause: "a disk dies", failureUnit: "disk", faultKind: DiskLoss, failuresPerYear: annualRatesFromPercent(0.2, 1, 2.7),
+			downtime: downtimeDistribution{10 * time.Minute, 2 * time.Hour}, evidence: evidenceEstimated, citations: "0.2 % a year at [NetApp], 1 to 2.6 % at [Google]",
 		},
 		{
-			machineKinds: []MachineKind{AWSEBS}, cause: "a disk dies", failureUnit: "disk", kind: DiskLoss, failuresPerYear: fromPercent(0.1, 0.15, 0.5),
-			downtime: downtimeDistribution{8 * time.Minute, time.Hour}, evidence: evidencePublished, sources: "0.1 to 0.2 % a year by design: [EBS]",
+			machineKinds: []MachineKind{AWSEBS}, cause: "a disk dies", failureUnit: "disk", faultKind: DiskLoss, failuresPerYear: annualRatesFromPercent(0.1, 0.15, 0.5),
+			downtime: downtimeDistribution{8 * time.Minute, time.Hour}, evidence: evidencePublished, citations: "0.1 to 0.2 % a year by design: [EBS]",
 		},
 		{
-			machineKinds: []MachineKind{OwnHDD}, cause: "a disk dies", failureUnit: "disk", kind: DiskLoss, failuresPerYear: fromPercent(0.5, 1.4, 6.3),
-			downtime: downtimeDistribution{6 * time.Hour, 5 * Day}, evidence: evidenceQuoted, sources: "1.36 % a year, the worst model 6.3 %: [Backblaze]",
+			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a disk dies", failureUnit: "disk", faultKind: DiskLoss, failuresPerYear: annualRatesFromPercent(0.5, 1.4, 6.3),
+			downtime: downtimeDistribution{6 * time.Hour, 5 * Day}, evidence: evidenceQuotedSecondhand, citations: "1.36 % a year, the worst model 6.3 %: [Backblaze]",
 		},
 	}
 }
@@ -123,23 +125,23 @@ func diskFailureModes() []failureMode {
 func outageFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{OwnHDD}, cause: "a rack is out", failureUnit: "rack", kind: RackLoss, failuresPerYear: rateEstimates{0.1, 0.2, 0.7},
-			downtime: downtimeDistribution{150 * time.Minute, 6 * time.Hour}, evidence: evidenceJudgement, sources: "once in 10 years ([Ford]) to 0.7 a year, for 1 to 6 h ([Dean])",
+			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a rack is out", failureUnit: "rack", faultKind: RackLoss, failuresPerYear: lowLikelyHighEstimates{0.1, 0.2, 0.7},
+			downtime: downtimeDistribution{150 * time.Minute, 6 * time.Hour}, evidence: evidenceEstimated, citations: "once in 10 years ([Ford]) to 0.7 a year, for 1 to 6 h ([Dean])",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe}, cause: "a zone is out", failureUnit: "rack", kind: MachineLoss, failuresPerYear: rateEstimates{0.005, 0.03, 0.1}, totalLossShare: 0.05,
-			affectedShare: rateEstimates{0.1, 0.5, 1}, dataLossShare: rateEstimates{0.005, 0.01, 0.1},
-			downtime: downtimeDistribution{282 * time.Minute, Day}, evidence: evidenceJudgement, sources: "what became known, as [2011], [2016], [2021]; not back: [Yahoo], [Netflix]",
+			machineKinds: []MachineKind{AWSNVMe}, cause: "a zone is out", failureUnit: "rack", faultKind: MachineLoss, failuresPerYear: lowLikelyHighEstimates{0.005, 0.03, 0.1}, totalDataLossProbability: 0.05,
+			affectedBrokerFraction: lowLikelyHighEstimates{0.1, 0.5, 1}, dataLossBrokerFraction: lowLikelyHighEstimates{0.005, 0.01, 0.1},
+			downtime: downtimeDistribution{282 * time.Minute, Day}, evidence: evidenceEstimated, citations: "what became known, as [2011], [2016], [2021]; not back: [Yahoo], [Netflix]",
 		},
 		{
-			machineKinds: []MachineKind{AWSEBS}, cause: "a zone is out", failureUnit: "rack", kind: MachineLoss, failuresPerYear: rateEstimates{0.005, 0.03, 0.1}, totalLossShare: 0.05,
-			affectedShare: rateEstimates{0.1, 0.5, 1}, dataLossShare: rateEstimates{0.001, 0.005, 0.02},
-			downtime: downtimeDistribution{282 * time.Minute, Day}, evidence: evidenceJudgement, sources: "what became known, as [2011], [2016], [2021]",
+			machineKinds: []MachineKind{AWSEBS}, cause: "a zone is out", failureUnit: "rack", faultKind: MachineLoss, failuresPerYear: lowLikelyHighEstimates{0.005, 0.03, 0.1}, totalDataLossProbability: 0.05,
+			affectedBrokerFraction: lowLikelyHighEstimates{0.1, 0.5, 1}, dataLossBrokerFraction: lowLikelyHighEstimates{0.001, 0.005, 0.02},
+			downtime: downtimeDistribution{282 * time.Minute, Day}, evidence: evidenceEstimated, citations: "what became known, as [2011], [2016], [2021]",
 		},
 		{
-			machineKinds: []MachineKind{OwnHDD}, cause: "the room is out", failureUnit: "cluster", kind: MachineLoss, failuresPerYear: rateEstimates{0.05, 0.3, 1},
-			affectedShare: rateEstimates{1, 1, 1}, dataLossShare: rateEstimates{0.005, 0.01, 0.01},
-			downtime: downtimeDistribution{6 * time.Hour, 60 * time.Hour}, evidence: evidenceJudgement, sources: "power once a year, heat every other year: [Dean]; not back: [Yahoo]",
+			machineKinds: []MachineKind{OnPremisesHDD}, cause: "the room is out", failureUnit: "cluster", faultKind: MachineLoss, failuresPerYear: lowLikelyHighEstimates{0.05, 0.3, 1},
+			affectedBrokerFraction: lowLikelyHighEstimates{1, 1, 1}, dataLossBrokerFraction: lowLikelyHighEstimates{0.005, 0.01, 0.01},
+			downtime: downtimeDistribution{6 * time.Hour, 60 * time.Hour}, evidence: evidenceEstimated, citations: "power once a year, heat every other year: [Dean]; not back: [Yahoo]",
 		},
 	}
 }
@@ -147,30 +149,30 @@ func outageFailureModes() []failureMode {
 func operationalFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS}, cause: "a planned restart", failureUnit: "broker", kind: BrokerStop, failuresPerYear: fromMonthlyRates(0.3, 2, 8),
-			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, evidence: evidenceJudgement, sources: "machines live 21 days at most on [EKS]; back: [Strimzi], [MSK]",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS}, cause: "a planned restart", failureUnit: "broker", faultKind: BrokerStop, failuresPerYear: annualRatesFromMonthlyRates(0.3, 2, 8),
+			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, evidence: evidenceEstimated, citations: "machines live 21 days at most on [EKS]; back: [Strimzi], [MSK]",
 		},
 		{
-			machineKinds: []MachineKind{OwnHDD}, cause: "a planned restart", failureUnit: "broker", kind: BrokerStop, failuresPerYear: fromMonthlyRates(0.3, 1, 4),
-			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, evidence: evidenceJudgement, sources: "less often than in a cloud; back: [Strimzi], [MSK]",
+			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a planned restart", failureUnit: "broker", faultKind: BrokerStop, failuresPerYear: annualRatesFromMonthlyRates(0.3, 1, 4),
+			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, evidence: evidenceEstimated, citations: "less often than in a cloud; back: [Strimzi], [MSK]",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OwnHDD}, cause: "a bad roll-out", failureUnit: "cluster", kind: BrokerStop, failuresPerYear: rateEstimates{0.1, 0.5, 2},
-			correlation: CorrelatedFailure{Brokers: 2, Within: burstWindow},
-			downtime:    downtimeDistribution{25 * time.Minute, time.Hour}, evidence: evidenceJudgement, sources: "70 % of outages begin with a change: [SRE]",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, cause: "a bad roll-out", failureUnit: "cluster", faultKind: BrokerStop, failuresPerYear: lowLikelyHighEstimates{0.1, 0.5, 2},
+			correlation: CorrelatedFailure{Brokers: 2, Within: correlatedFailureWindow},
+			downtime:    downtimeDistribution{25 * time.Minute, time.Hour}, evidence: evidenceEstimated, citations: "70 % of outages begin with a change: [SRE]",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OwnHDD}, cause: "a mistake destroys copies", failureUnit: "cluster", kind: DiskLoss, failuresPerYear: rateEstimates{0.0005, 0.003, 0.02}, isHumanError: true,
-			correlation: CorrelatedFailure{Copies: true, Within: burstWindow},
-			downtime:    downtimeDistribution{10 * time.Minute, 2 * time.Hour}, evidence: evidenceJudgement, sources: "it has happened ([Honeycomb])",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, cause: "a mistake destroys copies", failureUnit: "cluster", faultKind: DiskLoss, failuresPerYear: lowLikelyHighEstimates{0.0005, 0.003, 0.02}, isHumanError: true,
+			correlation: CorrelatedFailure{Copies: true, Within: correlatedFailureWindow},
+			downtime:    downtimeDistribution{10 * time.Minute, 2 * time.Hour}, evidence: evidenceEstimated, citations: "it has happened ([Honeycomb])",
 		},
 	}
 }
 
-// replicationRates returns a broker's estimated re-replication rate at the low, likely and high
+// reReplicationRatesByDiskType returns a broker's estimated re-replication rate at the low, likely and high
 // failure rate levels. For reference, one replaced broker re-replicated at 250 MB/s, and at 80 MB/s
 // after its operators throttled it (forum.confluent.io/t/4460).
-func replicationRates() (rates struct{ nvme, ebs, hdd [3]unit.ByteRate }) {
+func reReplicationRatesByDiskType() (rates struct{ nvme, ebs, hdd [3]unit.ByteRate }) {
 	rates.nvme = [3]unit.ByteRate{400e6, 150e6, 50e6}
 	rates.ebs = [3]unit.ByteRate{200e6, 100e6, 50e6}
 	rates.hdd = [3]unit.ByteRate{150e6, 80e6, 30e6}
@@ -182,8 +184,8 @@ func replicationRates() (rates struct{ nvme, ebs, hdd [3]unit.ByteRate }) {
 func DataLossesPerYear(m MachineKind) float64 {
 	sum := 0.0
 	for _, row := range failureModes() {
-		if row.kind == DiskLoss && slices.Contains(row.machineKinds, m) && (row.failureUnit == "machine" || row.failureUnit == "disk") {
-			sum += row.failuresPerYear[LikelyRates-1]
+		if row.faultKind == DiskLoss && slices.Contains(row.machineKinds, m) && (row.failureUnit == "machine" || row.failureUnit == "disk") {
+			sum += row.failuresPerYear[LikelyFailureRates-1]
 		}
 	}
 	return sum

@@ -13,7 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// docs/failure-rates.md must show the current fleet figures and link to their sources.
+// docs/failure-rates.md must show the current failure rates and link to their sources.
 // GOLDEN=update regenerates its tables.
 func TestFailureRatesPageIsUpToDate(t *testing.T) {
 	t.Parallel()
@@ -23,7 +23,7 @@ func TestFailureRatesPageIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := string(text)
-	for name, table := range map[string]string{"faults": faultTable(), "copying": replicationRateTable()} {
+	for name, table := range map[string]string{"faults": failureModeMarkdownTable(), "copying": reReplicationRateMarkdownTable()} {
 		begin, end := "<!-- "+name+": written by a test -->\n", "<!-- end -->"
 		before, rest, found := strings.Cut(page, begin)
 		_, after, ends := strings.Cut(rest, end)
@@ -39,14 +39,14 @@ func TestFailureRatesPageIsUpToDate(t *testing.T) {
 	} else if page != string(text) {
 		t.Errorf("%s does not show today's figures; run: GOLDEN=update go test ./scenarios/scenario -run FailureRatesPage", file)
 	}
-	for _, source := range regexp.MustCompile(`\[[^\]]+\]`).FindAllString(faultTable(), -1) {
+	for _, source := range regexp.MustCompile(`\[[^\]]+\]`).FindAllString(failureModeMarkdownTable(), -1) {
 		if !strings.Contains(page, "\n"+source+": http") {
 			t.Errorf("%s does not say where %s is", file, source)
 		}
 	}
 }
 
-func faultTable() string {
+func failureModeMarkdownTable() string {
 	var b strings.Builder
 	b.WriteString("| what happens | where | how often a year: low, **likely**, high | what it does | away | rests on |\n|---|---|---|---|---|---|\n")
 	for _, r := range failureModes() {
@@ -61,55 +61,55 @@ func faultTable() string {
 			where = strings.Join(names, ", ")
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s, each %s | %s | %s, %s | %s: %s |\n",
-			r.cause, where, formatEstimates(r.failuresPerYear), r.failureUnit, r.describeEffect(), formatRoughDuration(r.downtime.median), formatRoughDuration(r.downtime.p99), r.evidence, r.sources)
+			r.cause, where, formatEstimates(r.failuresPerYear), r.failureUnit, r.describeEffect(), formatRoughDuration(r.downtime.median), formatRoughDuration(r.downtime.p99), r.evidence, r.citations)
 	}
 	return b.String()
 }
 
 // describeEffect describes the fault of a failure mode and how many brokers it affects.
-func (r *failureMode) describeEffect() string {
-	effect := "`" + r.kind.String() + "`"
-	if r.affectedShare != (rateEstimates{}) && r.affectedShare != (rateEstimates{1, 1, 1}) {
-		effect += " of " + formatEstimates(toPercent(r.affectedShare)) + " % of the brokers"
+func (m *failureMode) describeEffect() string {
+	effect := "`" + m.faultKind.String() + "`"
+	if m.affectedBrokerFraction != (lowLikelyHighEstimates{}) && m.affectedBrokerFraction != (lowLikelyHighEstimates{1, 1, 1}) {
+		effect += " of " + formatEstimates(toPercent(m.affectedBrokerFraction)) + " % of the brokers"
 	}
-	if r.correlation.Brokers > 0 {
-		effect += fmt.Sprintf(" of %d brokers", r.correlation.Brokers)
+	if m.correlation.Brokers > 0 {
+		effect += fmt.Sprintf(" of %d brokers", m.correlation.Brokers)
 	}
-	if r.correlation.Copies {
+	if m.correlation.Copies {
 		effect += " of all that hold one partition"
 	}
-	if r.dataLossShare != (rateEstimates{}) {
-		effect += "; " + formatEstimates(toPercent(r.dataLossShare)) + " % of these come back empty"
+	if m.dataLossBrokerFraction != (lowLikelyHighEstimates{}) {
+		effect += "; " + formatEstimates(toPercent(m.dataLossBrokerFraction)) + " % of these come back empty"
 	}
-	if r.totalLossShare > 0 {
-		effect += fmt.Sprintf(", and all after %g %% of outages", 100*r.totalLossShare)
+	if m.totalDataLossProbability > 0 {
+		effect += fmt.Sprintf(", and all after %g %% of outages", 100*m.totalDataLossProbability)
 	}
-	if r.hasBursts {
-		effect += fmt.Sprintf("; %g %% come in pairs", 100*burstShare)
+	if m.hasCorrelatedBursts {
+		effect += fmt.Sprintf("; %g %% come in pairs", 100*correlatedFailureFraction)
 	}
 	return effect
 }
 
-func replicationRateTable() string {
+func reReplicationRateMarkdownTable() string {
 	var b strings.Builder
 	b.WriteString("| | low | **likely** | high |\n|---|---|---|---|\n")
 	for _, m := range AllMachineKinds() {
 		fmt.Fprintf(&b, "| `%s` |", m.Name())
-		for rates := LowRates; rates <= HighRates; rates++ {
-			c := Cluster{Fleet: Fleet{Machines: m, Rates: rates}}
-			fmt.Fprintf(&b, " %g MB/s |", float64(c.ReplicationRate())/1e6)
+		for rates := LowFailureRates; rates <= HighFailureRates; rates++ {
+			c := Cluster{Fleet: FailurePreset{MachineKind: m, RateLevel: rates}}
+			fmt.Fprintf(&b, " %g MB/s |", float64(c.ReReplicationRate())/1e6)
 		}
 		b.WriteString("\n")
 	}
 	return b.String()
 }
 
-func toPercent(r rateEstimates) rateEstimates {
-	return rateEstimates{100 * r[0], 100 * r[1], 100 * r[2]}
+func toPercent(r lowLikelyHighEstimates) lowLikelyHighEstimates {
+	return lowLikelyHighEstimates{100 * r[0], 100 * r[1], 100 * r[2]}
 }
 
 // formatEstimates formats the low, likely and high estimates with two significant digits.
-func formatEstimates(r rateEstimates) string {
+func formatEstimates(r lowLikelyHighEstimates) string {
 	figures := make([]string, len(r))
 	for i, x := range r {
 		x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'e', 1, 64), 64)

@@ -13,13 +13,13 @@ type Hardware struct {
 	Cores         int           // number of vCPUs
 	Speed         float64       // core speed relative to an AWS m5 instance
 	NetworkBase   unit.ByteRate // sustained bandwidth in each direction
-	NetworkBurst  unit.ByteRate // bandwidth in each direction while burst credit lasts; NetworkBase without bursting
+	NetworkBurst  unit.ByteRate // burst bandwidth in each direction; equals NetworkBase if the machine cannot burst
 	NetworkCredit time.Duration // how long a full credit bucket lasts at NetworkBurst; 0 without bursting
 	RTTSameRack   Latency
 	RTTCrossRack  Latency
 	DiskWrite     unit.ByteRate
 	DiskRead      unit.ByteRate
-	DiskBurst     unit.ByteRate // burst write rate (gp2, EBS); DiskWrite without bursting
+	DiskBurst     unit.ByteRate // burst write rate (gp2, EBS); equals DiskWrite if the disk cannot burst
 	DiskCredit    time.Duration
 	DiskShared    bool    // all brokers share one disk, as containers on one machine do
 	NetworkShared bool    // all brokers share one network link
@@ -32,7 +32,7 @@ type Hardware struct {
 	CPUOther      float64       `json:",omitzero"` // vCPUs used by the kernel and by processes other than brokers and clients
 	Wakeup        Latency       // scheduling delay from work becoming ready until a waiting thread starts it
 	ClientDelay   Latency       // delay inside a client to send a request, or to hand a response to the caller
-	ClientCPU     time.Duration // a client's vCPU time per request and response on the brokers' machine; 0 if clients run elsewhere
+	ClientCPU     time.Duration // vCPU time per request of a client that shares the brokers' machine; 0 if clients run elsewhere
 	JavaClientCPU time.Duration `json:",omitzero"` // ClientCPU for the Java client; 0 means equal to ClientCPU
 	ReplicaDelay  Latency       // a replica fetcher's delay from a response to its next fetch, excluding CPU time
 	MetadataApply Latency       // time from a metadata record's arrival until the broker applies it
@@ -40,8 +40,8 @@ type Hardware struct {
 	GCPause       Latency       `json:",omitzero"` // length of a broker's stop-the-world GC pause
 	PageCache     unit.Bytes    // page cache size per broker
 	RecoveryRate  unit.ByteRate // log recovery rate per thread
-	CleanLoad     Latency       // time from process start until ready to be unfenced, with clean logs; sampled per start
-	PricePerHour  float64       // USD
+	CleanLoad     Latency       // broker startup time after a clean shutdown, until it can be unfenced; sampled at each start
+	PricePerHour  float64       // machine price in USD per hour
 	Disk          unit.Bytes    `json:",omitempty"` // capacity of a broker's log directory; 0 means unknown and never full
 }
 
@@ -51,9 +51,9 @@ type Latency struct {
 	P99    time.Duration
 }
 
-// BrokersWithSameHardware finds the brokers whose hardware equals that of the broker with index b.
-// It returns the index of the first one, their count, and how many of them precede b. These brokers
-// share whichever of CPU, network and disk the profile marks as shared.
+// BrokersWithSameHardware finds all brokers with the same hardware profile as brokers[b]. It
+// returns the index of the first such broker, their count, and the position of b among them, from
+// 0. If the profile marks the CPU, network or disk as shared, these are the brokers that share it.
 func BrokersWithSameHardware(brokers []Broker, b int) (first, count, rank int) {
 	first = b
 	h := brokers[b].Hardware
@@ -72,10 +72,10 @@ func BrokersWithSameHardware(brokers []Broker, b int) (first, count, rank int) {
 	return first, count, rank
 }
 
-// BackgroundCPU returns the number of a machine's cores that are busy without any requests: CPUIdle
-// for each broker on those cores, plus CPUOther. brokers is the number of brokers with this
-// hardware.
-func (h *Hardware) BackgroundCPU(brokers int) float64 {
+// BackgroundCPUCores returns the number of a machine's cores that are busy even without requests.
+// It is CPUOther plus CPUIdle for each broker that runs on the machine. The brokers parameter is
+// the number of brokers with this hardware profile, and matters only if they share their cores.
+func (h *Hardware) BackgroundCPUCores(brokers int) float64 {
 	if !h.CPUShared {
 		brokers = 1
 	}

@@ -29,7 +29,7 @@ func catalogMachines() []catalogMachine {
 	var catalogue struct {
 		Machines []catalogMachine `yaml:"machines"`
 	}
-	if err := yaml.Unmarshal(hardware.AWS(), &catalogue); err != nil {
+	if err := yaml.Unmarshal(hardware.AWSCatalogYAML(), &catalogue); err != nil {
 		panic("scenario: embedded catalogue: " + err.Error())
 	}
 	return catalogue.Machines
@@ -50,8 +50,8 @@ func HardwareNames() []string {
 // An instance without local disks gets a 1 TiB gp3 volume at its baseline throughput, like the
 // m7g.xlarge profile.
 const (
-	volumeThroughput   = 125 * unit.ByteRate(unit.MiB)
-	volumePricePerHour = 1024 * 0.08 / (30 * 24) // USD
+	gp3BaselineThroughput = 125 * unit.ByteRate(unit.MiB)
+	volumePricePerHour    = 1024 * 0.08 / (30 * 24) // USD per hour for a 1 TiB gp3 volume
 )
 
 // catalogHardware builds the profile of an instance type in the AWS catalog and reports whether the
@@ -86,7 +86,7 @@ func catalogHardware(name string) (*Hardware, bool) {
 		settings = append(settings, m.volumeSettings()...)
 		h.PricePerHour += volumePricePerHour
 	}
-	if problems := append(applyHardware(h, settings), hardwareConflicts(h, nil)...); len(problems) > 0 {
+	if problems := append(applyHardwareSettings(h, settings), hardwareConflicts(h, nil)...); len(problems) > 0 {
 		panic("scenario: machine " + name + " of the catalogue: " + problems[0].Message)
 	}
 	return h, true
@@ -100,7 +100,7 @@ func (m *catalogMachine) volumeSettings() []Setting {
 		if err != nil {
 			panic("scenario: machine " + m.Name + " of the catalogue: " + err.Error())
 		}
-		return min(v, volumeThroughput)
+		return min(v, gp3BaselineThroughput)
 	}
 	base := rate(m.EBSBandwidth)
 	settings := []Setting{{Name: "disk_write", Value: formatProfileThroughput(base)}, {Name: "disk_read", Value: formatProfileThroughput(base)}}

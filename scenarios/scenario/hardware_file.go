@@ -13,9 +13,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// CalibrationKey is the key of an optional text block in a profile's file that explains how the
+// CalibrationNotesKey is the key of an optional text block in a profile's file that explains how the
 // figures were obtained. The parser ignores it.
-const CalibrationKey = "calibration"
+const CalibrationNotesKey = "calibration"
 
 // HardwareSource returns the YAML text of a built-in profile and reports whether the name exists.
 // For an instance type in the AWS catalog, it generates the text.
@@ -24,8 +24,8 @@ func HardwareSource(name string) ([]byte, bool) {
 	if !found {
 		return nil, false
 	}
-	text, err := hardware.Profile(h.Name)
-	if err != nil { // catalog instance types have no file
+	text, err := hardware.ProfileYAML(h.Name)
+	if err != nil { // instance types from the AWS catalog have no profile file
 		var out bytes.Buffer
 		_ = WriteHardware(&out, h, nil) // writing to a buffer cannot fail
 		text = out.Bytes()
@@ -37,7 +37,7 @@ func HardwareSource(name string) ([]byte, bool) {
 // contradict each other. It returns the same messages as for a file.
 func (h *Hardware) Validate() []Problem {
 	scratch := *h
-	problems := applyHardware(&scratch, h.settings())
+	problems := applyHardwareSettings(&scratch, h.settings())
 	return append(problems, hardwareConflicts(h, nil)...)
 }
 

@@ -13,9 +13,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// HardwareByName returns a fresh copy of a built-in profile or of an instance type that `plan`
-// offers, and reports whether the name exists. The name m5.large is an alias of m5.large-gp3, which
-// has the default volume type of AWS.
+// HardwareByName returns a fresh copy of a built-in hardware profile, or the profile of an AWS
+// instance type in the catalog that `kafkasim plan` uses. It reports whether the name exists. The
+// name m5.large is an alias of m5.large-gp3, because gp3 is the default volume type of AWS.
 func HardwareByName(name string) (*Hardware, bool) {
 	if name == "m5.large" {
 		name = "m5.large-gp3"
@@ -29,7 +29,7 @@ func HardwareByName(name string) (*Hardware, bool) {
 // mustReadHardware parses an embedded profile. It panics if the profile is invalid, which a test
 // rules out.
 func mustReadHardware(name string) *Hardware {
-	text, err := hardware.Profile(name)
+	text, err := hardware.ProfileYAML(name)
 	if err != nil {
 		panic("scenario: embedded hardware profile: " + err.Error())
 	}
@@ -38,7 +38,7 @@ func mustReadHardware(name string) *Hardware {
 		panic("scenario: hardware profile " + name + ": " + err.Error())
 	}
 	h := Hardware{Name: name}
-	problems := applyHardware(&h, hardwareSettings(entries))
+	problems := applyHardwareSettings(&h, hardwareSettings(entries))
 	problems = append(problems, hardwareConflicts(&h, nil)...)
 	if len(problems) > 0 {
 		panic("scenario: hardware profile " + name + ": " + problems[0].Message)
@@ -49,7 +49,7 @@ func mustReadHardware(name string) *Hardware {
 func hardwareSettings(entries yaml.MapSlice) []Setting {
 	var settings []Setting
 	for _, entry := range entries {
-		if name := fmt.Sprint(entry.Key); name != CalibrationKey {
+		if name := fmt.Sprint(entry.Key); name != CalibrationNotesKey {
 			settings = append(settings, Setting{Name: name, Value: fmt.Sprint(entry.Value)})
 		}
 	}
@@ -78,22 +78,22 @@ func DecodeHardware(base *Hardware, settings []Setting) (*Hardware, []Problem) {
 	if len(overrides) > 0 {
 		h.Name = base.Name + ", changed"
 	}
-	problems := applyHardware(&h, overrides)
+	problems := applyHardwareSettings(&h, overrides)
 	if len(problems) == 0 {
 		problems = hardwareConflicts(&h, overrides)
 	}
 	return &h, problems
 }
 
-// applyHardware applies settings to a profile, and then derives the burst rates and 99th
+// applyHardwareSettings applies settings to a profile, and then derives the burst rates and 99th
 // percentiles that the settings omit.
-func applyHardware(h *Hardware, settings []Setting) []Problem {
+func applyHardwareSettings(h *Hardware, settings []Setting) []Problem {
 	before := *h
 	rules := hardwareRules(h)
 	var problems []Problem
 	for i, s := range settings {
 		if first, isDuplicate := kafkaconfig.FindSetting(settings[:i], s.Name); isDuplicate {
-			problems = append(problems, kafkaconfig.DuplicateProblem(first, s))
+			problems = append(problems, kafkaconfig.DuplicateSettingProblem(first, s))
 			continue
 		}
 		rule, ok := kafkaconfig.FindRule(rules, s.Name)
@@ -102,11 +102,11 @@ func applyHardware(h *Hardware, settings []Setting) []Problem {
 			for j, r := range rules {
 				names[j] = r.Name
 			}
-			problems = append(problems, kafkaconfig.NameProblem(s, "%s", kafkaconfig.UnknownKeyMessage(fmt.Sprintf("key %q of a machine", s.Name), s.Name, names)))
+			problems = append(problems, kafkaconfig.ProblemAtName(s, "%s", kafkaconfig.UnknownKeyMessage(fmt.Sprintf("key %q of a machine", s.Name), s.Name, names)))
 			continue
 		}
 		if err := rule.Set(strings.TrimSpace(s.Value)); err != nil {
-			problems = append(problems, kafkaconfig.ValueProblem(s, "%s: %v", s.Name, err))
+			problems = append(problems, kafkaconfig.ProblemAtValue(s, "%s: %v", s.Name, err))
 		}
 	}
 	if kafkaconfig.HasSetting(settings, "network") && !kafkaconfig.HasSetting(settings, "network_burst") {
@@ -115,22 +115,22 @@ func applyHardware(h *Hardware, settings []Setting) []Problem {
 	if kafkaconfig.HasSetting(settings, "disk_write") && !kafkaconfig.HasSetting(settings, "disk_burst") {
 		h.DiskBurst, h.DiskCredit = h.DiskWrite, 0
 	}
-	scaleP99(settings, "rtt_same_rack", before.RTTSameRack, &h.RTTSameRack, maxHardwareLatency)
-	scaleP99(settings, "rtt_cross_rack", before.RTTCrossRack, &h.RTTCrossRack, maxHardwareLatency)
-	scaleP99(settings, "fsync", before.Fsync, &h.Fsync, maxHardwareLatency)
-	scaleP99(settings, "wakeup", before.Wakeup, &h.Wakeup, maxHardwareLatency)
-	scaleP99(settings, "client_delay", before.ClientDelay, &h.ClientDelay, maxHardwareLatency)
-	scaleP99(settings, "replica_delay", before.ReplicaDelay, &h.ReplicaDelay, maxHardwareLatency)
-	scaleP99(settings, "metadata_apply", before.MetadataApply, &h.MetadataApply, maxHardwareLatency)
-	scaleP99(settings, "gc_every", before.GCEvery, &h.GCEvery, maxHardwareLatency)
-	scaleP99(settings, "gc_pause", before.GCPause, &h.GCPause, maxHardwareLatency)
-	scaleP99(settings, "clean_load", before.CleanLoad, &h.CleanLoad, maxStartupTime)
+	scaleP99WithMedian(settings, "rtt_same_rack", before.RTTSameRack, &h.RTTSameRack, maxHardwareLatency)
+	scaleP99WithMedian(settings, "rtt_cross_rack", before.RTTCrossRack, &h.RTTCrossRack, maxHardwareLatency)
+	scaleP99WithMedian(settings, "fsync", before.Fsync, &h.Fsync, maxHardwareLatency)
+	scaleP99WithMedian(settings, "wakeup", before.Wakeup, &h.Wakeup, maxHardwareLatency)
+	scaleP99WithMedian(settings, "client_delay", before.ClientDelay, &h.ClientDelay, maxHardwareLatency)
+	scaleP99WithMedian(settings, "replica_delay", before.ReplicaDelay, &h.ReplicaDelay, maxHardwareLatency)
+	scaleP99WithMedian(settings, "metadata_apply", before.MetadataApply, &h.MetadataApply, maxHardwareLatency)
+	scaleP99WithMedian(settings, "gc_every", before.GCEvery, &h.GCEvery, maxHardwareLatency)
+	scaleP99WithMedian(settings, "gc_pause", before.GCPause, &h.GCPause, maxHardwareLatency)
+	scaleP99WithMedian(settings, "clean_load", before.CleanLoad, &h.CleanLoad, maxStartupTime)
 	return problems
 }
 
-// scaleP99 keeps the ratio of p99 to median for a latency whose median alone is set. The p99 is
-// capped at longest.
-func scaleP99(settings []Setting, name string, before Latency, field *Latency, longest time.Duration) {
+// scaleP99WithMedian updates a latency's 99th percentile if the settings override only its median.
+// It keeps the ratio of p99 to median that the latency had before, and caps the p99 at longest.
+func scaleP99WithMedian(settings []Setting, name string, before Latency, field *Latency, longest time.Duration) {
 	if !kafkaconfig.HasSetting(settings, name) || kafkaconfig.HasSetting(settings, name+"_p99") {
 		return
 	}
@@ -147,7 +147,7 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 	addConflict := func(names []string, format string, args ...any) {
 		for _, name := range names {
 			if s, ok := kafkaconfig.FindSetting(settings, name); ok {
-				problems = append(problems, kafkaconfig.ValueProblem(s, format, args...))
+				problems = append(problems, kafkaconfig.ProblemAtValue(s, format, args...))
 				return
 			}
 		}

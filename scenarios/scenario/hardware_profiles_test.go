@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-func TestValidateRejectsInvalidProfiles(t *testing.T) {
+func TestValidateRejectsInvalidHardwareProfiles(t *testing.T) {
 	t.Parallel()
 	h := *mustReadHardware("container")
 	if problems := h.Validate(); len(problems) > 0 {
@@ -27,7 +27,7 @@ func TestValidateRejectsInvalidProfiles(t *testing.T) {
 	}
 }
 
-func TestBuiltInProfilesAreComplete(t *testing.T) {
+func TestBuiltInHardwareProfilesSetAllRequiredFields(t *testing.T) {
 	want := []string{"ci-runner", "container", "d2.xlarge-2016", "i3en.2xlarge", "m5.large-gp2", "m5.large-gp3", "m7g.xlarge"}
 	if got := hardware.ProfileNames(); !slices.Equal(got, want) {
 		t.Fatalf("profiles %v, want %v", got, want)
@@ -38,7 +38,8 @@ func TestBuiltInProfilesAreComplete(t *testing.T) {
 			t.Errorf("%s: %v %v", name, h, ok)
 			continue
 		}
-		// Every figure must be set, except those for which zero is meaningful.
+		// Every field of the hardware profile must be set, except those for which zero is a valid
+		// value.
 		if h.Cores < 1 || h.Speed == 0 || h.NetworkBase == 0 || h.NetworkBurst == 0 || h.RTTSameRack.Median == 0 || h.RTTCrossRack.Median == 0 ||
 			h.DiskWrite == 0 || h.DiskRead == 0 || h.DiskBurst == 0 || h.Fsync.Median == 0 || h.DiskSeek == 0 || h.CPUPerMB == 0 ||
 			h.CPUPerRequest == 0 || h.CPUIdle == 0 || h.Wakeup.Median == 0 || h.MetadataApply.Median == 0 || h.PageCache == 0 || h.RecoveryRate == 0 || h.CleanLoad.Median == 0 {

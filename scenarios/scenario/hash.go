@@ -21,11 +21,11 @@ func (s *Spec) ComputeHash() string {
 	for i := range canonical.Faults {
 		canonical.Faults[i].Line = 0
 	}
-	canonical.Clusters, canonical.Topics = s.canonicalStorage()
+	canonical.Clusters, canonical.Topics = s.canonicalClustersAndTopics()
 	canonical.Producers = slices.Clone(s.Producers)
 	for i := range canonical.Producers {
 		canonical.Producers[i].Settings, canonical.Producers[i].Options = nil, nil
-		zeroIfDefault(&canonical.Producers[i].CommitEvery, DefaultCommitInterval)
+		zeroIfDefault(&canonical.Producers[i].CommitEvery, DefaultTransactionCommitInterval)
 		omitDefaults(&canonical.Producers[i].Config, kafkaconfig.DefaultProducerConfig(s.Producers[i].Client))
 	}
 	canonical.Groups = slices.Clone(s.Groups)
@@ -35,12 +35,12 @@ func (s *Spec) ComputeHash() string {
 		canonical.Groups[i].Config.ResetRewind = 0 // a scenario cannot set this field directly
 		zeroIfDefault(&canonical.Groups[i].Config.Streams, kafkaconfig.DefaultStreamsConfig())
 		if a := s.Groups[i].Autoscaler; a != nil {
-			zeroIfDefault(&canonical.Groups[i].Startup, a.Startup) // the autoscaler's config already holds this value
+			zeroIfDefault(&canonical.Groups[i].Startup, a.Startup) // omit Startup if it only repeats the autoscaler's startup time
 		}
 		canonical.Groups[i].Writer = s.Groups[i].canonicalForwardProducer()
 		if state := s.Groups[i].State; state != nil {
 			other := *state
-			zeroIfDefault(&other.Restore, DefaultRestoreRate)
+			zeroIfDefault(&other.Restore, DefaultStateRestoreRate)
 			canonical.Groups[i].State = &other
 		}
 	}
@@ -58,10 +58,10 @@ func (s *Spec) ComputeHash() string {
 	return hex.EncodeToString(sum[:])
 }
 
-// canonicalStorage returns copies of the clusters and topics in the form that is hashed.
-func (s *Spec) canonicalStorage() (clusters []Cluster, topics []Topic) {
+// canonicalClustersAndTopics returns copies of the clusters and topics in the form that is hashed.
+func (s *Spec) canonicalClustersAndTopics() (clusters []Cluster, topics []Topic) {
 	hasDiskLimit := s.HasDiskCapacityLimit() // the delay of file deletion changes a run only if a disk can fill up
-	clusters = slices.Clone(s.Clusters)      // Settings is dropped below, because Config holds its meaning
+	clusters = slices.Clone(s.Clusters)      // the raw Settings are not hashed, because Config holds their parsed values
 	for i := range clusters {
 		clusters[i].Settings = nil
 		if !hasDiskLimit {
@@ -69,7 +69,7 @@ func (s *Spec) canonicalStorage() (clusters []Cluster, topics []Topic) {
 		}
 		omitDefaults(&clusters[i].Config, kafkaconfig.DefaultBrokerConfig())
 		if slices.Equal(s.Clusters[i].ControllerRacks, s.Clusters[i].defaultControllerRacks()) {
-			clusters[i].ControllerRacks = nil // explicit default placement hashes like implicit placement
+			clusters[i].ControllerRacks = nil // spelling out the default controller racks must not change the hash
 		}
 	}
 	topics = slices.Clone(s.Topics)
@@ -92,7 +92,7 @@ func (g *Group) canonicalForwardProducer() *Producer {
 	}
 	config, defaults := g.Writer.Config, kafkaconfig.DefaultProducerConfig(g.Writer.Client)
 	commitInterval := g.Writer.CommitEvery
-	zeroIfDefault(&commitInterval, DefaultCommitInterval)
+	zeroIfDefault(&commitInterval, DefaultTransactionCommitInterval)
 	if g.Writer.Client == g.Client && config == defaults && commitInterval == 0 {
 		return nil
 	}
@@ -100,9 +100,9 @@ func (g *Group) canonicalForwardProducer() *Producer {
 	return &Producer{Client: g.Writer.Client, Config: config, CommitEvery: commitInterval}
 }
 
-// omitDefaults zeroes the omitempty fields of config that have their default value. Such fields
-// were added after hashes were first stored, so a scenario that does not set them must keep its
-// hash.
+// omitDefaults zeroes the omitempty fields of config that have their default value, so that the
+// scenario hash leaves them out. These fields were added in later releases, and a scenario that
+// does not set them must keep the hash that older releases computed.
 func omitDefaults[C any](config *C, defaultConfig C) {
 	fields, defaults := reflect.ValueOf(config).Elem(), reflect.ValueOf(defaultConfig)
 	for i := range fields.NumField() {

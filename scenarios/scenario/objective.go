@@ -1,16 +1,18 @@
 package scenario
 
-// Objective is a condition on the result that is evaluated with a confidence interval.
+// An Objective is a pass/fail condition on a simulation result, such as a limit on lost records. It
+// is evaluated with a confidence interval.
 type Objective struct {
 	Expression string // the objective as written in the file
 	Aggregate  Aggregate
 	Quantile   float64 // quantile in 0..1, for AggregateQuantile
 	Metric     string  // metric name with labels as written, such as lag.records{group=g}
-	Op         Op
+	Op         ComparisonOp
 	Value      float64 // threshold in base units: seconds, bytes, ratio or records
-	// InnerOp and InnerValue apply to AggregateProbability, whose condition is P(Metric InnerOp
-	// InnerValue) Op Value.
-	InnerOp    Op
+	// InnerOp and InnerValue are the comparison inside a probability objective
+	// (AggregateProbability). In P(records.lost.acked > 0) < 0.01, InnerOp is > and InnerValue is
+	// 0.
+	InnerOp    ComparisonOp
 	InnerValue float64
 	Alert      *AlertObjective `json:",omitempty"` // nil if the objective is about a metric
 }
@@ -18,7 +20,8 @@ type Objective struct {
 // Aggregate selects the statistic of a metric that an objective evaluates.
 type Aggregate uint8
 
-// Aggregates; the zero value is the plain metric.
+// Statistics that an objective can apply to a metric. AggregateNone uses the metric's value as it
+// is.
 const (
 	AggregateNone Aggregate = iota
 	AggregateMean
@@ -29,12 +32,12 @@ const (
 	AggregateProbability
 )
 
-// Op is a comparison operator.
-type Op uint8
+// ComparisonOp is a comparison operator.
+type ComparisonOp uint8
 
 // Comparison operators.
 const (
-	OpLess Op = iota + 1
+	OpLess ComparisonOp = iota + 1
 	OpLessEqual
 	OpGreater
 	OpGreaterEqual
@@ -43,7 +46,7 @@ const (
 )
 
 // String returns the operator as it is written in an objective.
-func (o Op) String() string {
+func (o ComparisonOp) String() string {
 	switch o {
 	case OpLessEqual:
 		return "<="

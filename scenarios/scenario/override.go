@@ -10,8 +10,8 @@ import (
 // An Override replaces or adds a value in a scenario before it is validated, as --set PATH=VALUE
 // does.
 type Override struct {
-	Path  string // such as producers.playback.config.acks
-	Value string // in the syntax of a scenario file
+	Path  string // dotted key path, such as producers.playback.config.acks
+	Value string // the new value, in the YAML syntax of a scenario file
 }
 
 // String returns the override as PATH=VALUE, the form that parse.ParseOverride reads.
@@ -26,7 +26,7 @@ func RedactOverrides(overrides []Override) []Override {
 	for i := range redacted {
 		o := &redacted[i]
 		if _, name, inConfig := strings.Cut(o.Path, ".config."); inConfig && diag.IsSecret(name) {
-			o.Value = diag.Redacted
+			o.Value = diag.RedactedPlaceholder
 		} else if strings.HasPrefix(o.Value, "{") || strings.HasPrefix(o.Value, "[") {
 			o.Value = diag.RedactYAML(o.Value)
 		}

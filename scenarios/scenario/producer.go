@@ -13,27 +13,29 @@ func (s *Spec) UsesClient(c Client) bool {
 		slices.ContainsFunc(s.Groups, func(g Group) bool { return g.Client == c })
 }
 
-// Arrivals is the arrival process of a producer's records.
-type Arrivals uint8
+// ArrivalProcess is the arrival process of a producer's records.
+type ArrivalProcess uint8
 
-// Arrival processes. Poisson arrivals have exponential gaps. EvenlySpaced arrivals are equally
-// spaced in the integral of the rate. With AfterAck, an instance sends its next record when the
-// previous one completes, and the rate, if given, is an upper limit.
+// Arrival processes. With PoissonArrivals, the time between records is exponentially distributed.
+// With EvenlySpacedArrivals, it is not random and follows the current rate. With SendAfterAck, a
+// producer instance sends its next record when the previous send completes, and the rate, if given,
+// is an upper limit.
 const (
-	Poisson Arrivals = iota + 1
-	EvenlySpaced
-	AfterAck
-	PerServiceCall // one record for each call to the service that owns the producer
+	PoissonArrivals ArrivalProcess = iota + 1
+	EvenlySpacedArrivals
+	SendAfterAck
+	SendPerServiceCall // one record for each call to the service that owns the producer
 )
 
 // IsOpenLoop reports whether arrival times are known before the run, rather than depending on
 // acknowledgements or service calls.
-func (a Arrivals) IsOpenLoop() bool { return a != AfterAck && a != PerServiceCall }
+func (a ArrivalProcess) IsOpenLoop() bool { return a != SendAfterAck && a != SendPerServiceCall }
 
 // Partitioner chooses the partition of a record without a key.
 type Partitioner uint8
 
-// Partitioners: the client's default, and the two wrappers described in the Netflix talk.
+// Partitioners. DefaultPartitioner is the client's own. The other two wrap it to avoid
+// under-replicated or unavailable partitions, as Netflix described in a conference talk.
 const (
 	DefaultPartitioner Partitioner = iota + 1
 	AvoidUnderReplicated
@@ -51,16 +53,16 @@ type Producer struct {
 	Instances     int
 	Rate          RateCurve // total rate of all instances
 	RecordSize    RecordSize
-	Arrivals      Arrivals
+	Arrivals      ArrivalProcess
 	Keys          KeyDistribution
 	Client        Client
 	Partitioner   Partitioner
 	Config        ProducerConfig
-	Compression   Compression   `json:"-"`          // for reports; the models use Config.CompressionRatio
+	Compression   Compression   `json:"-"`          // compression codec and origin of the ratio, for reports only
 	CommitEvery   time.Duration `json:",omitempty"` // transaction length of a transactional producer
-	Settings      []Setting     `json:",omitempty"` // Config as written, for real clients; not part of the hash
-	Options       []Setting     `json:",omitempty"` // client_options as written; not part of the hash
-	OtherSettings []Setting     `json:"-"`          // settings that were converted to scenario keys or that the models ignore
+	Settings      []Setting     `json:",omitempty"` // producer settings as written, for real clients; not hashed
+	Options       []Setting     `json:",omitempty"` // the client_options key as written in the scenario file; not hashed
+	OtherSettings []Setting     `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
 }
 
 // TopicIndexes returns the topics that the producer writes to, as ascending indexes into
@@ -76,7 +78,7 @@ func (p *Producer) TopicIndexes() []int {
 // mean and 99th percentile.
 type RecordSize struct {
 	Mean  unit.Bytes
-	P99   unit.Bytes // equals Mean when Fixed
+	P99   unit.Bytes // 99th percentile of the record size; equals Mean if the size is fixed
 	Fixed bool
 }
 
@@ -87,32 +89,33 @@ type KeyDistribution struct {
 	Skew  float64
 }
 
-// BatchOverhead is the overhead in bytes of a batch with one record, rounded up.
-const BatchOverhead = 100
+// BatchOverheadBytes is the overhead in bytes of a batch with one record, rounded up.
+const BatchOverheadBytes = 100
 
-// SendLimit returns the name and value of the setting that limits how many bytes the producer's
+// SendSizeLimit returns the name and value of the setting that limits how many bytes the producer's
 // client sends at once.
-func (p *Producer) SendLimit() (name string, limit unit.Bytes) {
+func (p *Producer) SendSizeLimit() (name string, limit unit.Bytes) {
 	if p.Client == FranzGo {
 		return "batch.size", p.Config.BatchSize
 	}
 	return "max.request.size", p.Config.MaxRequestSize
 }
 
-// DefaultCommitInterval is how often Kafka Streams commits with exactly_once_v2 (StreamsConfig.EOS_DEFAULT_COMMIT_INTERVAL_MS).
-const DefaultCommitInterval = 100 * time.Millisecond
+// DefaultTransactionCommitInterval is how often Kafka Streams commits with exactly_once_v2 (StreamsConfig.EOS_DEFAULT_COMMIT_INTERVAL_MS).
+const DefaultTransactionCommitInterval = 100 * time.Millisecond
 
-// AbortedShare returns the long-run fraction of a producer's records that are in transactions that
-// time out.
+// AbortedRecordFraction returns the long-run fraction of a producer's records that are aborted
+// because their transaction times out.
 //
 // The coordinator checks for expired transactions at a fixed interval
 // (TransactionCoordinator.abortTimedOutTransactions), so a transaction that is only slightly too
-// long may still commit. The next transaction starts right after an abort, which aligns it with
-// these checks. The fraction is therefore computed over a sequence of transactions.
-func (p *Producer) AbortedShare(broker *BrokerConfig) float64 {
+// long may still commit. After an abort, the next transaction starts right after a check, so the
+// outcome of one transaction affects the next. The function therefore simulates a sequence of
+// transactions.
+func (p *Producer) AbortedRecordFraction(broker *BrokerConfig) float64 {
 	const (
 		transactions = 1000
-		gap          = time.Millisecond // time between two transactions; it only breaks ties
+		gap          = time.Millisecond // pause between transactions, so that none starts exactly at a timeout check
 	)
 	timeout, interval := p.Config.TransactionTimeout, max(broker.TransactionCheckInterval, 1)
 	if !p.Config.Transactional || p.CommitEvery <= timeout {

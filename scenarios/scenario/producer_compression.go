@@ -11,11 +11,12 @@ import (
 // Compression describes how a producer compresses its batches.
 type Compression struct {
 	Codec string // the value of compression.type; "" if it is none
-	// Line is the line of compression_ratio in the scenario. It is negative if --set gives the
-	// ratio, and 0 if the ratio is assumed from the codec.
-	Line int
-	// Measured is set if the rate comes from a trace file in bytes, which are already compressed.
-	Measured bool
+	// RatioSourceLine is the line number of compression_ratio in the scenario file. It is negative
+	// if --set gives the ratio, and 0 if the ratio is assumed from the codec.
+	RatioSourceLine int
+	// IsRateAlreadyCompressed is true if the producer's rate comes from a trace file of bytes per
+	// second, which were measured after compression.
+	IsRateAlreadyCompressed bool
 }
 
 // FormatCompressionRatio formats the producer's compression ratio as a value of the
@@ -24,7 +25,8 @@ func (p *Producer) FormatCompressionRatio() string {
 	return strconv.FormatFloat(math.Round(100/p.Config.CompressionRatio)/100, 'f', -1, 64)
 }
 
-// allProducers returns the scenario's producers followed by those with which its groups write.
+// allProducers returns the scenario's producers, followed by the producers that consumer groups use
+// to write to output topics or retry topics.
 func (s *Spec) allProducers() []*Producer {
 	var all []*Producer
 	for i := range s.Producers {
@@ -43,7 +45,7 @@ func (s *Spec) allProducers() []*Producer {
 // CompressionNote states the compression ratios that the models apply, and which of them are
 // assumed. It returns "" if no records are compressed.
 func (s *Spec) CompressionNote() string {
-	var ratios []string // in the order of their first producer
+	var ratios []string // descriptions of the distinct compression ratios, in order of first use
 	names := make(map[string][]string)
 	anyAssumed, anyMeasured := false, false
 	for _, p := range s.allProducers() {
@@ -51,14 +53,14 @@ func (s *Spec) CompressionNote() string {
 			continue
 		}
 		ratio := p.FormatCompressionRatio() + " for " + p.Compression.Codec
-		if p.Compression.Line == 0 {
+		if p.Compression.RatioSourceLine == 0 {
 			ratio, anyAssumed = p.FormatCompressionRatio()+" assumed for "+p.Compression.Codec, true
 		}
 		if names[ratio] == nil {
 			ratios = append(ratios, ratio)
 		}
 		names[ratio] = append(names[ratio], p.Name)
-		anyMeasured = anyMeasured || p.Compression.Measured
+		anyMeasured = anyMeasured || p.Compression.IsRateAlreadyCompressed
 	}
 	if len(ratios) == 0 {
 		return ""
@@ -80,23 +82,25 @@ func (s *Spec) CompressionNote() string {
 	return note
 }
 
-// An Inflow is the part of one producer's records that reaches a topic, directly or through groups
-// that forward them.
-type Inflow struct {
-	Producer *Producer
-	Share    float64 // fraction of the producer's records that reach the topic
-	// RecordSize is the mean size of a record in the topic, in bytes. Consumers decompress what they
-	// read, so only the compression of the client that writes to this topic counts.
-	RecordSize float64
+// A TopicInflow describes the records of one producer that reach a topic, either directly or
+// through consumer groups that forward them.
+type TopicInflow struct {
+	Producer       *Producer
+	RecordFraction float64 // fraction of the producer's records that reach the topic
+	// MeanRecordBytes is the mean size of a record in the topic. A forwarding consumer decompresses
+	// what it reads, so the size depends only on the compression of the client that writes to this
+	// topic.
+	MeanRecordBytes float64
 }
 
-// Inflows lists the records that are written to a topic.
-func (s *Spec) Inflows(topic int) []Inflow {
-	var all []Inflow
+// TopicInflows returns the flows of records into a topic, one for each producer and forwarding
+// path.
+func (s *Spec) TopicInflows(topic int) []TopicInflow {
+	var all []TopicInflow
 	for i := range s.Producers {
 		p := &s.Producers[i]
 		if topics := p.TopicIndexes(); slices.Contains(topics, topic) {
-			all = append(all, Inflow{p, 1 / float64(len(topics)), float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
+			all = append(all, TopicInflow{p, 1 / float64(len(topics)), float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
 		}
 	}
 	for i := range s.Groups {
@@ -105,8 +109,8 @@ func (s *Spec) Inflows(topic int) []Inflow {
 			continue
 		}
 		for _, source := range g.Topics { // the parser has rejected forwarding cycles
-			for _, in := range s.Inflows(source) {
-				in.RecordSize = float64(in.Producer.RecordSize.Mean) * g.Writer.Config.CompressionRatio
+			for _, in := range s.TopicInflows(source) {
+				in.MeanRecordBytes = float64(in.Producer.RecordSize.Mean) * g.Writer.Config.CompressionRatio
 				all = append(all, in)
 			}
 		}

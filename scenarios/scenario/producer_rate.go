@@ -12,9 +12,9 @@ type RateShape uint8
 // Shapes of a rate curve.
 const (
 	ConstantRate RateShape = iota + 1
-	DiurnalRate            // varies smoothly between trough and peak
-	StepRate               // piecewise constant
-	TraceRate              // interpolated linearly between points
+	DiurnalRate            // the rate follows a smooth daily cycle between trough and peak
+	StepRate               // the rate is piecewise constant
+	TraceRate              // the rate is interpolated linearly between the points of a trace
 )
 
 // A RateCurve is a rate as a function of simulated time.
@@ -23,7 +23,7 @@ type RateCurve struct {
 	Peak   unit.Rate // the constant rate, or the highest diurnal rate
 	Trough unit.Rate // the lowest diurnal rate (Peak / peak_to_trough)
 	Period time.Duration
-	Phase  time.Duration // the peak is at Period/2 + Phase
+	Phase  time.Duration // shift of the diurnal peak, which occurs at Period/2 + Phase
 	// Weekend multiplies the rate on days 6 and 7 of each week, where a day is one Period. It
 	// defaults to 1.
 	Weekend        float64

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// DefaultCallBackoff is how long a consumer waits before retrying a failed service call, unless its
+// DefaultServiceCallBackoff is how long a consumer waits before retrying a failed service call, unless its
 // retry settings give a longer backoff.
-const DefaultCallBackoff = 100 * time.Millisecond
+const DefaultServiceCallBackoff = 100 * time.Millisecond
 
 // A Service is a set of identical instances, each with a fixed thread pool, that handle synchronous
 // calls. A data store is also modelled as a Service.
@@ -24,18 +24,19 @@ type Service struct {
 	// Publishes is the index into Spec.Producers of the producer that sends a record for each call,
 	// or nil if there is none.
 	Publishes    *int `json:",omitempty"`
-	Acknowledged bool `json:",omitempty"` // respond only once the record is acknowledged, not once it is buffered
+	Acknowledged bool `json:",omitempty"` // the service responds after Kafka acknowledges the record, not once it is buffered
 }
 
-// PublisherOf returns the index of the service that supplies a producer's records, or -1 if there
+// ServiceOwningProducer returns the index of the service that supplies a producer's records, or -1 if there
 // is none.
-func (s *Spec) PublisherOf(producer int) int {
+func (s *Spec) ServiceOwningProducer(producer int) int {
 	return slices.IndexFunc(s.Services, func(v Service) bool { return v.Publishes != nil && *v.Publishes == producer })
 }
 
-// ReachablePublishers returns the services that publish records and that a call to the given
-// service reaches directly or indirectly, including the service itself.
-func (s *Spec) ReachablePublishers(service int) []int {
+// ReachablePublishingServices returns the indexes of the services that write to Kafka as a result
+// of a call to the given service. It considers the service itself and every service that it calls,
+// directly or indirectly.
+func (s *Spec) ReachablePublishingServices(service int) []int {
 	var all []int
 	for i, calls := range s.CallFanOut(service) {
 		if calls > 0 && s.Services[i].Publishes != nil {
@@ -88,9 +89,9 @@ type ServiceTime struct {
 // A RequestSource is a stream of external requests to a service, such as those of all user devices.
 type RequestSource struct {
 	Name       string
-	To         int // index into Spec.Services
+	To         int // index into Spec.Services of the service that receives the requests
 	Rate       RateCurve
-	Arrivals   Arrivals
+	Arrivals   ArrivalProcess
 	RecordSize RecordSize
 	Timeout    time.Duration // timeout of each attempt
 	Retries    int

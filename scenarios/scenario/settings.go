@@ -11,22 +11,23 @@ import (
 
 // An EffectiveSetting is the value of a setting that the simulation uses, and its origin.
 type EffectiveSetting struct {
-	Name   string // Kafka's name, or the name of a client option
-	Value  string // in Kafka's syntax
-	Source string // where the setting is written, such as server.properties:3; "" if it is not
-	// DefaultOf names the software whose default the value is. It is empty for a value that is set
-	// explicitly or derived from other settings.
-	DefaultOf string
-	Status    kafkaconfig.SettingStatus
-	Reason    string // why the setting is harmless or invalid, or what it would change; "" if it is modelled
+	Name   string // Kafka setting name, or the name of a franz-go client option
+	Value  string // the setting's value in Kafka's syntax
+	Source string // where the setting is written, such as server.properties:3; "" for a default
+	// DefaultSource names the software, such as "Kafka" or "franz-go", that supplies this value as
+	// its default. It is empty for a value that is set explicitly or derived from other settings.
+	DefaultSource string
+	Status        kafkaconfig.SettingStatus
+	Reason        string // explains Status to the user; "" if the setting is modelled
 }
 
-// A SettingsGroup holds the effective settings of a cluster, topic, producer or consumer group, or
-// of several with identical settings. Explicit settings come first.
-type SettingsGroup struct {
-	Paths      []string // paths in --set syntax, such as producers.playback
-	DefaultsOf string   // the software whose defaults apply to settings that are not set
-	Settings   []EffectiveSetting
+// ComponentSettings holds the effective settings of a cluster, topic, producer or consumer group.
+// Components with identical settings share one ComponentSettings. Explicit settings are listed
+// first.
+type ComponentSettings struct {
+	ComponentPaths []string // paths in --set syntax, such as producers.playback
+	DefaultsSource string   // software whose defaults apply to unset settings, such as "Kafka" or "franz-go"
+	Settings       []EffectiveSetting
 }
 
 // kafkaDefaultsName labels the defaults of Kafka and of its Java client in an EffectiveSetting.
@@ -34,31 +35,32 @@ const kafkaDefaultsName = "Kafka"
 
 // EffectiveSettings returns the settings of all clusters, topics, producers and consumer groups.
 // Those with identical settings share one entry.
-func (s *Spec) EffectiveSettings() []SettingsGroup {
-	var all []SettingsGroup
+func (s *Spec) EffectiveSettings() []ComponentSettings {
+	var all []ComponentSettings
 	found := make(map[string]int)
 	s.forEachSettingsOwner(func(o *settingsOwner) {
 		settings := o.effectiveSettings(s)
 		key := fmt.Sprint(o.scope, settings)
 		if i, seen := found[key]; seen {
-			all[i].Paths = append(all[i].Paths, o.path)
+			all[i].ComponentPaths = append(all[i].ComponentPaths, o.overridePath)
 			return
 		}
 		found[key] = len(all)
-		all = append(all, SettingsGroup{[]string{o.path}, o.defaultsOf, settings})
+		all = append(all, ComponentSettings{[]string{o.overridePath}, o.defaultsSource, settings})
 	})
 	return all
 }
 
 // A settingsOwner is a cluster, topic, producer or consumer group whose settings are listed.
 type settingsOwner struct {
-	scope           kafkaconfig.Scope
-	path            string
-	settings        [][]Setting // explicit settings: config, client_options and other settings
-	clusterSettings []Setting   // for a topic, the cluster settings that supply its defaults
-	defaultsOf      string      // the software whose defaults apply
-	// rules returns the setting rules bound to the simulated config and to the default config.
-	rules func() (simulated, usual []kafkaconfig.Rule)
+	scope                kafkaconfig.SettingScope
+	overridePath         string
+	explicitSettingLists [][]Setting // explicit settings: config, client_options and other settings
+	clusterSettings      []Setting   // for a topic, the cluster settings that supply its defaults
+	defaultsSource       string      // software whose defaults apply, such as "Kafka" or "franz-go"
+	// rules returns two lists of setting rules. The first reads values from the simulated config,
+	// and the second from a config that has only defaults.
+	rules func() (simulated, usual []kafkaconfig.SettingRule)
 }
 
 func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
@@ -68,16 +70,16 @@ func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
 		if c.Name != "" {
 			path = "clusters." + c.Name
 		}
-		visit(&settingsOwner{kafkaconfig.BrokerScope, path, [][]Setting{c.Settings, c.OtherSettings}, nil, kafkaDefaultsName, func() ([]kafkaconfig.Rule, []kafkaconfig.Rule) {
+		visit(&settingsOwner{kafkaconfig.BrokerScope, path, [][]Setting{c.Settings, c.OtherSettings}, nil, kafkaDefaultsName, func() ([]kafkaconfig.SettingRule, []kafkaconfig.SettingRule) {
 			defaults := kafkaconfig.DefaultBrokerConfig()
-			return kafkaconfig.BrokerRules(&c.Config), kafkaconfig.BrokerRules(&defaults)
+			return kafkaconfig.BrokerSettingRules(&c.Config), kafkaconfig.BrokerSettingRules(&defaults)
 		}})
 	}
 	for i := range s.Topics {
 		t := &s.Topics[i]
-		visit(&settingsOwner{kafkaconfig.TopicScope, "topics." + t.Name, [][]Setting{t.Settings, t.OtherSettings}, s.Clusters[t.Cluster].Settings, kafkaDefaultsName, func() ([]kafkaconfig.Rule, []kafkaconfig.Rule) {
+		visit(&settingsOwner{kafkaconfig.TopicScope, "topics." + t.Name, [][]Setting{t.Settings, t.OtherSettings}, s.Clusters[t.Cluster].Settings, kafkaDefaultsName, func() ([]kafkaconfig.SettingRule, []kafkaconfig.SettingRule) {
 			defaults := kafkaconfig.DefaultTopicConfig()
-			return kafkaconfig.TopicRules(&t.Config), kafkaconfig.TopicRules(&defaults)
+			return kafkaconfig.TopicSettingRules(&t.Config), kafkaconfig.TopicSettingRules(&defaults)
 		}})
 	}
 	for i := range s.Producers {
@@ -104,38 +106,39 @@ func clientDefaultsName(c Client) string {
 	return kafkaDefaultsName
 }
 
-func (p *Producer) settingRules() (simulated, defaults []kafkaconfig.Rule) {
+func (p *Producer) settingRules() (simulated, defaults []kafkaconfig.SettingRule) {
 	defaultConfig := kafkaconfig.DefaultProducerConfig(p.Client)
-	simulated, defaults = kafkaconfig.ProducerRules(&p.Config), kafkaconfig.ProducerRules(&defaultConfig)
+	simulated, defaults = kafkaconfig.ProducerSettingRules(&p.Config), kafkaconfig.ProducerSettingRules(&defaultConfig)
 	if p.Client != FranzGo {
 		return simulated, defaults
 	}
-	return append(kafkaconfig.ProducerScope.FilterFranzGoRules(simulated), kafkaconfig.FranzGoProducerOptions(&p.Config)...), append(defaults, kafkaconfig.FranzGoProducerOptions(&defaultConfig)...)
+	return append(kafkaconfig.ProducerScope.FilterFranzGoRules(simulated), kafkaconfig.FranzGoProducerOptionRules(&p.Config)...), append(defaults, kafkaconfig.FranzGoProducerOptionRules(&defaultConfig)...)
 }
 
-func (g *Group) settingRules() (simulated, defaults []kafkaconfig.Rule) {
+func (g *Group) settingRules() (simulated, defaults []kafkaconfig.SettingRule) {
 	defaultConfig := kafkaconfig.DefaultConsumerConfig(g.Client, g.Protocol)
-	simulated, defaults = kafkaconfig.ConsumerRules(g.Protocol, &g.Config), kafkaconfig.ConsumerRules(g.Protocol, &defaultConfig)
+	simulated, defaults = kafkaconfig.ConsumerSettingRules(g.Protocol, &g.Config), kafkaconfig.ConsumerSettingRules(g.Protocol, &defaultConfig)
 	if g.Protocol == ConsumerProtocol {
-		simulated = slices.DeleteFunc(simulated, func(r kafkaconfig.Rule) bool {
-			return len(kafkaconfig.CheckBrokerControlled([]Setting{{Name: r.Name}})) > 0
+		simulated = slices.DeleteFunc(simulated, func(r kafkaconfig.SettingRule) bool {
+			return len(kafkaconfig.CheckBrokerControlledSettings([]Setting{{Name: r.Name}})) > 0
 		})
 	}
 	if g.Client != FranzGo {
 		return simulated, defaults
 	}
-	return append(kafkaconfig.ConsumerScope.FilterFranzGoRules(simulated), kafkaconfig.FranzGoConsumerOptions(&g.Config)...), append(defaults, kafkaconfig.FranzGoConsumerOptions(&defaultConfig)...)
+	return append(kafkaconfig.ConsumerScope.FilterFranzGoRules(simulated), kafkaconfig.FranzGoConsumerOptionRules(&g.Config)...), append(defaults, kafkaconfig.FranzGoConsumerOptionRules(&defaultConfig)...)
 }
 
-// effectiveSettings returns the owner's explicit settings, followed by the remaining modelled ones.
+// effectiveSettings returns the explicit settings of a cluster, topic or client, followed by the
+// modelled settings that it does not set.
 func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 	var all []EffectiveSetting
 	listed := make(map[string]bool)
-	for _, written := range o.settings {
+	for _, written := range o.explicitSettingLists {
 		for i := range written {
 			if w := &written[i]; !listed[w.Name] {
 				listed[w.Name] = true
-				all = append(all, EffectiveSetting{w.Name, w.Value, s.settingLocation(w), w.DefaultOf, w.Status, w.Reason})
+				all = append(all, EffectiveSetting{w.Name, w.Value, s.settingLocation(w), w.DefaultSource, w.Status, w.Reason})
 			}
 		}
 	}
@@ -148,14 +151,14 @@ func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 			continue
 		}
 		defaultRule, _ := kafkaconfig.FindRule(defaults, rule.Name)
-		e := EffectiveSetting{Name: rule.Name, Value: o.valueOf(rule), DefaultOf: o.defaultsOf}
+		e := EffectiveSetting{Name: rule.Name, Value: o.valueOf(rule), DefaultSource: o.defaultsSource}
 		inherited := findTopicDefault(o.clusterSettings, rule.Name)
 		switch {
 		case inherited != nil:
-			e.Source, e.DefaultOf = s.settingLocation(inherited), inherited.DefaultOf
+			e.Source, e.DefaultSource = s.settingLocation(inherited), inherited.DefaultSource
 		case e.Value != o.valueOf(defaultRule):
-			e.DefaultOf = ""
-		case e.Value == "" || rule.Default == "" && o.scope.Defines(rule.Name): // the setting is disabled unless it is set
+			e.DefaultSource = ""
+		case e.Value == "" || rule.Default == "" && o.scope.DefinesSetting(rule.Name): // omit settings that have no default and are not set
 			continue
 		}
 		all = append(all, e)
@@ -163,13 +166,13 @@ func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 	return all
 }
 
-// valueOf returns the value that a rule is bound to, or the documented default if the rule has no
-// getter.
-func (o *settingsOwner) valueOf(rule kafkaconfig.Rule) string {
+// valueOf returns the current value of a rule's setting, or the documented default if the rule has
+// no getter.
+func (o *settingsOwner) valueOf(rule kafkaconfig.SettingRule) string {
 	if rule.Get != nil {
 		return rule.Get()
 	}
-	if value := kafkaconfig.FranzGoDefault(rule.Name); value != "" && o.defaultsOf != kafkaDefaultsName {
+	if value := kafkaconfig.FranzGoDefault(rule.Name); value != "" && o.defaultsSource != kafkaDefaultsName {
 		return value
 	}
 	return rule.Default
@@ -190,7 +193,7 @@ func findTopicDefault(cluster []Setting, topicSetting string) *Setting {
 // framework's default.
 func (s *Spec) settingLocation(w *Setting) string {
 	switch {
-	case w.DefaultOf != "":
+	case w.DefaultSource != "":
 		return ""
 	case w.ImportLocation != "":
 		if line := TrimPositionSuffix(w.ImportLocation); TrimPositionSuffix(line) != line {
@@ -210,10 +213,10 @@ func (s *Spec) SummarizeSettingSources() (summary string, hasImportedFiles bool)
 	var sources []string
 	onlyKafkaDefaults := true
 	s.forEachSettingsOwner(func(o *settingsOwner) {
-		onlyKafkaDefaults = onlyKafkaDefaults && o.defaultsOf == kafkaDefaultsName
-		for _, w := range slices.Concat(o.settings...) {
+		onlyKafkaDefaults = onlyKafkaDefaults && o.defaultsSource == kafkaDefaultsName
+		for _, w := range slices.Concat(o.explicitSettingLists...) {
 			switch {
-			case w.DefaultOf != "":
+			case w.DefaultSource != "":
 				onlyKafkaDefaults = false
 			case !seen[w] && w.Status == kafkaconfig.Modelled:
 				seen[w], hasImportedFiles = true, hasImportedFiles || w.ImportLocation != ""

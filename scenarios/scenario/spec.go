@@ -34,7 +34,7 @@ type Spec struct {
 	Warmup       time.Duration
 	Replications int
 	Seed         uint64
-	Precision    *Precision // nil if the file sets no precision target
+	Precision    *PrecisionTarget // nil if the file sets no precision target
 
 	Clusters     []Cluster // at least one; a cluster under the cluster: key has the name ""
 	Topics       []Topic
@@ -44,34 +44,35 @@ type Spec struct {
 	Requests     []RequestSource `json:",omitempty"`
 	Faults       []Fault
 	Objectives   []Objective
-	Expectations []Objective `json:"-"` // the author's expectations of the model; used by tests, not for verdicts
+	Expectations []Objective `json:"-"` // conditions that the scenario's author expects to hold; only tests check them
 	Alerts       []RuleFile  `json:",omitempty"`
 	Scrape       Scrape      `json:",omitzero"`
 
 	// Unsupported lists the features of the scenario that one or more models do not support. Each
 	// Problem names those models. See UnsupportedBy and BlockingProblems.
 	Unsupported []Problem
-	Warnings    []Problem `json:"-"` // about input that is valid but probably unintended
+	Warnings    []Problem `json:"-"` // warnings about input that is valid but probably unintended
 }
 
-// Precision requests more replications until the confidence interval of Metric is within
-// RelativeError.
-type Precision struct {
+// A PrecisionTarget requests more replications (runs with other seeds) until the confidence
+// interval of Metric is within RelativeError.
+type PrecisionTarget struct {
 	Metric        string
 	RelativeError float64 // half-width of the 95 % confidence interval divided by the estimate
 	MaxTime       time.Duration
 }
 
-// A File is a file that a scenario imports, under the name that the scenario gives it. For Kafka
-// settings and manifests, Text holds only the relevant parts, so it contains no passwords and
-// changes only if the scenario's meaning may change.
+// A File is a file that a scenario imports, with the name by which the scenario refers to it. For
+// Kafka configuration files and manifests, Text holds only the parts that matter to the simulation.
+// Text therefore contains no passwords, and irrelevant edits to the file do not change it.
 type File = stored.File
 
-// legacyMaxBufferedRecords is the default of kgo's MaxBufferedRecords before v1.22.
+// legacyMaxBufferedRecords is the default of franz-go's MaxBufferedRecords option before v1.22.
 const legacyMaxBufferedRecords = 10000
 
-// LegacyDefaultOverrides returns overrides that restore the defaults of format 1 wherever the
-// scenario sets no value. Measurements taken with those defaults must also be predicted with them.
+// LegacyDefaultOverrides returns overrides that restore the franz-go defaults that applied to
+// measurements stored in file format 1, wherever the scenario sets no value. A simulation must use
+// the same defaults as the measurement with which it is compared.
 func (s *Spec) LegacyDefaultOverrides() []Override {
 	var changes []Override
 	for i := range s.Producers {
@@ -81,7 +82,7 @@ func (s *Spec) LegacyDefaultOverrides() []Override {
 			})
 		}
 	}
-	for i := range s.Groups { // in format 1, consumers reset to the earliest offset
+	for i := range s.Groups { // consumers in measurements of file format 1 reset to the earliest offset
 		if g := &s.Groups[i]; g.Client == FranzGo && !kafkaconfig.HasSetting(g.Settings, "auto.offset.reset") {
 			changes = append(changes, Override{Path: "consumers." + strconv.Itoa(i) + ".config.auto.offset.reset", Value: "earliest"})
 		}
@@ -100,9 +101,9 @@ func (s *Spec) UnsupportedBy(model ModelSet) []Problem {
 	return unsupported
 }
 
-// BlockingProblems returns the problems that prevent every model from running the scenario: the
-// features that no model supports, or else those that each model lacks. It is empty if some model
-// can run the scenario.
+// BlockingProblems returns the reasons why no model can run the scenario, or nil if some model can.
+// If some features are unsupported by every model, it returns only those features. Otherwise each
+// model lacks a different feature, and it returns all unsupported features.
 func (s *Spec) BlockingProblems() []Problem {
 	var common []Problem
 	for _, p := range s.Unsupported {
@@ -127,8 +128,8 @@ func (s *Spec) StartClockTime() string {
 	return ""
 }
 
-// AmbiguityWarnings returns the warnings that the input files may mean something other than what is
-// simulated. Reports show them first.
+// AmbiguityWarnings returns the warnings about ambiguous input, where the simulation may have
+// interpreted a file differently from what its author meant. Reports show these warnings first.
 func (s *Spec) AmbiguityWarnings() []string {
 	var all []string
 	for i := range s.Warnings {
@@ -139,22 +140,22 @@ func (s *Spec) AmbiguityWarnings() []string {
 	return all
 }
 
-// minYearlyReplications is the minimum number of replications of the yearly model. They are very
-// cheap, and many are needed to distinguish a bad year from a typical one.
-const minYearlyReplications = 200
+// minYearlyModelRuns is the minimum number of runs, each with its own seed, of the yearly model.
+// The runs are very cheap, and many are needed to distinguish a bad year from a typical one.
+const minYearlyModelRuns = 200
 
-// OverYears returns the scenario extended to n years of 8,760 hours with unchanged load. It keeps
-// the scenario's random faults, or adds the default fleet for its hardware if there are none.
-// Faults with a fixed time are dropped with a warning.
-func (s *Spec) OverYears(n int) *Spec {
+// ExtendedToYears returns the scenario extended to n years of 8,760 hours with unchanged load. It
+// keeps the scenario's random faults. If there are none, it adds the default failure preset for the
+// scenario's hardware. Faults with a fixed time are dropped with a warning.
+func (s *Spec) ExtendedToYears(n int) *Spec {
 	yearly := *s
 	yearly.Duration = time.Duration(n) * 8760 * time.Hour
-	yearly.Replications = max(s.Replications, minYearlyReplications)
+	yearly.Replications = max(s.Replications, minYearlyModelRuns)
 	yearly.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process == nil })
-	yearly.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool { return strings.HasSuffix(p.Message, YearsHint) })
+	yearly.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool { return strings.HasSuffix(p.Message, YearsFlagHint) })
 	if dropped := len(s.Faults) - len(yearly.Faults); dropped > 0 {
 		yearly.Warnings = append(yearly.Warnings, Problem{Message: quantity.FormatCount(dropped, "fault") + " with a time left out: years are made of what comes at random"})
 	}
 	yearly.SHA256 = yearly.ComputeHash()
-	return yearly.WithDefaultFleet()
+	return yearly.WithDefaultFailurePreset()
 }

@@ -2,11 +2,11 @@ package scenario
 
 import "slices"
 
-// A Tenant is a set of topics together with all clients that use them or share a quota with those
-// clients. It shares no topic or quota with other tenants, so it could run on a cluster of its own.
+// A Tenant is a set of topics together with their producers and consumer groups. Clients that share
+// a topic or a quota belong to the same tenant, so each tenant could run on a cluster of its own.
 type Tenant struct {
-	Name                      string // name of the tenant's first topic
-	Topics, Producers, Groups []int
+	Name                                        string // name of the tenant's first topic
+	TopicIndexes, ProducerIndexes, GroupIndexes []int
 }
 
 // Tenants returns the scenario's tenants that have at least one producer, in topic order.
@@ -43,17 +43,17 @@ func (s *Spec) Tenants() []Tenant {
 	}
 	all := make([]Tenant, len(s.Topics))
 	for t := range s.Topics {
-		all[root(t)].Topics, all[t].Name = append(all[root(t)].Topics, t), s.Topics[t].Name
+		all[root(t)].TopicIndexes, all[t].Name = append(all[root(t)].TopicIndexes, t), s.Topics[t].Name
 	}
 	for i := range s.Producers {
 		x := &all[root(s.Producers[i].Topic)]
-		x.Producers = append(x.Producers, i)
+		x.ProducerIndexes = append(x.ProducerIndexes, i)
 	}
 	for i := range s.Groups {
 		x := &all[root(s.Groups[i].Topics[0])]
-		x.Groups = append(x.Groups, i)
+		x.GroupIndexes = append(x.GroupIndexes, i)
 	}
-	return slices.DeleteFunc(all, func(t Tenant) bool { return len(t.Producers) == 0 })
+	return slices.DeleteFunc(all, func(t Tenant) bool { return len(t.ProducerIndexes) == 0 })
 }
 
 // HasQuotas reports whether any client has a quota.
@@ -92,7 +92,7 @@ func (s *Spec) WithoutQuotas() *Spec {
 func (s *Spec) WithOnlyTenant(t *Tenant) *Spec {
 	isolated := s.WithoutQuotas()
 	for i := range isolated.Producers {
-		if !slices.Contains(t.Producers, i) {
+		if !slices.Contains(t.ProducerIndexes, i) {
 			isolated.Producers[i].Rate = RateCurve{Shape: ConstantRate, Weekend: 1}
 		}
 	}

@@ -15,8 +15,8 @@ type Topic struct {
 	ReplicationFactor int
 	Assignment        [][]int // broker IDs per partition, preferred leader first; nil means Kafka's placement
 	Config            TopicConfig
-	Settings          []Setting `json:",omitempty"` // Config as written, for real brokers; not part of the hash
-	OtherSettings     []Setting `json:"-"`          // settings that were converted to scenario keys or that the models ignore
+	Settings          []Setting `json:",omitempty"` // topic settings as written, for real brokers; not hashed
+	OtherSettings     []Setting `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
 }
 
 // EffectiveMinISR returns how many replicas must be in sync for acks=all: min.insync.replicas,
@@ -29,15 +29,15 @@ func (t *Topic) EffectiveMinISR() int {
 	return EffectiveMinISR(t.Config.MinInsyncReplicas, t.ReplicationFactor)
 }
 
-// LacksSpareReplica reports whether a replicated topic falls below min.insync.replicas when any one replica is down.
+// NeedsAllReplicasForMinISR reports whether a replicated topic falls below min.insync.replicas when any one replica is down.
 // It is false for a nil topic.
-func (t *Topic) LacksSpareReplica() bool {
+func (t *Topic) NeedsAllReplicasForMinISR() bool {
 	return t != nil && t.ReplicationFactor > 1 && t.EffectiveMinISR() == t.ReplicationFactor
 }
 
-// PartitionInflow returns, for each topic, the mean bytes per second written to one partition
+// PartitionWriteRatesByTopic returns, for each topic, the mean bytes per second written to one partition
 // between from and the end of the load.
-func (s *Spec) PartitionInflow(from time.Duration) []float64 {
+func (s *Spec) PartitionWriteRatesByTopic(from time.Duration) []float64 {
 	bytes := make([]float64, len(s.Topics))
 	var add func(topic int, rate float64, depth int)
 	add = func(topic int, rate float64, depth int) {
@@ -49,7 +49,7 @@ func (s *Spec) PartitionInflow(from time.Duration) []float64 {
 		}
 	}
 	for i := range s.Producers {
-		if p := &s.Producers[i]; p.Arrivals != AfterAck {
+		if p := &s.Producers[i]; p.Arrivals != SendAfterAck {
 			for _, t := range p.TopicIndexes() {
 				add(t, p.Rate.meanRate(from, s.Duration)*float64(p.RecordSize.Mean)*p.Config.CompressionRatio/float64(len(p.TopicIndexes())), 0)
 			}
@@ -76,17 +76,17 @@ func (s *Spec) HasDiskCapacityLimit() bool {
 	})
 }
 
-// RejectsRecord reports whether a producer's record exceeds the topic's max.message.bytes even in a
+// IsRecordTooLarge reports whether a producer's record exceeds the topic's max.message.bytes even in a
 // batch of its own.
-func (t *Topic) RejectsRecord(p *Producer, record unit.Bytes) bool {
+func (t *Topic) IsRecordTooLarge(p *Producer, record unit.Bytes) bool {
 	size := min(p.SingleRecordBatchSize(record), int64(p.Config.MaxRequestSize)) // the client itself rejects larger batches
 	return size > int64(t.Config.MaxMessageBytes)
 }
 
-// WrittenTopics reports for each topic whether it can receive records. Records come from producers,
+// TopicsReceivingRecords reports for each topic whether it can receive records. Records come from producers,
 // which also write to their standby and evacuation topics, and from groups that forward what they
 // consume. hasRecords reports whether the producer with the given index sends any records.
-func (s *Spec) WrittenTopics(hasRecords func(producer int) bool) []bool {
+func (s *Spec) TopicsReceivingRecords(hasRecords func(producer int) bool) []bool {
 	written := make([]bool, len(s.Topics))
 	for i := range s.Producers {
 		if p := &s.Producers[i]; hasRecords(i) {
@@ -120,7 +120,7 @@ func (s *Spec) markForwardedTopics(written []bool) (changed bool) {
 // evacuations.
 func (s *Spec) markEvacuationTopics(p *Producer, topic int, written []bool) {
 	for i := range s.Faults {
-		if f := &s.Faults[i]; f.Kind == Evacuation && f.Target.Cluster == s.Topics[topic].Cluster {
+		if f := &s.Faults[i]; f.Kind == ClusterEvacuation && f.Target.Cluster == s.Topics[topic].Cluster {
 			if to := s.EvacuationTopic(p, topic, f.To); to >= 0 {
 				written[to] = true
 			}

@@ -6,28 +6,28 @@ import (
 	"time"
 )
 
-// counterToRate converts the values of a cumulative counter into rates, and returns other values
+// convertCounterToRates converts the values of a cumulative counter into rates, and returns other values
 // unchanged. A column is a counter if its heading indicates one, or if its values increase and are
 // too large to be a rate. If the column merely might be a counter or a per-row record count,
-// counterToRate sets a warning.
-func (h *HeadingInfo) counterToRate(heading string, at []time.Duration, values []float64) ([]float64, error) {
+// convertCounterToRates sets a warning.
+func (h *HeadingInfo) convertCounterToRates(heading string, at []time.Duration, values []float64) ([]float64, error) {
 	suspiciousRate, maxPlausibleRate := 1e6, 1e9 // records per second
 	if h.Unit == Bytes {
 		suspiciousRate, maxPlausibleRate = 1e10, 1e13
 	}
 	isIncreasing, lowest, highest := looksLikeCounter(values)
 	switch {
-	case h.IsCumulative && len(values) == 1:
+	case h.IsCumulativeCounter && len(values) == 1:
 		return nil, fmt.Errorf("%q is a counter, and one value of it tells no rate; save it at several times, or rate(%s[5m])", heading, heading)
-	case h.IsCumulative && isIncreasing || lowest < highest && isIncreasing && highest > maxPlausibleRate:
+	case h.IsCumulativeCounter && isIncreasing || lowest < highest && isIncreasing && highest > maxPlausibleRate:
 		h.RatePeriod = time.Second
 		h.Note = fmt.Sprintf("%q is a counter, so its rate is what it grows by; a fall is a restart", heading)
-		return ratesPerSecond(at, values), nil
-	case h.IsCumulative && !isIncreasing:
+		return counterRatesPerSecond(at, values), nil
+	case h.IsCumulativeCounter && !isIncreasing:
 		h.Warning = fmt.Sprintf("%q is called like a counter and falls, so its numbers are taken as records a second; write it as in records/s", heading)
 	case isIncreasing && lowest < highest && lowest > suspiciousRate:
 		h.Warning = fmt.Sprintf("%q only grows, from %.3g to %.3g: if it is a counter, end its heading with _total; it is taken as a rate", heading, lowest, highest)
-	case h.IsCount && h.Warning == "":
+	case h.MayBePerRowCount && h.Warning == "":
 		h.Warning = fmt.Sprintf("%q may be the number of a row's records, and is taken as records a second; write the time that it is of, as in records/min", heading)
 	}
 	return values, nil
@@ -54,9 +54,9 @@ func looksLikeCounter(values []float64) (isCounter bool, lowest, highest float64
 	return falls == 0 && restarts <= rises, lowest, highest
 }
 
-// ratesPerSecond returns a counter's increase per second since the previous value. The first value
+// counterRatesPerSecond returns a counter's increase per second since the previous value. The first value
 // has no predecessor and gets the rate of the second.
-func ratesPerSecond(at []time.Duration, values []float64) []float64 {
+func counterRatesPerSecond(at []time.Duration, values []float64) []float64 {
 	rates := make([]float64, len(values))
 	previous, first := -1, -1
 	for i, value := range values {

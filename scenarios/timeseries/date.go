@@ -11,7 +11,7 @@ import (
 
 // timeFormats holds the regular expressions for times of day and for dates, which may be followed
 // by a time.
-type timeFormats struct{ timeOfDay, dottedTime, date, monthNameDate, timeRange, wholeHour *regexp.Regexp }
+type timeFormats struct{ timeOfDay, timeWithDots, date, monthNameDate, timeRange, wholeHour *regexp.Regexp }
 
 func newTimeFormats() timeFormats {
 	const (
@@ -23,7 +23,7 @@ func newTimeFormats() timeFormats {
 		// Matches 14:30, 2:30:15.250 PM, 14:30:00+01:00, 14:30 Uhr and 14h30.
 		timeOfDay: regexp.MustCompile(`(?i)^(\d{1,4})(?::|h| h )(\d\d)(?::` + seconds + `)?` + end),
 		// Matches 14.30.15, which Italian spreadsheets write after a date.
-		dottedTime: regexp.MustCompile(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + seconds + `)?` + end),
+		timeWithDots: regexp.MustCompile(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + seconds + `)?` + end),
 		// Matches 2026-03-31, 31.03.2026, 3/31/26 and 31 Mar 2026.
 		date: regexp.MustCompile(`^(\d{1,4})([-./ ])(\d{1,2}|\pL{3,10}\.?)[-./ ](\d{1,4})` + timeSuffix),
 		// Matches Mar 31, 2026.
@@ -35,10 +35,10 @@ func newTimeFormats() timeFormats {
 
 // A timestamp is the parsed value of a cell in the time column.
 type timestamp struct {
-	at          time.Duration // since 1970 if there is a date, otherwise since midnight
-	wallClock   ClockTime     // local date and time, as written
-	hasDate     bool
-	isAmbiguous bool // the format leaves the order of day and month open
+	at                      time.Duration // time since 1970 if the cell has a date, otherwise since midnight
+	wallClock               ClockTime     // local date and time, as written
+	hasDate                 bool
+	hasAmbiguousDayAndMonth bool // the date could be read as day/month or as month/day
 }
 
 // isTime reports whether a cell is a date or a time of day.
@@ -91,12 +91,12 @@ func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, 
 		if ts.at, err = parseDate(date[0], date[2], date[3], dayFirst || date[1] == "."); err != nil {
 			return ts, err
 		}
-		ts.wallClock.Date, ts.hasDate, ts.isAmbiguous = ts.at, true, len(date[0]) < 3 && date[1] != "." && isDigit(date[2][0])
+		ts.wallClock.Date, ts.hasDate, ts.hasAmbiguousDayAndMonth = ts.at, true, len(date[0]) < 3 && date[1] != "." && isDigit(date[2][0])
 		if clock = date[4]; clock == "" {
 			return ts, nil
 		}
-		if f.dottedTime.MatchString(clock) {
-			pattern = f.dottedTime
+		if f.timeWithDots.MatchString(clock) {
+			pattern = f.timeWithDots
 		}
 	}
 	parts := splitTimeOfDay(pattern, clock)

@@ -6,20 +6,21 @@ import (
 	"time"
 )
 
-// An Event is one row of an event file: a time and the cells next to it.
+// An Event is one row of a CSV file that lists events, such as broker failures. It holds the row's
+// time and its other cells.
 type Event struct {
-	Line      int
-	Time      string        // as written in the file
-	At        time.Duration // elapsed time, or time since 1970 or midnight if WallClock is set
-	WallClock *ClockTime
-	Cells     []string // non-empty cells other than the time
+	LineNumber int
+	TimeText   string        // the time cell as written in the file
+	At         time.Duration // elapsed time, or time since 1970 or midnight if WallClock is set
+	WallClock  *ClockTime
+	OtherCells []string // non-empty cells other than the time
 }
 
 // ReadEvents parses a CSV file as Read does, but allows rows in any order and repeated times. Each
 // line may use a different separator.
 func ReadEvents(source []byte) ([]Event, error) {
 	separator, text := detectSeparator(Decode(source))
-	if separator == ' ' { // spaces occur inside times and names
+	if separator == ' ' { // a space cannot be the separator, because times and names contain spaces
 		separator = ','
 	}
 	s, err := readSheet(normalizeSeparators(text, separator), separator)
@@ -28,7 +29,7 @@ func ReadEvents(source []byte) ([]Event, error) {
 	}
 	for _, heading := range s.headings {
 		if strings.ContainsAny(heading, "0123456789") { // a data row was mistaken for the headings
-			return nil, fmt.Errorf("%q stands where a time is needed, beside %q; write it as in 3 h", s.headings[s.timeColumn], heading)
+			return nil, fmt.Errorf("%q stands where a time is needed, beside %q; write it as in 3 h", s.headings[s.timeColumnIndex], heading)
 		}
 	}
 	if len(s.rows) == 0 {
@@ -41,13 +42,13 @@ func ReadEvents(source []byte) ([]Event, error) {
 	}
 	events := make([]Event, len(times))
 	for i, r := range s.rows {
-		events[i] = Event{Line: r.line, Time: r.cell(s.timeColumn), At: times[i].at}
+		events[i] = Event{LineNumber: r.lineNumber, TimeText: r.cell(s.timeColumnIndex), At: times[i].at}
 		if isWallClock {
 			events[i].WallClock = &times[i].wallClock
 		}
 		for column, cell := range r.cells {
-			if column != s.timeColumn && cell != "" {
-				events[i].Cells = append(events[i].Cells, cell)
+			if column != s.timeColumnIndex && cell != "" {
+				events[i].OtherCells = append(events[i].OtherCells, cell)
 			}
 		}
 	}

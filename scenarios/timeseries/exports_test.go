@@ -14,7 +14,7 @@ func readRates(source string) (start time.Duration, at []time.Duration, rates []
 	if err != nil {
 		return 0, nil, nil, err
 	}
-	_, values, err := t.Sum("")
+	_, values, err := t.SumMatchingColumns("")
 	for i, rate := range values {
 		if !math.IsNaN(rate) {
 			at, rates = append(at, t.Times().At[i].Round(time.Second)), append(rates, math.Round(rate*10)/10)

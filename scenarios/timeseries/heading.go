@@ -9,17 +9,17 @@ import (
 	"time"
 )
 
-// A Subject is the quantity that a column measures.
-type Subject uint8
+// A MeasuredQuantity identifies what a column measures, such as incoming traffic or consumer lag.
+type MeasuredQuantity uint8
 
-// The subjects that a heading can name.
+// The quantities that a column heading can name.
 const (
-	UnknownSubject Subject = iota // the heading names no subject
-	Ingress                       // data that producers write
-	Egress                        // data that consumers read, and other traffic leaving a broker
-	Lag                           // records that consumers have yet to read
-	Members                       // size of a consumer group
-	OtherSubject                  // anything else, such as CPU usage, errors or deployments
+	UnknownQuantity   MeasuredQuantity = iota // the heading does not indicate what the column measures
+	IngressTraffic                            // data that producers write
+	EgressTraffic                             // data that consumers read, and other traffic leaving a broker
+	ConsumerLag                               // records that consumers have yet to read
+	ConsumerGroupSize                         // size of a consumer group
+	OtherQuantity                             // anything else, such as CPU usage, errors or deployments
 )
 
 // A Unit is the base unit of a column's values.
@@ -27,7 +27,7 @@ type Unit uint8
 
 // Values of Unit.
 const (
-	Records Unit = iota // also used for any other countable item
+	Records Unit = iota // records, or any other countable item
 	Bytes
 	Seconds
 )
@@ -35,13 +35,13 @@ const (
 // A HeadingInfo describes how to interpret the numbers under a column heading. All code that reads
 // tables relies on it, so that headings are interpreted in one place.
 type HeadingInfo struct {
-	Subject    Subject
-	Unit       Unit
-	Factor     float64       // multiplier to base units, such as 1000 for "k/s"
-	RatePeriod time.Duration // time base of a rate, such as a minute for "messages/min"; 0 if none
-	IsCount    bool          // the heading is a word such as "count", so values may be per-row totals
-	// IsCumulative is true for a counter that grows from the start of a process, such as "…_total".
-	IsCumulative bool
+	Quantity         MeasuredQuantity
+	Unit             Unit
+	UnitMultiplier   float64       // multiplier to base units, such as 1000 for "k/s"
+	RatePeriod       time.Duration // time base of a rate, such as a minute for "messages/min"; 0 if none
+	MayBePerRowCount bool          // the heading has a word such as "count", so each value may be a total for its row's period rather than a rate
+	// IsCumulativeCounter is true for a counter that grows from the start of a process, such as "…_total".
+	IsCumulativeCounter bool
 	// Note explains a non-obvious interpretation of the numbers, and Warning points out that they
 	// may mean something else. Both may be empty.
 	Note, Warning string
@@ -54,43 +54,44 @@ type HeadingInfo struct {
 // if it is a rate.
 func (h HeadingInfo) baseUnitFactor() float64 {
 	if h.RatePeriod == 0 {
-		return h.Factor
+		return h.UnitMultiplier
 	}
-	return h.Factor / h.RatePeriod.Seconds()
+	return h.UnitMultiplier / h.RatePeriod.Seconds()
 }
 
-// ParseHeading infers the subject, unit and rate period of a column from its heading.
+// ParseHeading infers from a column's heading which quantity the column measures, its unit and its
+// rate period.
 func ParseHeading(heading string) HeadingInfo {
 	name, fn := parseSeriesName(heading)
 	words := splitWords(name)
-	h := HeadingInfo{Subject: subjectOf(words), Factor: 1}
+	h := HeadingInfo{Quantity: quantityNamedBy(words), UnitMultiplier: 1}
 	if unrecognized := h.parseRatePeriod(words); unrecognized != "" {
 		h.Warning = fmt.Sprintf("%q has the time %q, which is not understood, and is taken as records a second; write it as in records/min", heading, unrecognized)
 	}
 	h.parseUnit(words)
 	switch {
 	case fn.period > 0:
-		h.RatePeriod, h.Factor = fn.period, h.Factor*fn.factor
+		h.RatePeriod, h.UnitMultiplier = fn.period, h.UnitMultiplier*fn.factor
 	case isCounterName(name, words):
-		h.IsCumulative, h.RatePeriod, h.Warning = true, 0, ""
+		h.IsCumulativeCounter, h.RatePeriod, h.Warning = true, 0, ""
 	}
-	h.IsCount = h.RatePeriod == 0 && !h.IsCumulative && h.Unit == Records && slices.ContainsFunc(words, func(w word) bool { return isCountWord(w.normalized) })
-	if h.Subject == UnknownSubject && h.RatePeriod > 0 {
-		h.Subject = Ingress
+	h.MayBePerRowCount = h.RatePeriod == 0 && !h.IsCumulativeCounter && h.Unit == Records && slices.ContainsFunc(words, func(w headingWord) bool { return isCountWord(w.normalized) })
+	if h.Quantity == UnknownQuantity && h.RatePeriod > 0 {
+		h.Quantity = IngressTraffic
 	}
 	return h
 }
 
-// A rateFunction describes a PromQL function applied to a counter: the increase over a period,
+// A promQLRateFunction describes a PromQL function applied to a counter: the increase over a period,
 // scaled by a factor.
-type rateFunction struct {
-	period time.Duration // 0 if no function is applied
+type promQLRateFunction struct {
+	period time.Duration // period over which the increase is measured; 0 if no function is applied
 	factor float64
 }
 
 // parseSeriesName returns a series name without its labels, and the rate function applied to it, if
 // any.
-func parseSeriesName(heading string) (name string, fn rateFunction) {
+func parseSeriesName(heading string) (name string, fn promQLRateFunction) {
 	if !strings.ContainsAny(heading, "{(") {
 		return heading, fn
 	}
@@ -123,13 +124,13 @@ func parseSeriesName(heading string) (name string, fn rateFunction) {
 //
 // It returns any text that may be a period but is not recognized, such as "per shift", or "5 min"
 // without "per".
-func (h *HeadingInfo) parseRatePeriod(words []word) (unrecognized string) {
+func (h *HeadingInfo) parseRatePeriod(words []headingWord) (unrecognized string) {
 	for i, w := range words {
 		if d, ok := parseRateAbbreviation(w); ok {
 			h.RatePeriod = d
 			return ""
 		}
-		strength := perWordStrength(w.normalized)
+		strength := likelihoodOfMeaningPer(w.normalized)
 		if strength == 0 || i+1 == len(words) {
 			continue
 		}
@@ -142,20 +143,20 @@ func (h *HeadingInfo) parseRatePeriod(words []word) (unrecognized string) {
 			h.Err = errors.New("has /m; write /min for minutes")
 			return ""
 		}
-		if strength > 1 && unrecognized == "" && !isEntityNoun(unit) && (w.normalized != "/" || i > 0 && isRecordNoun(words[i-1].normalized)) {
+		if strength > 1 && unrecognized == "" && !isTopicOrBrokerLikeNoun(unit) && (w.normalized != "/" || i > 0 && isRecordNoun(words[i-1].normalized)) {
 			unrecognized = strings.TrimSpace(w.original + " " + unit)
 		}
 	}
-	if unrecognized == "" && h.Subject == Ingress && !slices.ContainsFunc(words, func(w word) bool { return isAverageWord(w.normalized) }) {
+	if unrecognized == "" && h.Quantity == IngressTraffic && !slices.ContainsFunc(words, func(w headingWord) bool { return isAggregationWord(w.normalized) }) {
 		return h.parseCountPeriod(words)
 	}
 	return unrecognized
 }
 
 // parseCountPeriod sets the period over which records were counted from words such as "hourly
-// messages". The period in "messages (5 min)" may be an averaging window instead, so it is returned
-// as unrecognized.
-func (h *HeadingInfo) parseCountPeriod(words []word) (unrecognized string) {
+// messages". In a heading such as "messages (5 min)", the period may be an averaging window
+// instead, so parseCountPeriod returns it as unrecognized.
+func (h *HeadingInfo) parseCountPeriod(words []headingWord) (unrecognized string) {
 	for i, w := range words {
 		switch w.normalized {
 		case "minutely", "minutlich", "minutliche":
@@ -174,14 +175,14 @@ func (h *HeadingInfo) parseCountPeriod(words []word) (unrecognized string) {
 	return unrecognized
 }
 
-// isAverageWord reports whether a word denotes an aggregate such as a mean, whose time window is
-// not a rate period.
-func isAverageWord(normalized string) bool {
+// isAggregationWord reports whether a word denotes an aggregate such as a mean or a maximum. A
+// duration in a heading with such a word is the aggregation window, not the period of a rate.
+func isAggregationWord(normalized string) bool {
 	return slices.Contains(strings.Fields("rate rates avg average averages mean median max peak ewma mittel mittelwert durchschnitt moyenne media promedio gemiddelde srednia"), normalized)
 }
 
 // parsePeriodWords parses a period such as "5 min", "the minute" or "sec" into a count and a unit.
-func parsePeriodWords(words []word) (n int, unit string) {
+func parsePeriodWords(words []headingWord) (n int, unit string) {
 	n = 1
 	for _, w := range words {
 		switch {
@@ -195,9 +196,9 @@ func parsePeriodWords(words []word) (n int, unit string) {
 	return n, ""
 }
 
-// perWordStrength returns 2 for a word that means "per", 1 for a word that may mean it, and 0
+// likelihoodOfMeaningPer returns 2 for a word that means "per", 1 for a word that may mean it, and 0
 // otherwise.
-func perWordStrength(normalized string) int {
+func likelihoodOfMeaningPer(normalized string) int {
 	switch normalized {
 	case "/", "per", "pro", "par", "por":
 		return 2
@@ -213,52 +214,52 @@ type wordContext struct {
 	inBrackets     bool // the word is alone in parentheses or square brackets
 }
 
-func contextOf(words []word, i int) wordContext {
-	var s wordContext
+func wordContextAt(words []headingWord, i int) wordContext {
+	var neighbors wordContext
 	if i > 0 {
-		s.previous = words[i-1].normalized
+		neighbors.previous = words[i-1].normalized
 	}
 	if i+1 < len(words) {
-		s.next = words[i+1].normalized
+		neighbors.next = words[i+1].normalized
 	}
-	s.inBrackets = (s.previous == "(" || s.previous == "[") && (s.next == ")" || s.next == "]")
-	return s
+	neighbors.inBrackets = (neighbors.previous == "(" || neighbors.previous == "[") && (neighbors.next == ")" || neighbors.next == "]")
+	return neighbors
 }
 
 // parseUnit sets the unit and its multiplier from the words of a heading.
-func (h *HeadingInfo) parseUnit(words []word) {
+func (h *HeadingInfo) parseUnit(words []headingWord) {
 	for i, w := range words {
-		s := contextOf(words, i)
+		neighbors := wordContextAt(words, i)
 		bytes, isAmbiguous, ok := parseDataUnit(w.original)
 		switch d, isTime := parseTimeUnit(w.normalized); {
-		case ok && isMeantAsDataUnit(w, s, h.RatePeriod > 0):
-			h.Unit, h.Factor = Bytes, h.Factor*bytes
+		case ok && isMeantAsDataUnit(w, neighbors, h.RatePeriod > 0):
+			h.Unit, h.UnitMultiplier = Bytes, h.UnitMultiplier*bytes
 			if isAmbiguous {
 				prefix := strings.ToUpper(w.original[:1])
 				h.Err = fmt.Errorf("has the unit %s, which may be of bits or of bytes; write %sB/s or %sbit/s", w.original, prefix, prefix)
 			}
-		case isTime && h.Subject == Lag && h.RatePeriod == 0 && (s.inBrackets || s.next == ""):
-			h.Unit, h.Factor = Seconds, d.Seconds()
+		case isTime && h.Quantity == ConsumerLag && h.RatePeriod == 0 && (neighbors.inBrackets || neighbors.next == ""):
+			h.Unit, h.UnitMultiplier = Seconds, d.Seconds()
 		default:
-			h.Factor *= multiplierOf(w, s)
+			h.UnitMultiplier *= multiplierOf(w, neighbors)
 		}
 	}
 }
 
 // multiplierOf returns the multiplier that a word denotes, as in "k msgs", "kmsgs", "(x1000)" and
 // Grafana's "1.2B msg/s". It returns 1 for any other word.
-func multiplierOf(w word, s wordContext) float64 {
-	factor := magnitudeOf(w.normalized)
+func multiplierOf(w headingWord, neighbors wordContext) float64 {
+	factor := valueOfMagnitudeWord(w.normalized)
 	switch {
-	case factor > 0 && perWordStrength(s.previous) == 0 && (len(w.normalized) > 1 || s.inBrackets || perWordStrength(s.next) > 1 || isRecordNoun(s.next) || s.next == "hz"):
+	case factor > 0 && likelihoodOfMeaningPer(neighbors.previous) == 0 && (len(w.normalized) > 1 || neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.next) > 1 || isRecordNoun(neighbors.next) || neighbors.next == "hz"):
 		return factor
 	case strings.HasPrefix(w.normalized, "k") && isRecordNoun(w.normalized[1:]):
 		return 1e3
-	case w.original == "B" && isRecordNoun(s.next):
+	case w.original == "B" && isRecordNoun(neighbors.next):
 		return 1e9
-	case w.original == "T" && isRecordNoun(s.next):
+	case w.original == "T" && isRecordNoun(neighbors.next):
 		return 1e12
-	case (w.normalized == "1000" || w.normalized == "000" || w.normalized == "1000000") && (s.inBrackets || slices.Contains([]string{"x", "×", "*", "in"}, s.previous)):
+	case (w.normalized == "1000" || w.normalized == "000" || w.normalized == "1000000") && (neighbors.inBrackets || slices.Contains([]string{"x", "×", "*", "in"}, neighbors.previous)):
 		return float64(max(1000, parseDigits(w.normalized)))
 	}
 	return 1
@@ -266,10 +267,10 @@ func multiplierOf(w word, s wordContext) float64 {
 
 // isMeantAsDataUnit reports whether a word that looks like a data unit is used as one. "GB" may be
 // a country, "go" a verb, and "1 KB" a record size.
-func isMeantAsDataUnit(w word, s wordContext, isRate bool) bool {
-	isInUnitPosition := s.inBrackets || perWordStrength(s.next) > 1
+func isMeantAsDataUnit(w headingWord, neighbors wordContext, isRate bool) bool {
+	isInUnitPosition := neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.next) > 1
 	switch {
-	case s.previous != "" && isDigit(s.previous[0]):
+	case neighbors.previous != "" && isDigit(neighbors.previous[0]):
 		return false
 	case len(w.original) > 3: // long names such as bytes or kbit are unambiguous
 		return true
@@ -282,12 +283,12 @@ func isMeantAsDataUnit(w word, s wordContext, isRate bool) bool {
 // isCounterName reports whether a name denotes a value that only increases: a Prometheus counter, a
 // log end offset, or the Count attribute that a Kafka meter has next to its rates (Yammer's
 // MeterMBean).
-func isCounterName(name string, words []word) bool {
+func isCounterName(name string, words []headingWord) bool {
 	normalized := strings.ToLower(strings.TrimRight(name, " )"))
 	if strings.HasSuffix(normalized, "_total") || regexp.MustCompile(`per_?sec.*count$|water[ _]?mark`).MatchString(normalized) {
 		return true
 	}
-	return slices.ContainsFunc(words, func(w word) bool {
+	return slices.ContainsFunc(words, func(w headingWord) bool {
 		switch w.normalized {
 		case "counter", "zahler", "zahlerstand", "compteur", "contador", "contatore", "licznik", "cumulative", "kumuliert", "cumule", "acumulado", "offset", "offsets":
 			return true
@@ -296,47 +297,49 @@ func isCounterName(name string, words []word) bool {
 	})
 }
 
-// subjectOf returns the first subject, in order of priority, that any word of a heading names.
-func subjectOf(words []word) Subject {
-	for _, s := range []Subject{Lag, OtherSubject, Egress, Members, Ingress} {
-		if slices.ContainsFunc(words, func(w word) bool { return slices.Contains(subjectKeywords(s), w.normalized) }) {
-			return s
+// quantityNamedBy returns the quantity that the words of a heading name. If they name several, it
+// returns the one with the highest priority.
+func quantityNamedBy(words []headingWord) MeasuredQuantity {
+	for _, quantity := range []MeasuredQuantity{ConsumerLag, OtherQuantity, EgressTraffic, ConsumerGroupSize, IngressTraffic} {
+		if slices.ContainsFunc(words, func(w headingWord) bool { return slices.Contains(keywordsForQuantity(quantity), w.normalized) }) {
+			return quantity
 		}
 	}
-	return UnknownSubject
+	return UnknownQuantity
 }
 
-// subjectKeywords returns the words that name a subject, in the languages that parseTimeUnit
-// supports.
-func subjectKeywords(s Subject) []string {
-	switch s {
-	case Lag:
+// keywordsForQuantity returns the heading words that name a measured quantity, in the languages
+// that parseTimeUnit supports.
+func keywordsForQuantity(quantity MeasuredQuantity) []string {
+	switch quantity {
+	case ConsumerLag:
 		return strings.Fields("lag lags backlog behind delay ruckstand verzug retard retraso atraso ritardo achterstand opoznienie")
-	case OtherSubject:
+	case OtherQuantity:
 		return strings.Fields("% cpu memory heap disk latency error errors failed failures fehler erreurs errores errori flag deploy deploys temperature percent commits polls rebalances")
-	case Egress:
+	case EgressTraffic:
 		return strings.Fields("out outgoing read reads consumed fetched sent delivered gelesen ausgehend ausgehende lus sortant salida leidos uscita letti saida lidos uit gelezen wyjscie odczytane")
-	case Members:
+	case ConsumerGroupSize:
 		return strings.Fields("member members consumers pods replicas instances mitglieder konsumenten consommateurs membres miembros consumidores membri consumatori membros leden czlonkowie")
-	case Ingress:
+	case IngressTraffic:
 		return strings.Fields("in incoming produced written ingested traffic throughput load rate rates eingehend eingehende verkehr durchsatz last " +
 			"entrant entrants debit trafic entrantes trafico traffico verkeer ruch " + //nolint:misspell // French
 
 			"message messages msg msgs record records rec recs event events evt evts request requests req reqs ops rows nachricht nachrichten datensatze ereignisse " +
 			"enregistrements evenements mensajes registros eventos messaggi eventi mensagens berichten gebeurtenissen wiadomosci komunikaty rekordy zdarzenia")
-	case UnknownSubject:
+	case UnknownQuantity:
 	}
 	return nil
 }
 
 // isRecordNoun reports whether a word denotes records.
 func isRecordNoun(normalized string) bool {
-	return magnitudeOf(normalized) > 0 || normalized != "in" && slices.Contains(subjectKeywords(Ingress), normalized)
+	return valueOfMagnitudeWord(normalized) > 0 || normalized != "in" && slices.Contains(keywordsForQuantity(IngressTraffic), normalized)
 }
 
-// isEntityNoun reports whether a word names an entity rather than a time unit, as "topic" does in
-// "messages per topic".
-func isEntityNoun(normalized string) bool {
+// isTopicOrBrokerLikeNoun reports whether a word names something by which a metric can be broken
+// down, such as a topic, partition or broker. In "messages per topic", such a word follows "per"
+// but is not a time unit.
+func isTopicOrBrokerLikeNoun(normalized string) bool {
 	return slices.Contains(strings.Fields("topic topics partition partitions broker brokers node host server client consumer producer member group cluster region instance "+
 		"thema knoten noeud nodo wezel in out"), normalized)
 }

@@ -9,14 +9,14 @@ import (
 // joinDateAndTimeColumns merges a column of dates with a separate column of times of day or hours.
 func (s *sheet) joinDateAndTimeColumns() {
 	for other, heading := range s.headings {
-		if other == s.timeColumn || heading != "" && !isTimeHeading(foldCaseAndAccents(heading)) && headingTimeUnit(heading) == 0 {
+		if other == s.timeColumnIndex || heading != "" && !isTimeHeading(foldCaseAndAccents(heading)) && headingTimeUnit(heading) == 0 {
 			continue
 		}
-		dateColumn, timeColumn := s.timeColumn, other
+		dateColumn, timeColumn := s.timeColumnIndex, other
 		if s.hasTimesOfDay(dateColumn) {
 			dateColumn, timeColumn = timeColumn, dateColumn
 		}
-		if isHourColumn := s.holdsTimeUnit(timeColumn, time.Hour); s.hasOnlyDates(dateColumn) && (isHourColumn || s.hasTimesOfDay(timeColumn)) {
+		if isHourColumn := s.holdsIntegersInTimeUnit(timeColumn, time.Hour); s.hasOnlyDates(dateColumn) && (isHourColumn || s.hasTimesOfDay(timeColumn)) {
 			s.joinColumns(dateColumn, timeColumn, isHourColumn)
 			return
 		}
@@ -28,7 +28,7 @@ func (s *sheet) joinDateAndTimeColumns() {
 func (s *sheet) joinColumns(dateColumn, timeColumn int, isHourColumn bool) {
 	minuteColumn := -1
 	for i := range s.headings {
-		if isHourColumn && s.holdsTimeUnit(i, time.Minute) {
+		if isHourColumn && s.holdsIntegersInTimeUnit(i, time.Minute) {
 			minuteColumn = i
 		}
 	}
@@ -38,32 +38,32 @@ func (s *sheet) joinColumns(dateColumn, timeColumn int, isHourColumn bool) {
 			continue
 		}
 		if isHourColumn {
-			timeOfDay += ":" + twoDigits(r, minuteColumn)
+			timeOfDay += ":" + twoDigitMinutes(r, minuteColumn)
 		}
 		r.cells[dateColumn], r.cells[timeColumn] = "", ""
-		r.cells[s.timeColumn] = day + " " + timeOfDay
+		r.cells[s.timeColumnIndex] = day + " " + timeOfDay
 	}
 }
 
 // hasTimesOfDay reports whether a column holds times of day.
 func (s *sheet) hasTimesOfDay(column int) bool {
-	return splitTimeOfDay(s.formats.timeOfDay, s.firstValue(column)) != nil
+	return splitTimeOfDay(s.timeFormats.timeOfDay, s.firstValue(column)) != nil
 }
 
 // hasOnlyDates reports whether a column holds dates without times.
 func (s *sheet) hasOnlyDates(column int) bool {
-	return s.formats.splitDate(s.firstValue(column)) != nil &&
+	return s.timeFormats.splitDate(s.firstValue(column)) != nil &&
 		!slices.ContainsFunc(s.rows, func(r row) bool { return strings.Contains(r.cell(column), ":") })
 }
 
-// holdsTimeUnit reports whether a column holds plain integers in the given time unit, rather than a
+// holdsIntegersInTimeUnit reports whether a column holds plain integers in the given time unit, rather than a
 // rate.
-func (s *sheet) holdsTimeUnit(column int, unit time.Duration) bool {
-	m := ParseHeading(s.headings[column])
-	return headingTimeUnit(s.headings[column]) == unit && m.Subject == UnknownSubject && m.RatePeriod == 0 && strings.Trim(s.firstValue(column), "0123456789") == ""
+func (s *sheet) holdsIntegersInTimeUnit(column int, unit time.Duration) bool {
+	info := ParseHeading(s.headings[column])
+	return headingTimeUnit(s.headings[column]) == unit && info.Quantity == UnknownQuantity && info.RatePeriod == 0 && strings.Trim(s.firstValue(column), "0123456789") == ""
 }
 
-func twoDigits(r row, column int) string {
+func twoDigitMinutes(r row, column int) string {
 	if column < 0 {
 		return "00"
 	}

@@ -9,16 +9,16 @@ import (
 
 // A rowGroup holds the rows with the same labels in a file that has several rows per timestamp.
 type rowGroup struct {
-	rows   []int
-	metric string // metric name, if the file has a column for it
-	labels string // for example topic="plays"
+	rowIndexes []int
+	metricName string // metric name, if the file has a column for it
+	labels     string // labels in Prometheus syntax, for example topic="plays"
 }
 
 // columnHeading returns the heading of the column built from the group's rows, including the
 // group's labels.
 func (g rowGroup) columnHeading(heading string) string {
-	if g.metric != "" {
-		heading = g.metric
+	if g.metricName != "" {
+		heading = g.metricName
 	}
 	if g.labels == "" {
 		return heading
@@ -35,7 +35,7 @@ func (s *sheet) labelColumns(times []timestamp) []int {
 	var candidates []int
 	for i, heading := range s.headings {
 		first := s.firstValue(i)
-		if i != s.timeColumn && first != "" && (!hasNumber(first) || isLabelHeading(heading)) {
+		if i != s.timeColumnIndex && first != "" && (!hasNumber(first) || isLabelHeading(heading)) {
 			candidates = append(candidates, i)
 		}
 	}
@@ -53,8 +53,8 @@ func (s *sheet) labelColumns(times []timestamp) []int {
 // isLabelHeading reports whether the numbers under a heading are identifiers, as under "broker" or
 // "partition".
 func isLabelHeading(heading string) bool {
-	m := ParseHeading(heading)
-	return m.Subject == UnknownSubject && m.RatePeriod == 0 && slices.ContainsFunc(splitWords(heading), func(w word) bool { return isEntityNoun(w.normalized) })
+	info := ParseHeading(heading)
+	return info.Quantity == UnknownQuantity && info.RatePeriod == 0 && slices.ContainsFunc(splitWords(heading), func(w headingWord) bool { return isTopicOrBrokerLikeNoun(w.normalized) })
 }
 
 // areRowsUnique reports whether no two rows have the same time and the same labels.
@@ -83,8 +83,8 @@ func (s *sheet) formatLabels(row int, labels []int) string {
 	return strings.Join(pairs, ", ")
 }
 
-// groupRows groups the rows by their combination of labels, in file order.
-func (s *sheet) groupRows(labels []int) []rowGroup {
+// groupRowsByLabels groups the rows by their combination of labels, in file order.
+func (s *sheet) groupRowsByLabels(labels []int) []rowGroup {
 	metric := slices.IndexFunc(labels, func(i int) bool { return isMetricNameHeading(s.headings[i]) })
 	indexByLabels := make(map[string]int)
 	var groups []rowGroup
@@ -96,11 +96,11 @@ func (s *sheet) groupRows(labels []int) []rowGroup {
 			g := rowGroup{labels: key}
 			if metric >= 0 {
 				others := slices.Concat(labels[:metric], labels[metric+1:])
-				g.metric, g.labels = s.rows[i].cell(labels[metric]), s.formatLabels(i, others)
+				g.metricName, g.labels = s.rows[i].cell(labels[metric]), s.formatLabels(i, others)
 			}
 			groups = append(groups, g)
 		}
-		groups[index].rows = append(groups[index].rows, i)
+		groups[index].rowIndexes = append(groups[index].rowIndexes, i)
 	}
 	return groups
 }

@@ -10,11 +10,14 @@ import (
 )
 
 // detectDecimalSeparator returns the decimal separator of the selected columns, or 0 if it cannot
-// be determined. If no selected cell reveals it, fractions in the other columns decide. Failing
-// that, it is a point in comma-separated files. Digit groups in the other columns are the last
-// resort, because they may be IP addresses.
+// be determined. It uses the first of these sources that gives an answer:
+//   - the numbers in the selected columns;
+//   - numbers with a fractional part in the other columns;
+//   - the column separator: a comma-separated file has decimal points;
+//   - thousands separators in the other columns, which come last because such cells may be IP
+//     addresses.
 func detectDecimalSeparator(selected, others []column, separator rune) (byte, error) {
-	if separator == 0 { // a Prometheus response
+	if separator == 0 { // a Prometheus response has no column separator and always uses a decimal point
 		return '.', nil
 	}
 	var found byte
@@ -25,7 +28,7 @@ func detectDecimalSeparator(selected, others []column, separator rune) (byte, er
 				continue
 			}
 			if found != 0 {
-				return 0, fmt.Errorf("%s: %q has another sign before its fraction than a number above it; write all in one way, best without separators of thousands", "line "+strconv.Itoa(selected[i].lines[k]), cell)
+				return 0, fmt.Errorf("%s: %q has another sign before its fraction than a number above it; write all in one way, best without separators of thousands", "line "+strconv.Itoa(selected[i].lineNumbers[k]), cell)
 			}
 			found = sep
 		}
@@ -43,9 +46,10 @@ func detectDecimalSeparator(selected, others []column, separator rune) (byte, er
 	return groups, nil
 }
 
-// inferDecimalSeparators returns the decimal separator used by fractions in the columns, and the
-// one implied by their thousands separators. Each is 0 if the evidence is missing or contradictory.
-func inferDecimalSeparators(columns []column) (fraction, groups byte) {
+// inferDecimalSeparators infers the decimal separator of the columns in two ways: from numbers with
+// a fractional part, and from numbers with thousands separators. Each result is 0 if its evidence
+// is missing or contradictory.
+func inferDecimalSeparators(columns []column) (fromFractions, fromThousands byte) {
 	separators := [2][]byte{}
 	for i := range columns {
 		for _, cell := range columns[i].cells {
@@ -60,12 +64,12 @@ func inferDecimalSeparators(columns []column) (fraction, groups byte) {
 		}
 	}
 	if len(separators[0]) == 1 {
-		fraction = separators[0][0]
+		fromFractions = separators[0][0]
 	}
 	if len(separators[1]) == 1 {
-		groups = separators[1][0]
+		fromThousands = separators[1][0]
 	}
-	return fraction, groups
+	return fromFractions, fromThousands
 }
 
 // decimalSeparatorOf returns the decimal separator of a number, or 0 if the cell is not a number or
@@ -222,8 +226,8 @@ func parseQuantity(cell string, decimal byte, heading HeadingInfo) (float64, Hea
 	if info.RatePeriod == 0 {
 		info.RatePeriod = heading.RatePeriod
 	}
-	if info.Unit == Records && heading.Unit == Bytes && info.Subject == UnknownSubject { // for example 14.9K under the heading "bytes/s"
-		info.Unit, info.Factor = Bytes, info.Factor*heading.Factor
+	if info.Unit == Records && heading.Unit == Bytes && info.Quantity == UnknownQuantity { // for example 14.9K under the heading "bytes/s"
+		info.Unit, info.UnitMultiplier = Bytes, info.UnitMultiplier*heading.UnitMultiplier
 	}
 	return value, info, nil
 }
@@ -235,20 +239,20 @@ func parseUnitSuffix(unit string) (HeadingInfo, error) {
 	normalized := foldCaseAndAccents(unit)
 	switch normalized {
 	case "mil":
-		return HeadingInfo{Factor: 1e6}, nil
+		return HeadingInfo{UnitMultiplier: 1e6}, nil
 	case "bil":
-		return HeadingInfo{Factor: 1e9}, nil
+		return HeadingInfo{UnitMultiplier: 1e9}, nil
 	case "tri":
-		return HeadingInfo{Factor: 1e12}, nil
+		return HeadingInfo{UnitMultiplier: 1e12}, nil
 	}
 	if d, ok := parseTimeUnit(normalized); ok {
-		return HeadingInfo{Unit: Seconds, Factor: d.Seconds()}, nil
+		return HeadingInfo{Unit: Seconds, UnitMultiplier: d.Seconds()}, nil
 	}
 	if strings.HasSuffix(normalized, "/m") {
 		unit += "in"
 	}
 	info := ParseHeading("(" + unit + ")")
-	if info.Err == nil && (info == HeadingInfo{Factor: 1} || info.Subject == OtherSubject || info.Warning != "") {
+	if info.Err == nil && (info == HeadingInfo{UnitMultiplier: 1} || info.Quantity == OtherQuantity || info.Warning != "") {
 		info.Err = fmt.Errorf("has the unknown unit %q; write one such as records/min or MB/s", unit)
 	}
 	return info, info.Err

@@ -16,19 +16,19 @@ func (s *sheet) toTable() (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{separator: s.separator, times: Times{IsWallClock: isWallClock}, countPeriod: ParseHeading(s.headings[s.timeColumn]).RatePeriod}
+	t := &Table{separator: s.separator, times: Times{IsWallClock: isWallClock}, periodCountedPerRow: ParseHeading(s.headings[s.timeColumnIndex]).RatePeriod}
 	labels := s.labelColumns(times)
-	groups := s.groupRows(labels)
+	groups := s.groupRowsByLabels(labels)
 	var first time.Duration
 	for i, g := range groups {
-		note, err := s.orderRows(g.rows, times, isWallClock)
+		note, err := s.orderRows(g.rowIndexes, times, isWallClock)
 		if err != nil {
 			return nil, err
 		}
 		if note != "" && !slices.Contains(t.Notes, note) {
 			t.Notes = append(t.Notes, note)
 		}
-		if start := times[g.rows[0]]; i == 0 || start.at < first {
+		if start := times[g.rowIndexes[0]]; i == 0 || start.at < first {
 			first, t.times.ClockTime = start.at, start.wallClock
 		}
 	}
@@ -36,29 +36,30 @@ func (s *sheet) toTable() (*Table, error) {
 		first = 0
 	}
 	for _, g := range groups {
-		t.addGroupColumns(s, g, labels, times, first)
+		t.addRowGroupColumns(s, g, labels, times, first)
 	}
 	if len(t.columns) == 0 {
 		return nil, errNoValues()
 	}
-	t.HasSeries = !slices.ContainsFunc(t.Values(), func(i int) bool { return !strings.Contains(t.Headings[i], `="`) })
+	t.HasLabeledSeries = !slices.ContainsFunc(t.ValueColumnIndexes(), func(i int) bool { return !strings.Contains(t.Headings[i], `="`) })
 	t.alignTimes()
 	return t, nil
 }
 
-// addGroupColumns appends columns built from a group's rows, with times relative to first.
-func (t *Table) addGroupColumns(s *sheet, g rowGroup, labels []int, times []timestamp, first time.Duration) {
-	at := make([]time.Duration, len(g.rows))
-	for k, i := range g.rows {
+// addRowGroupColumns appends one table column for each value column of the sheet, using only the
+// rows in g, which all have the same labels. The times of the new columns are relative to first.
+func (t *Table) addRowGroupColumns(s *sheet, g rowGroup, labels []int, times []timestamp, first time.Duration) {
+	at := make([]time.Duration, len(g.rowIndexes))
+	for k, i := range g.rowIndexes {
 		at[k] = times[i].at - first
 	}
 	for i, heading := range s.headings {
-		if i == s.timeColumn || slices.Contains(labels, i) {
+		if i == s.timeColumnIndex || slices.Contains(labels, i) {
 			continue
 		}
-		c := column{number: i + 1, at: at, cells: make([]string, len(at)), lines: make([]int, len(at))}
-		for k, row := range g.rows {
-			c.cells[k], c.lines[k] = s.rows[row].cell(i), s.rows[row].line
+		c := column{positionInFile: i + 1, timestamps: at, cells: make([]string, len(at)), lineNumbers: make([]int, len(at))}
+		for k, row := range g.rowIndexes {
+			c.cells[k], c.lineNumbers[k] = s.rows[row].cell(i), s.rows[row].lineNumber
 		}
 		t.columns = append(t.columns, c)
 		t.Headings = append(t.Headings, g.columnHeading(heading))
@@ -90,9 +91,9 @@ func (s *sheet) orderRows(rows []int, times []timestamp, isWallClock bool) (note
 		r, previousRow := s.rows[rows[k]], s.rows[rows[k-1]]
 		switch {
 		case next.at == previous.at:
-			return "", fmt.Errorf("%s: the time %s is there twice, first in %s; leave one row for each time, or give each a topic in a column of its own", r.location(), r.cell(s.timeColumn), previousRow.location())
+			return "", fmt.Errorf("%s: the time %s is there twice, first in %s; leave one row for each time, or give each a topic in a column of its own", r.location(), r.cell(s.timeColumnIndex), previousRow.location())
 		case next.at < previous.at:
-			return "", fmt.Errorf("%s: the time %s is not after the %s of the row before it; sort the rows", r.location(), r.cell(s.timeColumn), previousRow.cell(s.timeColumn))
+			return "", fmt.Errorf("%s: the time %s is not after the %s of the row before it; sort the rows", r.location(), r.cell(s.timeColumnIndex), previousRow.cell(s.timeColumnIndex))
 		}
 	}
 	return note, nil
@@ -109,7 +110,8 @@ func isNewestFirst(rows []int, times []timestamp) bool {
 			forward++
 		}
 	}
-	// A few steps may go in the opposite direction, at midnight and at daylight saving changes.
+	// Even in a file that lists the newest row first, time may jump forward between a few rows, at
+	// midnight and at daylight saving changes.
 	return backward > 0 && 10*forward <= backward && (backward > 1 || times[rows[0]].hasDate)
 }
 
@@ -121,9 +123,10 @@ func medianDuration(durations []time.Duration) time.Duration {
 	return slices.Sorted(slices.Values(durations))[(len(durations)-1)/2]
 }
 
-// daylightSavingShift returns the correction to add to next if a daylight saving change occurred
-// since previous. It applies only to times without a zone, on a Sunday up to 04:00, when most
-// countries change their clocks. The corrected step must equal typicalStep.
+// daylightSavingShift returns the correction to add to the timestamp next if a daylight saving
+// change occurred since the timestamp previous, and otherwise 0. It corrects only times without a
+// zone, on a Sunday up to 04:00, when most countries change their clocks. After the correction, the
+// interval between the two timestamps must equal typicalStep.
 func daylightSavingShift(previous, next timestamp, typicalStep time.Duration) time.Duration {
 	date := time.Unix(int64(next.wallClock.Date/time.Second), 0).UTC()
 	if !next.hasDate || next.wallClock.HasZone || date.Weekday() != time.Sunday || next.wallClock.TimeOfDay > 4*time.Hour || typicalStep <= 0 || typicalStep > time.Hour {
@@ -138,6 +141,6 @@ func daylightSavingShift(previous, next timestamp, typicalStep time.Duration) ti
 	return 0
 }
 
-func formatDate(m ClockTime) string {
-	return time.Unix(int64(m.Date/time.Second), 0).UTC().Format(time.DateOnly)
+func formatDate(c ClockTime) string {
+	return time.Unix(int64(c.Date/time.Second), 0).UTC().Format(time.DateOnly)
 }

@@ -60,7 +60,8 @@ func readQueryResponse(text string) (*Table, error) {
 // warningMessages returns one message for each indication that the response is incomplete.
 func (r *queryResponse) warningMessages() (messages []string) {
 	for _, text := range r.Warnings {
-		// Prometheus 2 also lists hints here, such as that a metric without _total might not be a counter.
+		// Prometheus 2 lists mere hints among its warnings, for example that a metric without the
+		// _total suffix might not be a counter. Such hints are skipped.
 		if !strings.HasPrefix(text, "PromQL info:") {
 			messages = append(messages, "Prometheus returned a warning: "+strings.Join(strings.Fields(text), " "))
 		}
@@ -103,11 +104,11 @@ func errorLine(text string, err error) int {
 	return 1
 }
 
-// tableFromSeries returns a table with one column per series. A range query evaluates all series at
-// the same times and omits the times at which a series has no value. In a range vector, each series
-// has its own timestamps.
+// tableFromSeries returns a table with one column per Prometheus series. The series need not have
+// the same timestamps: a range query omits the times at which a series has no value, and in a range
+// vector each series has its own timestamps.
 func tableFromSeries(series []Series) (*Table, error) {
-	t := &Table{HasSeries: true}
+	t := &Table{HasLabeledSeries: true}
 	first := math.Inf(1)
 	for i := range series {
 		slices.SortStableFunc(series[i].Values, func(a, b Sample) int { return cmp.Compare(a.At, b.At) })
@@ -120,12 +121,12 @@ func tableFromSeries(series []Series) (*Table, error) {
 	}
 	t.times = Times{IsWallClock: true, ClockTime: clockTimeFromNumber(first, 1)}
 	for i := range series {
-		c := column{number: i + 1}
+		c := column{positionInFile: i + 1}
 		for k, s := range series[i].Values {
 			if k > 0 && s.At == series[i].Values[k-1].At {
 				continue
 			}
-			c.at = append(c.at, time.Duration(math.Round((s.At-first)*1e9)))
+			c.timestamps = append(c.timestamps, time.Duration(math.Round((s.At-first)*1e9)))
 			c.cells = append(c.cells, s.Value)
 		}
 		t.columns, t.Headings = append(t.columns, c), append(t.Headings, formatSeriesName(series[i].Metric))

@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// A trace or a measured day that is read from a saved Prometheus response keeps the warnings of the
-// response.
-func TestPartialResponseKeepsWarnings(t *testing.T) {
+// Reading a saved Prometheus response keeps the response's warnings as notes of the table,
+// including the warning that the response is partial.
+func TestPartialPrometheusResponseKeepsWarnings(t *testing.T) {
 	t.Parallel()
 	got, err := Read([]byte(`{"status":"success","isPartial":true,"warnings":["a store did not answer"],
 "data":{"resultType":"matrix","result":[{"metric":{"topic":"orders"},"values":[[1798281000,"100"],[1798281300,"100"]]}]}}`))

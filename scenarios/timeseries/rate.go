@@ -10,32 +10,33 @@ import (
 	"strings"
 )
 
-// Column returns the values of a column, or the sum of several columns, at the table's times.
+// ColumnValues returns the values of a column, or the sum of several columns, at the table's times.
 // Values are in records, bytes or seconds, and per second if the heading has a rate period. Missing
 // values are NaN.
-func (t *Table) Column(columns ...int) (HeadingInfo, []float64, error) {
-	if err := t.checkNoTotalSeries(columns); err != nil {
+func (t *Table) ColumnValues(columns ...int) (HeadingInfo, []float64, error) {
+	if err := t.rejectSeriesThatMayBeTotal(columns); err != nil {
 		return HeadingInfo{}, nil, err
 	}
 	return t.sumColumns(columns)
 }
 
-// Sum returns the chosen column, or the sum of the chosen series. choice is a heading or a
-// substring of series names. If it is empty, the file must have a single value column, or a single
-// one whose heading is a record rate, such as "in (records/s)".
+// SumMatchingColumns returns the values of the column, or the sum of the labeled series, that
+// choice selects. choice is a heading or a substring of series names. If choice is empty, the file
+// must have only one value column, or only one whose heading is a record rate, such as "in
+// (records/s)".
 //
 // Several series are summed, because each belongs to a broker, topic or partition and the load is
 // their total. Missing values are skipped, as in Prometheus's sum().
-func (t *Table) Sum(choice string) (HeadingInfo, []float64, error) {
+func (t *Table) SumMatchingColumns(choice string) (HeadingInfo, []float64, error) {
 	columns, warning, err := t.chooseColumns(choice)
 	if err != nil {
 		return HeadingInfo{}, nil, err
 	}
-	m, values, err := t.sumColumns(columns)
-	if m.Warning == "" {
-		m.Warning = warning
+	info, values, err := t.sumColumns(columns)
+	if info.Warning == "" {
+		info.Warning = warning
 	}
-	return m, values, err
+	return info, values, err
 }
 
 func (t *Table) sumColumns(columns []int) (info HeadingInfo, sum []float64, err error) {
@@ -52,14 +53,14 @@ func (t *Table) sumColumns(columns []int) (info HeadingInfo, sum []float64, err 
 		return info, nil, err
 	}
 	for k, i := range columns {
-		m, values, err := t.parseColumn(i, decimal)
+		columnInfo, values, err := t.parseColumn(i, decimal)
 		switch {
 		case err != nil:
 			return info, nil, err
 		case k == 0:
-			info, sum = m, t.resample(&t.columns[i], values)
+			info, sum = columnInfo, t.resample(&t.columns[i], values)
 			continue
-		case m.Unit != info.Unit:
+		case columnInfo.Unit != info.Unit:
 			return info, nil, fmt.Errorf("%s cannot be added up, as some are of bytes; say which ones, as in column: %q", t.formatColumnNames(columns), t.Headings[i])
 		}
 		for at, value := range t.resample(&t.columns[i], values) {
@@ -82,8 +83,8 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 	if info.Err != nil {
 		return info, nil, fmt.Errorf("the heading %q %w", heading, info.Err)
 	}
-	if info.IsCount && !info.IsCumulative {
-		info.RatePeriod = t.countPeriod
+	if info.MayBePerRowCount && !info.IsCumulativeCounter {
+		info.RatePeriod = t.periodCountedPerRow
 	}
 	values := make([]float64, len(c.cells))
 	isUnitKnown := false // a cell may specify the unit too
@@ -103,17 +104,17 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 			info.Unit, isUnitKnown = cellInfo.Unit, true
 		}
 	}
-	if info.RatePeriod > 0 || info.Subject > Egress {
+	if info.RatePeriod > 0 || info.Quantity > EgressTraffic {
 		return info, values, nil
 	}
-	values, err := info.counterToRate(heading, c.at, values)
+	values, err := info.convertCounterToRates(heading, c.timestamps, values)
 	return info, values, err
 }
 
-// chooseColumns returns the columns that Sum should add up, and a warning if the choice is
-// ambiguous.
+// chooseColumns returns the indexes of the columns that SumMatchingColumns should add up, and a
+// warning if several columns have the chosen heading.
 func (t *Table) chooseColumns(choice string) (columns []int, warning string, err error) {
-	values := t.Values()
+	values := t.ValueColumnIndexes()
 	if len(values) == 0 {
 		return nil, "", errNoValues()
 	}
@@ -123,7 +124,7 @@ func (t *Table) chooseColumns(choice string) (columns []int, warning string, err
 			if strings.EqualFold(t.Headings[column], choice) {
 				exactMatches = append(exactMatches, column)
 			}
-			if t.HasSeries && strings.Contains(t.Headings[column], choice) {
+			if t.HasLabeledSeries && strings.Contains(t.Headings[column], choice) {
 				partialMatches = append(partialMatches, column)
 			}
 		}
@@ -138,11 +139,11 @@ func (t *Table) chooseColumns(choice string) (columns []int, warning string, err
 		}
 		values = partialMatches
 	}
-	if err := t.checkNoTotalSeries(values); err != nil {
+	if err := t.rejectSeriesThatMayBeTotal(values); err != nil {
 		return nil, "", err
 	}
 	metrics := t.groupByMetric(values)
-	if columns = pickDefaultMetric(metrics, t.Headings); columns == nil {
+	if columns = defaultMetricColumns(metrics, t.Headings); columns == nil {
 		return nil, "", fmt.Errorf("%d columns of values: %s; say which one, as in column: %s", len(metrics), t.formatColumnNames(values), t.formatColumnNames(values[:1]))
 	}
 	return columns, "", nil
@@ -152,9 +153,9 @@ func errNoValues() error {
 	return errors.New("no column of numbers beside the times; write two columns, a time and a rate")
 }
 
-// checkNoTotalSeries returns an error if one of the series may be the sum of the others.
-func (t *Table) checkNoTotalSeries(series []int) error {
-	if !t.HasSeries {
+// rejectSeriesThatMayBeTotal returns an error if one of the series may be the sum of the others.
+func (t *Table) rejectSeriesThatMayBeTotal(series []int) error {
+	if !t.HasLabeledSeries {
 		return nil
 	}
 	totalPattern := regexp.MustCompile(`(?i)="(_*(total|sum|all|gesamt|summe|alle|tous|todos|tutti|totale)_*|\*)"`)
@@ -173,15 +174,16 @@ func (t *Table) checkNoTotalSeries(series []int) error {
 	return nil
 }
 
-// groupByMetric groups the columns by the metric they belong to. Series form one group, unless
-// their names denote different metrics.
+// groupByMetric groups column indexes by metric. Labeled series with the same metric name form one
+// group, and every other column forms a group of its own. The series of a Prometheus response all
+// form one group if ParseHeading interprets their names identically.
 func (t *Table) groupByMetric(columns []int) [][]int {
 	var names []string
 	var metrics [][]int
 	for _, i := range columns {
 		name, _, _ := strings.Cut(t.Headings[i], "{")
 		k := slices.Index(names, name)
-		if k < 0 || !t.HasSeries {
+		if k < 0 || !t.HasLabeledSeries {
 			k = len(metrics)
 			names, metrics = append(names, name), append(metrics, nil)
 		}
@@ -193,20 +195,20 @@ func (t *Table) groupByMetric(columns []int) [][]int {
 	return metrics
 }
 
-// pickDefaultMetric returns the columns of the metric to use if none is specified. By heading, it
-// prefers the only record rate, then the only byte rate, then a column named "value", then the only
-// metric that is not lag, members or errors. A lone metric is always chosen. It returns nil if the
-// choice is ambiguous.
-func pickDefaultMetric(metrics [][]int, headings []string) []int {
-	for _, matches := range []func(m HeadingInfo, heading string) bool{
-		func(m HeadingInfo, _ string) bool { return m.RatePeriod > 0 && m.Unit == Records },
-		func(m HeadingInfo, _ string) bool { return m.RatePeriod > 0 && m.Unit == Bytes },
+// defaultMetricColumns returns the columns of the metric to use if the user names none. Judging by
+// the headings, it prefers a record rate, then a byte rate, then a column named "value", and then
+// any metric that may be traffic (not lag, member counts or errors). It returns nil if several
+// metrics match equally well. If there is only one metric, it is always chosen.
+func defaultMetricColumns(metrics [][]int, headings []string) []int {
+	for _, matches := range []func(info HeadingInfo, heading string) bool{
+		func(info HeadingInfo, _ string) bool { return info.RatePeriod > 0 && info.Unit == Records },
+		func(info HeadingInfo, _ string) bool { return info.RatePeriod > 0 && info.Unit == Bytes },
 		func(_ HeadingInfo, heading string) bool { return isValueHeading(heading) },
 		func(HeadingInfo, string) bool { return true },
 	} {
 		var found [][]int
 		for _, metric := range metrics {
-			if m := ParseHeading(headings[metric[0]]); m.Subject <= Egress && matches(m, headings[metric[0]]) {
+			if info := ParseHeading(headings[metric[0]]); info.Quantity <= EgressTraffic && matches(info, headings[metric[0]]) {
 				found = append(found, metric)
 			}
 		}
@@ -237,7 +239,7 @@ func (t *Table) formatColumnNames(columns []int) string {
 	for _, column := range columns[:min(maxNames, len(columns))] {
 		name := strconv.Quote(t.Headings[column])
 		if t.Headings[column] == "" {
-			name = "column " + strconv.Itoa(t.columns[column].number)
+			name = "column " + strconv.Itoa(t.columns[column].positionInFile)
 		}
 		names = append(names, name)
 	}

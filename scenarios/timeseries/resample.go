@@ -12,13 +12,13 @@ func (t *Table) alignTimes() {
 	var union, medianSteps []time.Duration
 	var previous *time.Duration
 	for i := range t.columns {
-		at := t.columns[i].at
+		at := t.columns[i].timestamps
 		if len(at) == 0 || &at[0] == previous {
 			continue
 		}
 		previous = &at[0]
 		union = append(union, at...)
-		if step := medianStep(at); step > 0 {
+		if step := medianInterval(at); step > 0 {
 			medianSteps = append(medianSteps, step)
 		}
 	}
@@ -38,8 +38,8 @@ func (t *Table) alignTimes() {
 	}
 }
 
-// medianStep returns the median interval between timestamps, or 0 if there are fewer than two.
-func medianStep(at []time.Duration) time.Duration {
+// medianInterval returns the median interval between timestamps, or 0 if there are fewer than two.
+func medianInterval(at []time.Duration) time.Duration {
 	var steps []time.Duration
 	for i := 1; i < len(at); i++ {
 		steps = append(steps, at[i]-at[i-1])
@@ -51,23 +51,23 @@ func medianStep(at []time.Duration) time.Duration {
 // evenly spaced grid, a value stays valid until the next sample, for at most 1.5 steps to allow for
 // late samples.
 func (t *Table) resample(c *column, values []float64) []float64 {
-	if len(c.at) == len(t.times.At) && !t.isResampled {
+	if len(c.timestamps) == len(t.times.At) && !t.isResampled {
 		return values
 	}
 	var maxAge time.Duration
-	if step := medianStep(c.at); t.isResampled || len(c.at) > 3 && 2*step >= 3*medianStep(t.times.At) {
+	if step := medianInterval(c.timestamps); t.isResampled || len(c.timestamps) > 3 && 2*step >= 3*medianInterval(t.times.At) {
 		maxAge = step + step/2
 	}
 	out := make([]float64, len(t.times.At))
 	next := 0 // index of the first sample after the current time
 	for i, at := range t.times.At {
-		for next < len(c.at) && c.at[next] <= at {
+		for next < len(c.timestamps) && c.timestamps[next] <= at {
 			next++
 		}
 		switch {
-		case next > 0 && at-c.at[next-1] <= maxAge:
+		case next > 0 && at-c.timestamps[next-1] <= maxAge:
 			out[i] = values[next-1]
-		case next < len(c.at) && 3*(c.at[next]-at) < 2*maxAge: // the next sample is less than one step away
+		case next < len(c.timestamps) && 3*(c.timestamps[next]-at) < 2*maxAge: // the next sample is less than one step away
 			out[i] = values[next]
 		default:
 			out[i] = math.NaN()

@@ -12,16 +12,16 @@ import (
 
 // A sheet holds the headings and the unparsed cells of a CSV file.
 type sheet struct {
-	headings   []string
-	rows       []row
-	timeColumn int         // index of the column that holds the times
-	separator  rune        // column separator
-	formats    timeFormats // patterns for dates and times
+	headings        []string
+	rows            []row
+	timeColumnIndex int         // index of the column that holds the times
+	separator       rune        // column separator
+	timeFormats     timeFormats // patterns for dates and times
 }
 
 type row struct {
-	line  int
-	cells []string
+	lineNumber int
+	cells      []string
 }
 
 // readSheet splits text into headings and rows.
@@ -29,7 +29,7 @@ type row struct {
 // Lines that begin with # are comments. The first data row may be preceded by a title and by a line
 // of headings, which may be the last comment.
 func readSheet(text string, separator rune) (*sheet, error) {
-	s := &sheet{separator: separator, formats: newTimeFormats()}
+	s := &sheet{separator: separator, timeFormats: newTimeFormats()}
 	switch separator {
 	case '|':
 		text = stripTableBorders(text)
@@ -46,7 +46,7 @@ func readSheet(text string, separator rune) (*sheet, error) {
 	// Single-cell rows above the first row with several cells are a title.
 	s.rows = s.rows[max(0, slices.IndexFunc(s.rows, func(r row) bool { return r.nonEmptyCount() > 1 })):]
 	rows := s.rows
-	hasHeadings := len(rows) < 2 || !rows[0].hasSameShape(rows[1])
+	hasHeadings := len(rows) < 2 || !rows[0].hasNumbersInSameColumns(rows[1])
 	for i := 0; hasHeadings && i < len(rows) && rows[i].isHeading(i == 0); i++ {
 		s.addHeadings(rows[i].cells)
 		s.rows = rows[i+1:]
@@ -85,10 +85,11 @@ func splitRows(text string, separator rune) ([]row, error) {
 	}
 }
 
-// headingsFromComment returns the headings from the last comment above the first row that has as
-// many cells as that row. numpy and gnuplot write headings this way.
+// headingsFromComment returns column headings that are written as a comment, as numpy and gnuplot
+// do. Of the comments above the first row, it uses the last one with the same number of cells as
+// that row.
 func headingsFromComment(text string, separator rune, first row) []string {
-	lines := strings.Split(text, "\n")[:first.line-1]
+	lines := strings.Split(text, "\n")[:first.lineNumber-1]
 	for _, line := range slices.Backward(lines) {
 		words, ok := strings.CutPrefix(strings.TrimSpace(line), "#")
 		if !ok {
@@ -122,10 +123,10 @@ func (r row) cell(column int) string {
 }
 
 // location returns the row's position in the file, for use in messages.
-func (r row) location() string { return "line " + strconv.Itoa(r.line) }
+func (r row) location() string { return "line " + strconv.Itoa(r.lineNumber) }
 
-// isHeading reports whether a row holds headings or, below the first row, their units. Such a row
-// does not begin with a time and, unless it is the first, contains no numbers.
+// isHeading reports whether a row holds column headings, or units written below the headings. Such
+// a row does not begin with a time. Unless it is the first row, it also contains no numbers.
 func (r row) isHeading(isFirstRow bool) bool {
 	firstCell := strings.TrimLeft(r.cells[0], "+-.")
 	return (firstCell == "" || !isDigit(firstCell[0])) && (isFirstRow || !slices.ContainsFunc(r.cells, func(cell string) bool {
@@ -133,9 +134,9 @@ func (r row) isHeading(isFirstRow bool) bool {
 	}))
 }
 
-// hasSameShape reports whether two rows have numbers and text in the same columns, which suggests
+// hasNumbersInSameColumns reports whether two rows have numbers and text in the same columns, which suggests
 // that both are data rows.
-func (r row) hasSameShape(other row) bool {
+func (r row) hasNumbersInSameColumns(other row) bool {
 	numbers := 0
 	for i, cell := range r.cells {
 		isNumber := cell != "" && isDigit(cell[0])
@@ -161,8 +162,8 @@ func (s *sheet) addHeadings(cells []string) {
 	}
 }
 
-// padHeadings gives every column a heading, which may be empty. R and pandas write none for their
-// row number column.
+// padHeadings gives every column a heading, which may be empty. R and pandas write no heading for
+// their column of row numbers.
 func (s *sheet) padHeadings() {
 	maxCells, minCells := 0, 0
 	for i, r := range s.rows {
@@ -181,9 +182,9 @@ func (s *sheet) padHeadings() {
 
 // column returns the cells of column i.
 func (s *sheet) column(i int) column {
-	c := column{number: i + 1, cells: make([]string, len(s.rows)), lines: make([]int, len(s.rows))}
+	c := column{positionInFile: i + 1, cells: make([]string, len(s.rows)), lineNumbers: make([]int, len(s.rows))}
 	for k, r := range s.rows {
-		c.cells[k], c.lines[k] = r.cell(i), r.line
+		c.cells[k], c.lineNumbers[k] = r.cell(i), r.lineNumber
 	}
 	return c
 }

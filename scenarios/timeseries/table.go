@@ -14,22 +14,22 @@ import (
 
 // A Table holds columns of values over time.
 type Table struct {
-	Headings    []string // one per column; "" if a column has no heading
-	HasSeries   bool     // the columns are labeled series of one metric and may be summed
-	Notes       []string // explanations of non-obvious interpretations of the times
-	times       Times
-	columns     []column
-	countPeriod time.Duration // period over which a row's records were counted, if the time heading gives one
-	isResampled bool          // the columns have different timestamps and are resampled to a common grid
-	separator   rune          // column separator of the file; 0 for a Prometheus response
+	Headings            []string // one per column; "" if a column has no heading
+	HasLabeledSeries    bool     // the columns are labeled series of one metric and may be summed
+	Notes               []string // notes for the user on how the file was read, such as a daylight saving change that was detected
+	times               Times
+	columns             []column
+	periodCountedPerRow time.Duration // period over which a row's records were counted, if the time heading gives one
+	isResampled         bool          // the columns have different timestamps and are resampled to a common grid
+	separator           rune          // column separator of the file; 0 for a Prometheus response
 }
 
 // A column holds unparsed cells and their timestamps.
 type column struct {
-	number int // 1-based position in the file
-	at     []time.Duration
-	cells  []string
-	lines  []int // line number of each cell; nil for a Prometheus response
+	positionInFile int // 1-based position in the file
+	timestamps     []time.Duration
+	cells          []string
+	lineNumbers    []int // line number of each cell; nil for a Prometheus response
 }
 
 // Read parses a CSV file or a Prometheus query_range response.
@@ -52,27 +52,27 @@ func Read(source []byte) (*Table, error) {
 // Times returns the timestamps of the table's values.
 func (t *Table) Times() Times { return t.times }
 
-// Location returns the position in the file of the values at time index i, for use in messages.
-func (t *Table) Location(i int) string {
-	c := &column{at: t.times.At}
-	if !t.isResampled && len(t.columns) > 0 && len(t.columns[0].lines) == len(t.times.At) {
+// LocationInFile returns the position in the file of the values at time index i, for use in messages.
+func (t *Table) LocationInFile(i int) string {
+	c := &column{timestamps: t.times.At}
+	if !t.isResampled && len(t.columns) > 0 && len(t.columns[0].lineNumbers) == len(t.times.At) {
 		c = &t.columns[0]
 	}
 	return t.cellLocation(c, i)
 }
 
 func (t *Table) cellLocation(c *column, i int) string {
-	if c.lines != nil {
-		return "line " + strconv.Itoa(c.lines[i])
+	if c.lineNumbers != nil {
+		return "line " + strconv.Itoa(c.lineNumbers[i])
 	}
 	first := t.times.Date + t.times.TimeOfDay - t.times.UTCOffset
-	return "at " + time.Unix(0, int64(first+c.at[i])).UTC().Format("2006-01-02 15:04:05 UTC") // a Prometheus response has no line numbers
+	return "at " + time.Unix(0, int64(first+c.timestamps[i])).UTC().Format("2006-01-02 15:04:05 UTC") // a Prometheus response has no line numbers
 }
 
-// Values returns the indexes of the columns that contain a number or, if there are none, the
-// non-empty columns. If some of them have a heading, those without one are taken for row numbers
-// and omitted.
-func (t *Table) Values() []int {
+// ValueColumnIndexes returns the indexes of the columns that contain a number. If no column does,
+// it returns the non-empty columns. Columns without a heading are assumed to hold row numbers and
+// are omitted, unless none of the columns has a heading.
+func (t *Table) ValueColumnIndexes() []int {
 	values := t.columnsWith(hasNumber)
 	if len(values) == 0 {
 		values = t.columnsWith(func(cell string) bool { return cell != "" })

@@ -62,7 +62,7 @@ func TestReadLocalesAndEncodings(t *testing.T) {
 			continue
 		}
 		times := table.Times()
-		_, rates, err := table.Sum("")
+		_, rates, err := table.SumMatchingColumns("")
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -134,7 +134,7 @@ func TestAmbiguousOrInvalidInputIsRejected(t *testing.T) {
 	} {
 		table, err := Read([]byte(c.source))
 		if err == nil {
-			_, _, err = table.Sum("")
+			_, _, err = table.SumMatchingColumns("")
 		}
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: %v; want %q", c.source, err, c.want)
@@ -162,7 +162,7 @@ func TestColumnsAreChosenByTheirHeading(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, got, err := table.Sum(c.choice); err != nil || got[0] != c.want {
+		if _, got, err := table.SumMatchingColumns(c.choice); err != nil || got[0] != c.want {
 			t.Errorf("column %q of %s: %v, %v; want %v", c.choice, c.source, got, err, c.want)
 		}
 	}
@@ -170,7 +170,7 @@ func TestColumnsAreChosenByTheirHeading(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := table.Sum("lag"); err == nil || !strings.Contains(err.Error(), `no column is called "lag"; there are "in", "out"`) {
+	if _, _, err := table.SumMatchingColumns("lag"); err == nil || !strings.Contains(err.Error(), `no column is called "lag"; there are "in", "out"`) {
 		t.Errorf("a column that is not there: %v", err)
 	}
 }
@@ -193,7 +193,7 @@ func FuzzRead(f *testing.F) {
 				t.Fatalf("row %d is at %v, after %v", i, times.At[i], times.At[i-1])
 			}
 		}
-		if _, rates, err := table.Sum(""); err == nil && (len(rates) != len(times.At) || len(rates) == 0 || table.Location(0) == "") {
+		if _, rates, err := table.SumMatchingColumns(""); err == nil && (len(rates) != len(times.At) || len(rates) == 0 || table.LocationInFile(0) == "") {
 			t.Fatalf("%d rates at %d times", len(rates), len(times.At))
 		}
 	})

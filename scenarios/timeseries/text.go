@@ -45,7 +45,7 @@ func fromUTF16(source []byte, order binary.ByteOrder) string {
 // the spreadsheet convention, sets the separator and is removed.
 func detectSeparator(text string) (separator rune, rest string) {
 	if hint, after, _ := strings.Cut(text, "\n"); len(hint) == len("sep=;") && strings.HasPrefix(hint, "sep=") {
-		return rune(hint[4]), "#\n" + after // keep the line numbers unchanged
+		return rune(hint[4]), "#\n" + after // replace the "sep=" line with a comment, so that line numbers do not change
 	}
 	separator, maxLines := ' ', 0
 	for _, candidate := range "\t;|," {
@@ -67,8 +67,8 @@ func detectSeparator(text string) (separator rune, rest string) {
 	return separator, text
 }
 
-// stripTableBorders removes the rules and outer bars of tables from psql, MySQL and Markdown, and
-// psql's "(24 rows)" footer. Line numbers are preserved.
+// stripTableBorders removes the horizontal lines and outer vertical bars of tables from psql, MySQL
+// and Markdown, and psql's "(24 rows)" footer. Line numbers are preserved.
 func stripTableBorders(text string) string {
 	borderPattern := regexp.MustCompile(`^ *([-+|=: ]*---[-+|=: ]*|\(\d+ \pL+\)) *$`)
 	lines := strings.Split(text, "\n")

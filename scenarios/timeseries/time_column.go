@@ -29,7 +29,7 @@ func (s *sheet) findTimeColumn() {
 	for column, heading := range s.headings {
 		score := 0
 		switch first := s.firstValue(column); {
-		case s.formats.isTime(first):
+		case s.timeFormats.isTime(first):
 			score += 2
 		case column > 0 && !hasNumber(s.firstValue(0)) && isUnixTimestamp(first):
 			score++
@@ -39,25 +39,26 @@ func (s *sheet) findTimeColumn() {
 			score += 3
 		case isTimeHeading(name):
 			score += 2
-		case s.mayHoldElapsedTime(column) && ParseHeading(heading).RatePeriod == 0 && ParseHeading(heading).Subject != Lag && headingTimeUnit(heading) > 0:
+		case s.mayHoldElapsedTime(column) && ParseHeading(heading).RatePeriod == 0 && ParseHeading(heading).Quantity != ConsumerLag && headingTimeUnit(heading) > 0:
 			score++
 		}
 		if score > bestScore {
-			s.timeColumn, bestScore = column, score
+			s.timeColumnIndex, bestScore = column, score
 		}
 	}
 	for _, r := range s.rows {
-		if s.timeColumn < len(r.cells) {
-			r.cells[s.timeColumn] = s.formats.normalizeTimeOfDay(r.cells[s.timeColumn])
+		if s.timeColumnIndex < len(r.cells) {
+			r.cells[s.timeColumnIndex] = s.timeFormats.normalizeTimeOfDay(r.cells[s.timeColumnIndex])
 		}
 	}
 }
 
-// mayHoldElapsedTime reports whether a time unit in the column's heading may mark it as the time
-// column. Next to a numeric first column, "min" means minimum and "US" is a country.
+// mayHoldElapsedTime reports whether a column whose heading names a time unit may be the time
+// column. If the first column is numeric, it is the more likely time column. A short heading of
+// another column then has a different meaning: "min" is a minimum and "US" is a country.
 func (s *sheet) mayHoldElapsedTime(column int) bool {
 	first := s.headings[0]
-	return column == 0 || !hasNumber(s.firstValue(0)) || (first == "" || ParseHeading(first).Subject != UnknownSubject) && len(s.headings[column]) > len("min")
+	return column == 0 || !hasNumber(s.firstValue(0)) || (first == "" || ParseHeading(first).Quantity != UnknownQuantity) && len(s.headings[column]) > len("min")
 }
 
 // isUnixTimestamp reports whether a cell looks like a Unix time in seconds or milliseconds.
@@ -100,16 +101,16 @@ func (s *sheet) parseTimes() (times []timestamp, isWallClock bool, err error) {
 		return nil, false, errors.New("no rows in it; write a line for each time, as in 60,100 for 100 after a minute")
 	}
 	for _, r := range s.rows {
-		if r.cell(s.timeColumn) == "" {
-			return nil, false, fmt.Errorf("%s: there is no time in column %d", r.location(), s.timeColumn+1)
+		if r.cell(s.timeColumnIndex) == "" {
+			return nil, false, fmt.Errorf("%s: there is no time in column %d", r.location(), s.timeColumnIndex+1)
 		}
 	}
-	if !s.formats.isTime(s.rows[0].cell(s.timeColumn)) {
+	if !s.timeFormats.isTime(s.rows[0].cell(s.timeColumnIndex)) {
 		return s.parseNumericTimes()
 	}
 	// Whether 3/5 is in March or in May can only be decided from all rows together.
 	dayFirst, dayFirstRows, err := s.parseClockTimes(true)
-	if err == nil && !slices.ContainsFunc(dayFirst, func(i timestamp) bool { return i.isAmbiguous }) {
+	if err == nil && !slices.ContainsFunc(dayFirst, func(i timestamp) bool { return i.hasAmbiguousDayAndMonth }) {
 		return dayFirst, true, nil
 	}
 	monthFirst, monthFirstRows, monthFirstErr := s.parseClockTimes(false)
@@ -120,13 +121,14 @@ func (s *sheet) parseTimes() (times []timestamp, isWallClock bool, err error) {
 		return dayFirst, true, err
 	}
 	lastRow := s.rows[len(s.rows)-1]
-	dayFirstScore, monthFirstScore := countOutOfOrder(dayFirst), countOutOfOrder(monthFirst)
+	dayFirstScore, monthFirstScore := countOutOfOrderTimestamps(dayFirst), countOutOfOrderTimestamps(monthFirst)
 	if dayFirstScore == monthFirstScore {
-		if cell := lastRow.cell(s.timeColumn); !strings.Contains(cell, ":") {
+		if cell := lastRow.cell(s.timeColumnIndex); !strings.Contains(cell, ":") {
 			return nil, true, fmt.Errorf("%s: %q may be a day and a month or a month and a day; write it as in 2026-03-31", lastRow.location(), cell)
 		}
-		// Rows with a time of day are minutes or hours apart, not months.
-		dayFirstScore, monthFirstScore = spanSeconds(dayFirst), spanSeconds(monthFirst)
+		// If rows have a time of day, they are minutes or hours apart rather than months, so choose
+		// the order of day and month that gives the shorter time range.
+		dayFirstScore, monthFirstScore = timeRangeSeconds(dayFirst), timeRangeSeconds(monthFirst)
 	}
 	if monthFirstScore < dayFirstScore {
 		return monthFirst, true, nil
@@ -134,9 +136,9 @@ func (s *sheet) parseTimes() (times []timestamp, isWallClock bool, err error) {
 	return dayFirst, true, nil
 }
 
-// countOutOfOrder returns the number of backward or forward steps in time, whichever is smaller,
-// because a file may list the newest row first.
-func countOutOfOrder(times []timestamp) int {
+// countOutOfOrderTimestamps returns how many timestamps go against the prevailing order. That order
+// may be ascending or descending, because a file may list the newest row first.
+func countOutOfOrderTimestamps(times []timestamp) int {
 	backward, forward := 0, 0
 	for i := 1; i < len(times); i++ {
 		switch {
@@ -149,8 +151,8 @@ func countOutOfOrder(times []timestamp) int {
 	return min(backward, forward)
 }
 
-// spanSeconds returns the number of seconds between the earliest and the latest timestamp.
-func spanSeconds(times []timestamp) int {
+// timeRangeSeconds returns the number of seconds between the earliest and the latest timestamp.
+func timeRangeSeconds(times []timestamp) int {
 	byTime := func(a, b timestamp) int { return cmp.Compare(a.at, b.at) }
 	return int((slices.MaxFunc(times, byTime).at - slices.MinFunc(times, byTime).at) / time.Second)
 }
@@ -161,8 +163,8 @@ func (s *sheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
 	times := make([]timestamp, len(s.rows))
 	for i, r := range s.rows {
 		var err error
-		if times[i], err = s.formats.parseTimestamp(r.cell(s.timeColumn), dayFirst); err != nil {
-			return nil, i, fmt.Errorf("%s: the time %q %w", r.location(), r.cell(s.timeColumn), err)
+		if times[i], err = s.timeFormats.parseTimestamp(r.cell(s.timeColumnIndex), dayFirst); err != nil {
+			return nil, i, fmt.Errorf("%s: the time %q %w", r.location(), r.cell(s.timeColumnIndex), err)
 		}
 	}
 	return times, len(times), nil
@@ -170,20 +172,20 @@ func (s *sheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
 
 // parseNumericTimes parses times that are plain numbers or durations with a unit.
 func (s *sheet) parseNumericTimes() (times []timestamp, isWallClock bool, err error) {
-	decimal, err := detectDecimalSeparator([]column{s.column(s.timeColumn)}, s.otherColumns(s.timeColumn), s.separator)
+	decimal, err := detectDecimalSeparator([]column{s.column(s.timeColumnIndex)}, s.otherColumns(s.timeColumnIndex), s.separator)
 	if err != nil {
 		return nil, false, err
 	}
 	values, hasUnit := make([]float64, len(s.rows)), make([]bool, len(s.rows))
 	for i, r := range s.rows {
-		if values[i], hasUnit[i], err = parseElapsedTime(r.cell(s.timeColumn), decimal); err != nil {
-			return nil, false, fmt.Errorf("%s: %q %w", r.location(), r.cell(s.timeColumn), err)
+		if values[i], hasUnit[i], err = parseElapsedTime(r.cell(s.timeColumnIndex), decimal); err != nil {
+			return nil, false, fmt.Errorf("%s: %q %w", r.location(), r.cell(s.timeColumnIndex), err)
 		}
 	}
-	unit, toWallClock := inferTimeUnit(values, s.headings[s.timeColumn])
+	unit, toWallClock := inferTimeUnit(values, s.headings[s.timeColumnIndex])
 	first := 0.0
 	if toWallClock != nil {
-		first = values[0] // the full time since 1970 would exceed float64 precision
+		first = values[0] // use offsets from the first value, because the full time since 1970 would exceed float64 precision
 	}
 	for i, value := range values {
 		seconds := (value - first) * unit
@@ -191,7 +193,7 @@ func (s *sheet) parseNumericTimes() (times []timestamp, isWallClock bool, err er
 			seconds = value
 		}
 		if !(math.Abs(seconds) <= maxDuration.Seconds()) {
-			return nil, false, fmt.Errorf("%s: the time %s is more than a century away", s.rows[i].location(), s.rows[i].cell(s.timeColumn))
+			return nil, false, fmt.Errorf("%s: the time %s is more than a century away", s.rows[i].location(), s.rows[i].cell(s.timeColumnIndex))
 		}
 		next := timestamp{at: time.Duration(math.Round(seconds * 1e9))}
 		if unit == day.Seconds() {
@@ -264,7 +266,7 @@ func isTimeOfDayHeading(heading string, seconds, highest float64) bool {
 	if highest*seconds > day.Seconds() {
 		return false
 	}
-	return slices.ContainsFunc(splitWords(heading), func(w word) bool {
+	return slices.ContainsFunc(splitWords(heading), func(w headingWord) bool {
 		switch w.normalized {
 		case "midnight", "mitternacht", "minuit", "medianoche", "mezzanotte", "middernacht", "polnocy", "utc", "gmt", "uhrzeit",
 			"hour", "stunde", "tagesstunde", "heure", "hora", "ora", "uur", "godzina":

@@ -14,8 +14,9 @@ type ClockTime struct {
 	UTCOffset time.Duration
 }
 
-// clockTimeFromNumber converts a number in the given unit to a ClockTime. Days are a spreadsheet's
-// days since 1900 and have no time zone. All other units are Unix time in UTC.
+// clockTimeFromNumber converts a numeric timestamp, in units of unitSeconds seconds, to a
+// ClockTime. If the unit is a day, the number is a spreadsheet date (days since 1900) without a
+// time zone. In any other unit, the number is a Unix time in UTC.
 func clockTimeFromNumber(number, unitSeconds float64) ClockTime {
 	const unixEpochDays = 25569 // days from 1900 to 1970, as spreadsheets count them
 	if unitSeconds == day.Seconds() {

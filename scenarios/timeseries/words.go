@@ -8,17 +8,17 @@ import (
 	"unicode"
 )
 
-// A word is a token of a heading: a run of letters, a run of digits, or one of the symbols / ( ) [
+// A headingWord is a token of a heading: a run of letters, a run of digits, or one of the symbols / ( ) [
 // ] %.
-type word struct {
+type headingWord struct {
 	normalized string // lowercase and without accents
 	original   string // as written in the heading
 }
 
 // splitWords splits a heading into words. BytesInPerSec, bytes_in_per_sec and bytesinpersec each
 // yield four words. A unit such as kB or MiB is not split.
-func splitWords(heading string) []word {
-	var words []word
+func splitWords(heading string) []headingWord {
+	var words []headingWord
 	runes := []rune(heading)
 	for i := 0; i < len(runes); {
 		end := i + 1
@@ -34,7 +34,7 @@ func splitWords(heading string) []word {
 			}
 			fallthrough
 		case strings.ContainsRune("/()[]%×*", r):
-			words = append(words, word{string(runes[i:end]), string(runes[i:end])})
+			words = append(words, headingWord{string(runes[i:end]), string(runes[i:end])})
 		}
 		i = end
 	}
@@ -43,11 +43,11 @@ func splitWords(heading string) []word {
 
 // splitCamelCase splits letters where an uppercase letter follows a lowercase one, and before a
 // suffix such as "persec".
-func splitCamelCase(letters string) []word {
+func splitCamelCase(letters string) []headingWord {
 	if _, _, token := parseDataUnit(letters); token {
-		return []word{{foldCaseAndAccents(letters), letters}}
+		return []headingWord{{foldCaseAndAccents(letters), letters}}
 	}
-	var words []word
+	var words []headingWord
 	start := 0
 	runes := []rune(letters)
 	for i := 1; i <= len(runes); i++ {
@@ -61,7 +61,7 @@ func splitCamelCase(letters string) []word {
 			if len(pieces) > 1 {
 				token = piece
 			}
-			words = append(words, word{piece, token})
+			words = append(words, headingWord{piece, token})
 		}
 	}
 	return words
@@ -130,7 +130,7 @@ func parseTimeUnit(normalized string) (time.Duration, bool) {
 
 // parseRateAbbreviation returns the period of a one-word rate such as rpm or MBps. Grafana's "rpm"
 // also means per minute.
-func parseRateAbbreviation(w word) (time.Duration, bool) {
+func parseRateAbbreviation(w headingWord) (time.Duration, bool) {
 	if _, _, ok := parseDataUnit(w.original); ok && strings.HasSuffix(w.original, "ps") {
 		return time.Second, true
 	}
@@ -145,8 +145,8 @@ func parseRateAbbreviation(w word) (time.Duration, bool) {
 	return 0, false
 }
 
-// magnitudeOf returns the value of a word such as "thousand" or "k", or 0 for any other word.
-func magnitudeOf(normalized string) float64 {
+// valueOfMagnitudeWord returns the value of a word such as "thousand" or "k", or 0 for any other word.
+func valueOfMagnitudeWord(normalized string) float64 {
 	switch normalized {
 	case "k", "tsd", "tausend", "thousand", "thousands", "milliers", "miles", "milhares", "migliaia", "duizend", "duizenden", "tys", "tysiecy", "tysiace":
 		return 1e3
@@ -159,7 +159,7 @@ func magnitudeOf(normalized string) float64 {
 }
 
 // parseDataUnit returns the size in bytes of a data unit such as MB, KiB, bytes, Mbit, Mbps or the
-// French Mo (octets). isAmbiguous is true for a unit such as mb, which may mean bytes or bits.
+// French Mo (octets). hasAmbiguousDayAndMonth is true for a unit such as mb, which may mean bytes or bits.
 func parseDataUnit(text string) (bytes float64, isAmbiguous, ok bool) {
 	name, perSecond := strings.CutSuffix(text, "ps")
 	factor, rest := 1.0, name

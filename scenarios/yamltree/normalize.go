@@ -8,17 +8,17 @@ import (
 )
 
 // NormalizeText returns source as UTF-8 without a byte order mark. Files written on Windows may
-// begin with one and may be UTF-16. If lines end with a bare carriage return, as in old editors and
-// some exports, it converts these to newlines. Everything else is unchanged.
+// begin with a byte order mark and may be UTF-16. If lines end with a bare carriage return, as in
+// old editors and some exports, the carriage returns become newlines. Everything else is unchanged.
 func NormalizeText(source []byte) []byte {
-	text := decodeBOM(source)
+	text := decodeByByteOrderMark(source)
 	if bytes.IndexByte(text, '\n') < 0 {
 		return bytes.ReplaceAll(text, []byte{'\r'}, []byte{'\n'})
 	}
 	return text
 }
 
-func decodeBOM(source []byte) []byte {
+func decodeByByteOrderMark(source []byte) []byte {
 	var order binary.ByteOrder
 	switch {
 	case bytes.HasPrefix(source, []byte{0xef, 0xbb, 0xbf}):

@@ -20,19 +20,19 @@ import (
 // of a block map, and copies the path of every node, so its running time grows with the products of
 // these sizes. Within these limits, the worst file parses in well under a second.
 const (
-	MaxSourceBytes = 1 << 20 // 1 MiB
-	maxTokens      = 200_000
-	maxNesting     = 20
-	maxBlockKeys   = 1_000 // keys in one block map
-	maxEmptyValues = 1_000 // keys and list entries without a value
-	maxKeyLength   = 100   // Kafka's longest setting name has 62 characters
-	maxIndicators  = 200_000
+	MaxSourceBytes        = 1 << 20 // 1 MiB
+	maxTokens             = 200_000
+	maxNestingDepth       = 20
+	maxKeysPerBlockMap    = 1_000 // keys in one block map
+	maxEmptyValues        = 1_000 // limit on map keys and list entries without a value
+	maxKeyLength          = 100   // Kafka's longest setting name has 62 characters
+	maxYAMLIndicatorChars = 200_000
 )
 
 // Read parses source into a tree. If it returns problems, the tree may be nil or incomplete. Some
 // problems quote the source, unless hasSecrets is set.
 func Read(source []byte, hasSecrets bool) (*Node, []Problem) {
-	if problems := Scan(source); len(problems) > 0 {
+	if problems := CheckSourceText(source); len(problems) > 0 {
 		return nil, problems
 	}
 	l := &loader{hasSecrets: hasSecrets}
@@ -40,8 +40,8 @@ func Read(source []byte, hasSecrets bool) (*Node, []Problem) {
 	return root, l.problemList
 }
 
-// Scan checks the size, encoding and characters of source before it is passed to the YAML library.
-func Scan(source []byte) []Problem {
+// CheckSourceText checks the size, encoding and characters of source before it is passed to the YAML library.
+func CheckSourceText(source []byte) []Problem {
 	var found problemList
 	if len(source) > MaxSourceBytes {
 		found.add(startOfFile(), "the file has %d bytes; a scenario has at most 1 MiB", len(source))
@@ -52,22 +52,22 @@ func Scan(source []byte) []Problem {
 	within := linesInsideBrackets(lines)
 	for i, line := range lines {
 		line = strings.TrimSuffix(line, "\r")
-		indicators += countIndicators(line)
+		indicators += countYAMLIndicatorChars(line)
 		if within[i] {
 			line = NormalizeSpaces(line)
 		}
-		found.scanLine(line, Position{i + 1, 1})
+		found.checkLineCharacters(line, Position{i + 1, 1})
 		if found.hasTooMany() {
 			return found
 		}
 	}
-	if indicators > maxIndicators {
-		found.add(startOfFile(), "the file has %d brackets, commas and other indicators; a scenario has at most %d", indicators, maxIndicators)
+	if indicators > maxYAMLIndicatorChars {
+		found.add(startOfFile(), "the file has %d brackets, commas and other indicators; a scenario has at most %d", indicators, maxYAMLIndicatorChars)
 	}
 	return found
 }
 
-func countIndicators(line string) int {
+func countYAMLIndicatorChars(line string) int {
 	count := 0
 	for i := range len(line) {
 		switch {
@@ -80,9 +80,9 @@ func countIndicators(line string) int {
 	return count
 }
 
-// scanLine reports the first tab in the indentation, invalid UTF-8 sequence or control character in
+// checkLineCharacters reports the first tab in the indentation, invalid UTF-8 sequence or control character in
 // a line.
-func (p *problemList) scanLine(line string, at Position) {
+func (p *problemList) checkLineCharacters(line string, at Position) {
 	content := strings.TrimLeft(line, " \t")
 	if i := strings.IndexByte(line[:len(line)-len(content)], '\t'); i >= 0 && content != "" {
 		at.Column += i
@@ -203,8 +203,8 @@ func (l *loader) checkTokens(tokens token.Tokens) bool {
 // tokenChecker tracks the nesting of a file token by token, to enforce the limits.
 type tokenChecker struct {
 	loader          *loader
-	flowLevels      []flowLevel  // currently open brackets
-	blockLevels     []blockLevel // currently open block maps and lists, by column
+	openBrackets    []openBracket // currently open brackets
+	openBlocks      []openBlock   // currently open block maps and lists, by column
 	documentCount   int
 	sawDocumentEnd  bool // the document end marker (...) was seen
 	sawContent      bool // a token other than a comment or directive was seen
@@ -213,11 +213,11 @@ type tokenChecker struct {
 	aborted         bool // a limit was exceeded, so checking stops
 }
 
-type blockLevel struct{ column, keyCount int }
+type openBlock struct{ column, keyCount int }
 
-// flowLevel describes an open bracket: whether it opens a map, and whether its current entry has a
+// openBracket describes an open bracket: whether it opens a map, and whether its current entry has a
 // colon.
-type flowLevel struct{ isMap, hasColon bool }
+type openBracket struct{ isMap, hasColon bool }
 
 func (c *tokenChecker) checkToken(tk *token.Token) {
 	if c.sawDocumentEnd && tk.Type != token.CommentType && tk.Type != token.DocumentEndType {
@@ -244,12 +244,12 @@ func (c *tokenChecker) checkToken(tk *token.Token) {
 	case token.DocumentEndType:
 		c.sawDocumentEnd = true
 	case token.SequenceStartType, token.MappingStartType:
-		c.flowLevels = append(c.flowLevels, flowLevel{isMap: tk.Type == token.MappingStartType})
+		c.openBrackets = append(c.openBrackets, openBracket{isMap: tk.Type == token.MappingStartType})
 	case token.CollectEntryType:
-		c.endEntry(tk)
+		c.endBracketedEntry(tk)
 	case token.SequenceEndType, token.MappingEndType:
-		c.endEntry(tk)
-		c.flowLevels = c.flowLevels[:max(0, len(c.flowLevels)-1)]
+		c.endBracketedEntry(tk)
+		c.openBrackets = c.openBrackets[:max(0, len(c.openBrackets)-1)]
 	case token.SequenceEntryType:
 		c.enterBlock(tk.Position.Column, tk)
 		c.checkForEmptyValue(tk)
@@ -258,8 +258,8 @@ func (c *tokenChecker) checkToken(tk *token.Token) {
 		c.checkForEmptyValue(tk)
 	}
 	c.sawContent = c.sawContent || tk.Type != token.CommentType && tk.Type != token.DocumentHeaderType && tk.Position.Line != c.directiveLine
-	if len(c.flowLevels)+len(c.blockLevels) > maxNesting && !c.aborted {
-		c.reject(tk, "more than %d levels of nesting; a scenario needs fewer than ten", maxNesting)
+	if len(c.openBrackets)+len(c.openBlocks) > maxNestingDepth && !c.aborted {
+		c.reject(tk, "more than %d levels of nesting; a scenario needs fewer than ten", maxNestingDepth)
 		c.aborted = true
 	}
 }
@@ -283,48 +283,48 @@ func (c *tokenChecker) checkKey(colon *token.Token) {
 		c.reject(key, "a key of %d characters; the longest has %d", len(key.Value), maxKeyLength)
 		c.aborted = true
 	}
-	if len(c.flowLevels) == 0 {
+	if len(c.openBrackets) == 0 {
 		c.enterBlock(key.Position.Column, key)
 	} else {
-		c.flowLevels[len(c.flowLevels)-1].hasColon = true
+		c.openBrackets[len(c.openBrackets)-1].hasColon = true
 	}
 }
 
-// endEntry handles the end of an entry inside brackets. A map entry without a colon counts as a key
+// endBracketedEntry handles the end of an entry inside brackets. A map entry without a colon counts as a key
 // without a value.
-func (c *tokenChecker) endEntry(tk *token.Token) {
-	if len(c.flowLevels) == 0 {
+func (c *tokenChecker) endBracketedEntry(tk *token.Token) {
+	if len(c.openBrackets) == 0 {
 		return
 	}
-	top := &c.flowLevels[len(c.flowLevels)-1]
+	top := &c.openBrackets[len(c.openBrackets)-1]
 	if top.isMap && !top.hasColon && tk.Type == token.CollectEntryType {
-		c.recordEmptyValue(tk)
+		c.countEmptyValue(tk)
 	}
 	top.hasColon = false
 }
 
 // enterBlock records a block map key or a list entry that starts in the given column.
 func (c *tokenChecker) enterBlock(column int, tk *token.Token) {
-	for len(c.blockLevels) > 0 && c.blockLevels[len(c.blockLevels)-1].column > column {
-		c.blockLevels = c.blockLevels[:len(c.blockLevels)-1]
+	for len(c.openBlocks) > 0 && c.openBlocks[len(c.openBlocks)-1].column > column {
+		c.openBlocks = c.openBlocks[:len(c.openBlocks)-1]
 	}
-	if len(c.blockLevels) == 0 || c.blockLevels[len(c.blockLevels)-1].column < column {
-		c.blockLevels = append(c.blockLevels, blockLevel{column: column})
+	if len(c.openBlocks) == 0 || c.openBlocks[len(c.openBlocks)-1].column < column {
+		c.openBlocks = append(c.openBlocks, openBlock{column: column})
 	}
 	if tk.Type == token.SequenceEntryType {
 		return
 	}
-	top := &c.blockLevels[len(c.blockLevels)-1]
+	top := &c.openBlocks[len(c.openBlocks)-1]
 	top.keyCount++
-	if top.keyCount > maxBlockKeys {
-		c.reject(tk, "a map with more than %d keys; no part of a scenario has so many", maxBlockKeys)
+	if top.keyCount > maxKeysPerBlockMap {
+		c.reject(tk, "a map with more than %d keys; no part of a scenario has so many", maxKeysPerBlockMap)
 		c.aborted = true
 	}
 }
 
-// checkForEmptyValue limits the number of omitted values, because the parser shifts all following
-// tokens for each of them. tk is the dash or colon before a value. Outside brackets, a value on a
-// later line must be indented further than its dash or key.
+// checkForEmptyValue counts an omitted value after tk, which is the dash or colon that precedes a
+// value. Omitted values are limited, because the YAML parser shifts all following tokens for each
+// one. Outside brackets, a value on a later line must be indented further than its dash or key.
 func (c *tokenChecker) checkForEmptyValue(tk *token.Token) {
 	next, column := tk.Next, tk.Position.Column
 	if tk.Type == token.MappingValueType && tk.Prev != nil {
@@ -340,14 +340,14 @@ func (c *tokenChecker) checkForEmptyValue(tk *token.Token) {
 	case token.CollectEntryType, token.MappingEndType, token.SequenceEndType, token.MappingValueType:
 	default:
 		isNestedList := next.Type == token.SequenceEntryType && tk.Type == token.MappingValueType && next.Position.Column == column
-		if len(c.flowLevels) > 0 || isNestedList || next.Position.Line == tk.Position.Line || next.Position.Column > column {
+		if len(c.openBrackets) > 0 || isNestedList || next.Position.Line == tk.Position.Line || next.Position.Column > column {
 			return
 		}
 	}
-	c.recordEmptyValue(tk)
+	c.countEmptyValue(tk)
 }
 
-func (c *tokenChecker) recordEmptyValue(tk *token.Token) {
+func (c *tokenChecker) countEmptyValue(tk *token.Token) {
 	c.emptyValueCount++
 	if c.emptyValueCount > maxEmptyValues {
 		c.reject(tk, "more than %d keys and entries without a value; a scenario has none", maxEmptyValues)

@@ -8,7 +8,7 @@ import (
 
 // A file may have any number of nested block maps and lists. Only the number of entries without a
 // value is limited.
-func TestOnlyEmptyValuesCountTowardLimit(t *testing.T) {
+func TestNestedValuesDoNotCountTowardEmptyValueLimit(t *testing.T) {
 	t.Parallel()
 	for entry, wantRejected := range map[string]bool{
 		"- metadata:\n    name: n%d\n":                            false,

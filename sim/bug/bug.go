@@ -65,23 +65,23 @@ func Catch(work func() error) (err error) {
 // A WaitGroup is like a sync.WaitGroup, but its Wait method re-raises the first panic of its
 // goroutines.
 type WaitGroup struct {
-	group      sync.WaitGroup
-	once       sync.Once
-	firstPanic error
+	waitGroup      sync.WaitGroup
+	firstPanicOnce sync.Once
+	firstPanic     error
 }
 
 // Go calls work in a new goroutine.
 func (g *WaitGroup) Go(work func()) {
-	g.group.Go(func() {
+	g.waitGroup.Go(func() {
 		if err := Catch(func() error { work(); return nil }); err != nil {
-			g.once.Do(func() { g.firstPanic = err })
+			g.firstPanicOnce.Do(func() { g.firstPanic = err })
 		}
 	})
 }
 
 // Wait returns when all goroutines have ended. It panics with an *Error if one of them panicked.
 func (g *WaitGroup) Wait() {
-	g.group.Wait()
+	g.waitGroup.Wait()
 	if g.firstPanic != nil {
 		panic(g.firstPanic)
 	}

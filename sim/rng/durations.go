@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Z99 is the 99th percentile of the standard normal distribution.
-const Z99 = 2.3263478740408408
+// StdNormalP99 is the 99th percentile of the standard normal distribution.
+const StdNormalP99 = 2.3263478740408408
 
 // ExpDuration returns an exponentially distributed duration, rounded to a nanosecond. It panics if
 // mean is negative, and returns 0 if mean is 0. It consumes one 64-bit word of the stream.
@@ -37,7 +37,7 @@ func (s *Stream) LognormalDuration(median, p99 time.Duration) time.Duration {
 	if median <= 0 || p99 < median {
 		panic(fmt.Sprintf("rng: LognormalDuration needs 0 < median <= p99, got %v and %v", median, p99))
 	}
-	sigma := math.Log(float64(p99)/float64(median)) / Z99
+	sigma := math.Log(float64(p99)/float64(median)) / StdNormalP99
 	return saturatingDuration(float64(median) * math.Exp(sigma*s.Norm()))
 }
 
@@ -47,11 +47,11 @@ func (s *Stream) LognormalDuration(median, p99 time.Duration) time.Duration {
 // then ln mean − σ²/2. It panics unless mean <= p99 <= exp(z99²/2) · mean, which is 14.96 times the
 // mean.
 func LognormalSigma(mean, p99 float64) float64 {
-	discriminant := Z99*Z99 - 2*math.Log(p99/mean)
+	discriminant := StdNormalP99*StdNormalP99 - 2*math.Log(p99/mean)
 	if !(mean > 0) || p99 < mean || !(discriminant >= 0) {
 		panic(fmt.Sprintf("rng: no lognormal law has mean %g and 99th percentile %g", mean, p99))
 	}
-	return Z99 - math.Sqrt(discriminant)
+	return StdNormalP99 - math.Sqrt(discriminant)
 }
 
 // saturatingDuration rounds a non-negative number of nanoseconds to a Duration. On overflow it

@@ -73,7 +73,7 @@ func TestDurationEdgeCases(t *testing.T) {
 	}
 }
 
-func BenchmarkDraws(b *testing.B) {
+func BenchmarkRandomDraws(b *testing.B) {
 	for _, c := range []struct {
 		name string
 		draw func(*Stream) uint64
@@ -99,15 +99,15 @@ func BenchmarkDraws(b *testing.B) {
 	}
 }
 
-// A lognormal distribution with the returned σ and a log-mean of ln m − σ²/2 has the requested 99th
-// percentile, up to rounding.
+// A lognormal distribution with the σ that LognormalSigma returns, and with μ = ln(mean) − σ²/2,
+// has the requested 99th percentile, up to rounding.
 func TestLognormalSigma(t *testing.T) {
 	for _, p99 := range []float64{1, 1.5, 4, 14.9} {
 		sigma := LognormalSigma(1, p99)
-		if got := math.Exp(Z99*sigma - sigma*sigma/2); math.Abs(got/p99-1) > 1e-12 {
+		if got := math.Exp(StdNormalP99*sigma - sigma*sigma/2); math.Abs(got/p99-1) > 1e-12 {
 			t.Errorf("p99 is %v, want %v", got, p99)
 		}
-		if sigma > Z99 {
+		if sigma > StdNormalP99 {
 			t.Errorf("σ of %v for p99 %v is not the lesser solution", sigma, p99)
 		}
 	}

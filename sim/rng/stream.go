@@ -16,10 +16,10 @@ import (
 // the same numbers. The zero Stream has the key (0, 0), which is not meant to belong to any name;
 // create streams with New.
 type Stream struct {
-	key       [2]uint64
-	counter   uint64 // index of the next block to generate
-	block     [4]uint64
-	remaining int // number of unused words at the end of block
+	philoxKey          [2]uint64
+	nextBlockIndex     uint64 // index of the next block to generate
+	outputBlock        [4]uint64
+	unusedWordsInBlock int // number of unused 64-bit words at the end of outputBlock
 }
 
 // New returns the stream for a seed, an entity and a purpose, as in New(seed,
@@ -27,17 +27,18 @@ type Stream struct {
 // "bc") are different streams. Names are hashed to 64 bits, so n names collide with probability
 // n²/2⁶⁵.
 func New(seed uint64, entity, purpose string) Stream {
-	return Stream{key: [2]uint64{seed, hashNames(entity, purpose)}}
+	return Stream{philoxKey: [2]uint64{seed, hashNames(entity, purpose)}}
 }
 
-// DeriveSeed returns the seed for the replication with the given index. For a given base seed,
-// different indices yield different seeds.
+// DeriveSeed returns the seed for one of several independent runs (replications) of a scenario,
+// given the base seed and the run's index. For a given base seed, different indices yield different
+// seeds.
 func DeriveSeed(seed, index uint64) uint64 {
-	return mix64(mix64(seed+weyl0) + index*weyl0)
+	return mix64(mix64(seed+philoxKeyIncrement0) + index*philoxKeyIncrement0)
 }
 
-// hashNames returns the FNV-1a hash of the length of a followed by both names, mixed so that every
-// input bit affects every output bit.
+// hashNames returns a 64-bit hash of the two names. It applies FNV-1a to len(a), a and b, and then
+// mixes the result so that every input bit affects every output bit.
 func hashNames(a, b string) uint64 {
 	const offset, prime = 0xcbf29ce484222325, 0x100000001b3
 	h := uint64(offset)
@@ -66,44 +67,44 @@ func mix64(h uint64) uint64 {
 // Constants of Philox4x64: the multipliers of the two lanes and the Weyl
 // increments of the two key words (golden ratio and √3 − 1, times 2⁶⁴).
 const (
-	multiplier0  = 0xD2E7470EE14C6C93
-	multiplier1  = 0xCA5A826395121157
-	weyl0        = 0x9E3779B97F4A7C15
-	weyl1        = 0xBB67AE8584CAA73B
-	philoxRounds = 10
+	philoxMultiplier0   = 0xD2E7470EE14C6C93
+	philoxMultiplier1   = 0xCA5A826395121157
+	philoxKeyIncrement0 = 0x9E3779B97F4A7C15
+	philoxKeyIncrement1 = 0xBB67AE8584CAA73B
+	philoxRounds        = 10
 )
 
-// refill computes the next block of four words.
-func (s *Stream) refill() {
-	x0, x1, x2, x3 := s.counter, uint64(0), uint64(0), uint64(0)
-	k0, k1 := s.key[0], s.key[1]
+// generateNextBlock computes the next block of four words.
+func (s *Stream) generateNextBlock() {
+	x0, x1, x2, x3 := s.nextBlockIndex, uint64(0), uint64(0), uint64(0)
+	k0, k1 := s.philoxKey[0], s.philoxKey[1]
 	for range philoxRounds {
-		high0, low0 := bits.Mul64(multiplier0, x0)
-		high1, low1 := bits.Mul64(multiplier1, x2)
+		high0, low0 := bits.Mul64(philoxMultiplier0, x0)
+		high1, low1 := bits.Mul64(philoxMultiplier1, x2)
 		x0, x1, x2, x3 = high1^x1^k0, low1, high0^x3^k1, low0
-		k0 += weyl0
-		k1 += weyl1
+		k0 += philoxKeyIncrement0
+		k1 += philoxKeyIncrement1
 	}
-	s.block = [4]uint64{x0, x1, x2, x3}
-	s.counter++
-	s.remaining = len(s.block)
+	s.outputBlock = [4]uint64{x0, x1, x2, x3}
+	s.nextBlockIndex++
+	s.unusedWordsInBlock = len(s.outputBlock)
 }
 
 // Uint64 returns a uniformly distributed 64-bit value.
 func (s *Stream) Uint64() uint64 {
-	if s.remaining == 0 {
-		s.refill()
+	if s.unusedWordsInBlock == 0 {
+		s.generateNextBlock()
 	}
-	s.remaining--
-	return s.block[(3-s.remaining)&3]
+	s.unusedWordsInBlock--
+	return s.outputBlock[(3-s.unusedWordsInBlock)&3]
 }
 
 // Float64 returns a uniformly distributed multiple of 2⁻⁵³ in [0, 1).
 func (s *Stream) Float64() float64 { return float64(s.Uint64()>>11) * 0x1p-53 }
 
-// OpenFloat64 returns a uniformly distributed odd multiple of 2⁻⁵³ in (0, 1). It never returns 0 or
+// Float64InOpenInterval returns a uniformly distributed odd multiple of 2⁻⁵³ in (0, 1). It never returns 0 or
 // 1, and u and 1−u are equally likely.
-func (s *Stream) OpenFloat64() float64 { return (float64(s.Uint64()>>12) + 0.5) * 0x1p-52 }
+func (s *Stream) Float64InOpenInterval() float64 { return (float64(s.Uint64()>>12) + 0.5) * 0x1p-52 }
 
 // Bernoulli returns true with probability p, accurate to 2⁻⁵³. It panics unless p is in [0, 1]. It
 // consumes one 64-bit word of the stream regardless of p.
@@ -116,9 +117,9 @@ func (s *Stream) Bernoulli(p float64) bool {
 
 // Uint64N returns an unbiased, uniformly distributed number in [0, n). It panics if n is 0.
 //
-// The result is the high word of a product, which is redrawn if the low word shows that the result
-// would be overrepresented. Source: Lemire, Fast random integer generation in an interval, ACM
-// TOMACS 29 (2019).
+// The result is the high word of the 128-bit product of n and a random word. The word is redrawn if
+// the product's low word shows that the result would be overrepresented. Source: Lemire, Fast
+// random integer generation in an interval, ACM TOMACS 29 (2019).
 func (s *Stream) Uint64N(n uint64) uint64 {
 	if n == 0 {
 		panic("rng: Uint64N needs a positive bound")
@@ -142,8 +143,9 @@ func (s *Stream) IntN(n int) int {
 
 // Exp returns an exponentially distributed number with mean 1, using inverse transform sampling.
 // The largest possible result is 53 ln 2 ≈ 36.7.
-func (s *Stream) Exp() float64 { return -math.Log(s.OpenFloat64()) }
+func (s *Stream) Exp() float64 { return -math.Log(s.Float64InOpenInterval()) }
 
-// Norm returns a standard normal number, using inverse transform sampling. It consumes one word per
-// call and caches no spare value that a forked stream could share.
-func (s *Stream) Norm() float64 { return math.Sqrt2 * math.Erfinv(2*s.OpenFloat64()-1) }
+// Norm returns a standard normal random number, using inverse transform sampling. It consumes one
+// 64-bit word per call. Unlike the Box-Muller method, it caches no second value that copies of the
+// stream would share.
+func (s *Stream) Norm() float64 { return math.Sqrt2 * math.Erfinv(2*s.Float64InOpenInterval()-1) }

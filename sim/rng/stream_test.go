@@ -11,7 +11,7 @@ import (
 // default-constructed engine is 3409172418970261260 ([rand.predef]). Its default seed 20111115 is
 // key word 0.
 func TestPhiloxMatchesCppStandardValue(t *testing.T) {
-	s := Stream{key: [2]uint64{20111115, 0}}
+	s := Stream{philoxKey: [2]uint64{20111115, 0}}
 	var got uint64
 	for range 10_000 {
 		got = s.Uint64()
@@ -61,15 +61,15 @@ func TestDeriveSeedReturnsDistinctSeeds(t *testing.T) {
 	if len(seen) != 100*1000 {
 		t.Errorf("100 seeds × 1000 replications gave %d distinct seeds", len(seen))
 	}
-	// Adjacent seeds must not yield the same replication seed at different indices.
-	if DeriveSeed(1, 1) == DeriveSeed(2, 0) || DeriveSeed(1+weyl0, 0) == DeriveSeed(1, 1) {
+	// Two different base seeds must not derive the same seed at different run indices.
+	if DeriveSeed(1, 1) == DeriveSeed(2, 0) || DeriveSeed(1+philoxKeyIncrement0, 0) == DeriveSeed(1, 1) {
 		t.Error("neighbouring seeds share replications")
 	}
 }
 
 func TestCopiedStreamYieldsSameValues(t *testing.T) {
 	s := New(1, "e", "p")
-	for step := range 9 { // fork at every position within a block
+	for step := range 9 { // copy the stream at every position within a block of four random words
 		fork := s
 		for i := range 20 {
 			if a, b := fork.Uint64(), (&s).peek(i); a != b {
@@ -171,15 +171,15 @@ func TestIntegersAreUnbiased(t *testing.T) {
 
 // The test feeds the smallest and the largest 64-bit word into each floating-point conversion.
 func TestFloatConversionsAtExtremeValues(t *testing.T) {
-	word := func(w uint64) *Stream { return &Stream{block: [4]uint64{3: w}, remaining: 1} }
+	word := func(w uint64) *Stream { return &Stream{outputBlock: [4]uint64{3: w}, unusedWordsInBlock: 1} }
 	for _, c := range []struct {
 		name      string
 		got, want float64
 	}{
 		{"Float64 of 0", word(0).Float64(), 0},
 		{"Float64 of the largest word", word(math.MaxUint64).Float64(), 1 - 0x1p-53},
-		{"OpenFloat64 of 0", word(0).OpenFloat64(), 0x1p-53},
-		{"OpenFloat64 of the largest word", word(math.MaxUint64).OpenFloat64(), 1 - 0x1p-53},
+		{"OpenFloat64 of 0", word(0).Float64InOpenInterval(), 0x1p-53},
+		{"OpenFloat64 of the largest word", word(math.MaxUint64).Float64InOpenInterval(), 1 - 0x1p-53},
 		{"Exp of 0", word(0).Exp(), 53 * math.Ln2},
 		{"Exp of the largest word", word(math.MaxUint64).Exp(), 0x1p-53},
 	} {
@@ -214,7 +214,7 @@ func TestBernoulli(t *testing.T) {
 
 // The test compares the raw moments of 10⁶ draws with those of the distribution. The standard error
 // of the k-th moment is √((m₂ₖ − mₖ²)/n), and the tolerance is five standard errors.
-func TestMomentsMatchDistribution(t *testing.T) {
+func TestSampleMomentsMatchTheoreticalMoments(t *testing.T) {
 	const n = 1_000_000
 	for _, c := range []struct {
 		name    string
@@ -222,7 +222,7 @@ func TestMomentsMatchDistribution(t *testing.T) {
 		moments [6]float64 // raw moments of order 1 to 6
 	}{
 		{"Float64", (*Stream).Float64, [6]float64{1. / 2, 1. / 3, 1. / 4, 1. / 5, 1. / 6, 1. / 7}},
-		{"OpenFloat64", (*Stream).OpenFloat64, [6]float64{1. / 2, 1. / 3, 1. / 4, 1. / 5, 1. / 6, 1. / 7}},
+		{"OpenFloat64", (*Stream).Float64InOpenInterval, [6]float64{1. / 2, 1. / 3, 1. / 4, 1. / 5, 1. / 6, 1. / 7}},
 		{"Exp", (*Stream).Exp, [6]float64{1, 2, 6, 24, 120, 720}},
 		{"Norm", (*Stream).Norm, [6]float64{0, 1, 0, 3, 0, 15}},
 	} {

@@ -13,12 +13,12 @@ var errCorruptSketch = errors.New("a sketch is damaged")
 // MarshalBinary implements encoding.BinaryMarshaler. The encoding is lossless: UnmarshalBinary
 // restores an equal sketch.
 func (s *Sketch) MarshalBinary() ([]byte, error) {
-	c := s.Compact()
-	out := make([]byte, 0, 5*binary.MaxVarintLen64+len(c.packed))
-	for _, v := range [...]uint64{c.count, c.sumHigh, c.sumLow, uint64(c.min), uint64(c.max)} {
+	c := s.CompactCopy()
+	out := make([]byte, 0, 5*binary.MaxVarintLen64+len(c.packedBuckets))
+	for _, v := range [...]uint64{c.totalWeight, c.sumHighWord, c.sumLowWord, uint64(c.min), uint64(c.max)} {
 		out = binary.AppendUvarint(out, v)
 	}
-	return append(out, c.packed...), nil
+	return append(out, c.packedBuckets...), nil
 }
 
 // UnmarshalBinary implements encoding.BinaryUnmarshaler. It leaves s unchanged if data is not a
@@ -32,30 +32,30 @@ func (s *Sketch) UnmarshalBinary(data []byte) error {
 		}
 		header[i], data = v, data[n:]
 	}
-	decoded := Sketch{count: header[0], sumHigh: header[1], sumLow: header[2], min: int64(header[3]), max: int64(header[4])}
-	if !decoded.isConsistentWith(data) {
+	decoded := Sketch{totalWeight: header[0], sumHighWord: header[1], sumLowWord: header[2], min: int64(header[3]), max: int64(header[4])}
+	if !decoded.isConsistentWithPackedBuckets(data) {
 		return errCorruptSketch
 	}
-	if decoded.count > 0 {
-		decoded.packed = slices.Clone(data)
+	if decoded.totalWeight > 0 {
+		decoded.packedBuckets = slices.Clone(data)
 	}
 	*s = decoded
 	return nil
 }
 
-// isConsistentWith reports whether the packed buckets match the sketch's count, minimum and
+// isConsistentWithPackedBuckets reports whether the packed buckets match the sketch's count, minimum and
 // maximum.
-func (s *Sketch) isConsistentWith(packed []byte) bool {
-	if s.count == 0 {
+func (s *Sketch) isConsistentWithPackedBuckets(packed []byte) bool {
+	if s.totalWeight == 0 {
 		return len(packed) == 0
 	}
 	if s.min < 0 || s.max < s.min {
 		return false
 	}
-	row, column := bucketIndex(s.min)
-	first := uint64(cell{row: row, column: column}.flatIndex())
-	row, column = bucketIndex(s.max)
-	last := uint64(cell{row: row, column: column}.flatIndex())
+	row, column := bucketRowAndColumn(s.min)
+	first := uint64(nonEmptyBucket{row: row, column: column}.flatIndex())
+	row, column = bucketRowAndColumn(s.max)
+	last := uint64(nonEmptyBucket{row: row, column: column}.flatIndex())
 	next, count := uint64(0), uint64(0)
 	for isFirst := true; len(packed) > 0; isFirst = false {
 		skipped, n := binary.Uvarint(packed)
@@ -73,5 +73,5 @@ func (s *Sketch) isConsistentWith(packed []byte) bool {
 			return false
 		}
 	}
-	return count == s.count && next == last+1
+	return count == s.totalWeight && next == last+1
 }

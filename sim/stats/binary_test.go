@@ -13,7 +13,7 @@ func TestSketchBinaryRoundTrip(t *testing.T) {
 	last.Add(math.MaxInt64, math.MaxUint64)
 	reset.Reset()
 	for name, s := range map[string]*Sketch{
-		"full": full, "compact": full.Compact(), "empty": {}, "reset": reset, "0": one, "the greatest value and weight": last,
+		"full": full, "compact": full.CompactCopy(), "empty": {}, "reset": reset, "0": one, "the greatest value and weight": last,
 	} {
 		data, err := s.MarshalBinary()
 		if err != nil {

@@ -5,39 +5,40 @@ import (
 	"slices"
 )
 
-// Compact returns an independent copy that uses little memory: two to four bytes per non-empty
+// CompactCopy returns an independent copy that uses little memory: two to four bytes per non-empty
 // bucket for small weights, and at most twelve. The copy can be read like any Sketch, and the first
 // Add or Merge into it unpacks it. The copy of a nil Sketch is empty.
-func (s *Sketch) Compact() *Sketch {
+func (s *Sketch) CompactCopy() *Sketch {
 	if s.Count() == 0 {
 		return new(Sketch)
 	}
-	if s.packed != nil {
+	if s.packedBuckets != nil {
 		c := *s
-		c.packed, c.rows = slices.Clone(s.packed), nil
+		c.packedBuckets, c.bucketRows = slices.Clone(s.packedBuckets), nil
 		return &c
 	}
 	var scratch [16 << 10]byte // on the stack and usually large enough, so only the copy is allocated
 	packed, next := scratch[:0], 0
-	for b := range s.cells() {
-		packed = packCell(packed, b, &next)
+	for b := range s.nonEmptyBuckets() {
+		packed = appendPackedBucket(packed, b, &next)
 	}
 	return &Sketch{
-		count: s.count, sumHigh: s.sumHigh, sumLow: s.sumLow, min: s.min, max: s.max,
-		packed: slices.Clip(slices.Clone(packed)),
+		totalWeight: s.totalWeight, sumHighWord: s.sumHighWord, sumLowWord: s.sumLowWord, min: s.min, max: s.max,
+		packedBuckets: slices.Clip(slices.Clone(packed)),
 	}
 }
 
-// packCell appends two varints: the number of buckets skipped since next, and the cell's weight.
-func packCell(dst []byte, b cell, next *int) []byte {
+// appendPackedBucket encodes a non-empty bucket as two varints: the number of empty buckets between
+// the index *next and this bucket, and the bucket's weight. It advances *next past the bucket.
+func appendPackedBucket(dst []byte, b nonEmptyBucket, next *int) []byte {
 	position := b.flatIndex()
 	dst = binary.AppendUvarint(dst, uint64(position-*next))
 	*next = position + 1
 	return binary.AppendUvarint(dst, b.weight)
 }
 
-// unpackCells yields the cells that packCell encoded.
-func unpackCells(src []byte, yield func(cell) bool) {
+// unpackBuckets yields the non-empty buckets that appendPackedBucket encoded in src.
+func unpackBuckets(src []byte, yield func(nonEmptyBucket) bool) {
 	next := 0
 	for len(src) > 0 {
 		skipped, n := binary.Uvarint(src)
@@ -45,7 +46,7 @@ func unpackCells(src []byte, yield func(cell) bool) {
 		src = src[n+m:]
 		position := next + int(skipped)
 		next = position + 1
-		if !yield(cell{position / subBuckets, position % subBuckets, weight}) {
+		if !yield(nonEmptyBucket{position / bucketsPerPowerOfTwo, position % bucketsPerPowerOfTwo, weight}) {
 			return
 		}
 	}
@@ -53,11 +54,11 @@ func unpackCells(src []byte, yield func(cell) bool) {
 
 // unpack expands a compact sketch so that values can be added to it.
 func (s *Sketch) unpack() {
-	packed := s.packed
-	s.packed = nil
-	unpackCells(packed, func(b cell) bool {
+	packed := s.packedBuckets
+	s.packedBuckets = nil
+	unpackBuckets(packed, func(b nonEmptyBucket) bool {
 		s.ensureRow(b.row)
-		s.rows[b.row][b.column] += b.weight
+		s.bucketRows[b.row][b.column] += b.weight
 		return true
 	})
 }

@@ -2,12 +2,12 @@ package stats
 
 import "slices"
 
-// HolmAdjust adjusts the p-values of several hypotheses so that the probability of any false
+// HolmAdjustPValues adjusts the p-values of several hypotheses so that the probability of any false
 // rejection is at most the significance level, regardless of the dependence between the tests.
 //
 // Source: Holm, A simple sequentially rejective multiple test procedure, Scandinavian Journal of
 // Statistics 6 (1979).
-func HolmAdjust(pValues []float64) []float64 {
+func HolmAdjustPValues(pValues []float64) []float64 {
 	order := make([]int, len(pValues))
 	for i := range order {
 		order[i] = i

@@ -11,8 +11,8 @@ import (
 // cannot bound is infinite.
 type Interval struct{ Low, High float64 }
 
-// Unbounded returns (−Inf, +Inf), the interval for no data or a single value.
-func Unbounded() Interval { return Interval{math.Inf(-1), math.Inf(1)} }
+// UnboundedInterval returns (−Inf, +Inf), the interval for no data or a single value.
+func UnboundedInterval() Interval { return Interval{math.Inf(-1), math.Inf(1)} }
 
 // Contains reports whether v lies in the interval. It returns false for NaN.
 func (i Interval) Contains(v float64) bool { return i.Low <= v && v <= i.High }
@@ -36,18 +36,18 @@ func StudentTCriticalValue(nu int, p float64) float64 {
 // which are by far the most expensive part. Use it to compute many intervals from samples of
 // similar size.
 type IntervalCalculator struct {
-	tailProb       float64
-	criticalValues map[int]float64 // keyed by degrees of freedom
+	tailProb                        float64
+	criticalValueByDegreesOfFreedom map[int]float64 // keyed by degrees of freedom
 }
 
 func (c *IntervalCalculator) halfWidth(n int, p, standardError float64) float64 {
-	if c.criticalValues == nil || c.tailProb != p {
+	if c.criticalValueByDegreesOfFreedom == nil || c.tailProb != p {
 		*c = IntervalCalculator{p, map[int]float64{}}
 	}
-	critical, ok := c.criticalValues[n-1]
+	critical, ok := c.criticalValueByDegreesOfFreedom[n-1]
 	if !ok {
 		critical = StudentTCriticalValue(n-1, p)
-		c.criticalValues[n-1] = critical
+		c.criticalValueByDegreesOfFreedom[n-1] = critical
 	}
 	return critical * standardError
 }
@@ -74,14 +74,14 @@ func MeanInterval(values []float64, confidence float64) Interval {
 func (c *IntervalCalculator) MeanInterval(values []float64, confidence float64) Interval {
 	p := tailProbability(confidence)
 	if len(values) < 2 {
-		return Unbounded()
+		return UnboundedInterval()
 	}
 	m := mean(values)
 	squares := 0.0
 	for _, v := range values {
 		squares += float64((v - m) * (v - m))
 	}
-	if squares == 0 { // common for counts; skip the expensive critical value
+	if squares == 0 { // equal values are common for counts; skip computing the t critical value, which is expensive
 		return Interval{m, m}
 	}
 	n := float64(len(values))
@@ -112,7 +112,7 @@ func (c *IntervalCalculator) RatioInterval(numerators, denominators []float64, c
 	n := float64(len(numerators))
 	meanDenominator := mean(denominators)
 	if n < 2 || meanDenominator == 0 {
-		return Unbounded()
+		return UnboundedInterval()
 	}
 	ratio := mean(numerators) / meanDenominator
 	squares := 0.0
@@ -127,8 +127,8 @@ func (c *IntervalCalculator) RatioInterval(numerators, denominators []float64, c
 	return Interval{ratio - halfWidth, ratio + halfWidth}
 }
 
-// checkTrials panics unless 0 <= successes <= trials.
-func checkTrials(successes, trials int) {
+// checkSuccessesWithinTrials panics unless 0 <= successes <= trials.
+func checkSuccessesWithinTrials(successes, trials int) {
 	if successes < 0 || successes > trials {
 		panic(fmt.Sprintf("stats: %d successes of %d trials", successes, trials))
 	}
@@ -143,7 +143,7 @@ func checkTrials(successes, trials int) {
 // Source: Clopper and Pearson, The use of confidence or fiducial limits illustrated in the case of
 // the binomial, Biometrika 26 (1934).
 func ClopperPearsonInterval(successes, trials int, confidence float64) Interval {
-	checkTrials(successes, trials)
+	checkSuccessesWithinTrials(successes, trials)
 	p := tailProbability(confidence)
 	i := Interval{0, 1}
 	k, n := float64(successes), float64(trials)
@@ -160,7 +160,7 @@ func ClopperPearsonInterval(successes, trials int, confidence float64) Interval 
 // that occurred in none of n independent trials: 1 − α^(1/n) with α = 1 − confidence, or about 3/n
 // at 95 %. It returns 1 if n is 0, and panics if n is negative.
 func ZeroEventUpperBound(n int, confidence float64) float64 {
-	checkTrials(0, n)
+	checkSuccessesWithinTrials(0, n)
 	tailProbability(confidence)
 	return -math.Expm1(math.Log1p(-confidence) / float64(n))
 }

@@ -83,14 +83,14 @@ func TestMeanInterval(t *testing.T) {
 	assertNear(t, "low", i.Low, 3-2.776445105*math.Sqrt(0.5), 1e-8)
 	assertNear(t, "high", i.High, 3+2.776445105*math.Sqrt(0.5), 1e-8)
 	for _, values := range [][]float64{nil, {7}} {
-		if got := MeanInterval(values, 0.95); got != Unbounded() {
+		if got := MeanInterval(values, 0.95); got != UnboundedInterval() {
 			t.Errorf("interval of %v = %v, want it unbounded", values, got)
 		}
 	}
 	if got := MeanInterval([]float64{7, 7, 7}, 0.95); got != (Interval{7, 7}) {
 		t.Errorf("interval of equal values = %v", got)
 	}
-	if Unbounded().Contains(math.NaN()) || !Unbounded().Contains(1e300) {
+	if UnboundedInterval().Contains(math.NaN()) || !UnboundedInterval().Contains(1e300) {
 		t.Error("Contains")
 	}
 }
@@ -122,9 +122,9 @@ func TestConfidenceIntervalCoverage(t *testing.T) {
 	assertNear(t, "coverage of a mean of 5", measureCoverage("mean", 0, func(s *rng.Stream) Interval {
 		return MeanInterval(normal(5)(s), 0.95)
 	}), 0.95, 0.014)
-	// Each of 30 replications has 50 to 150 events, of which 5 % to 15 % are counted. At this size
-	// the delta method loses up to one percentage point of coverage, so the lower tolerance is 0.01
-	// wider.
+	// Each of 30 simulated runs has a denominator of 50 to 150, and a numerator that is 5 % to 15 %
+	// of it. With only 30 runs, the delta method loses up to one percentage point of coverage, so
+	// the lower tolerance is 0.01 wider.
 	ratio := measureCoverage("ratio", 0.1, func(s *rng.Stream) Interval {
 		var numerators, denominators []float64
 		for range 30 {
@@ -152,10 +152,10 @@ func TestRatioInterval(t *testing.T) {
 	// denominator is 2, and t(0.975, 2) = 4.302652730.
 	got = RatioInterval([]float64{1, 2, 3}, []float64{2, 2, 2}, 0.95)
 	assertNear(t, "half width", got.High-1, 4.302652730*math.Sqrt(1./3)/2, 1e-8)
-	if got := RatioInterval([]float64{1}, []float64{2}, 0.95); got != Unbounded() {
+	if got := RatioInterval([]float64{1}, []float64{2}, 0.95); got != UnboundedInterval() {
 		t.Errorf("of one pair: %v", got)
 	}
-	if got := RatioInterval([]float64{0, 0}, []float64{0, 0}, 0.95); got != Unbounded() {
+	if got := RatioInterval([]float64{0, 0}, []float64{0, 0}, 0.95); got != UnboundedInterval() {
 		t.Errorf("of 0/0: %v", got)
 	}
 	if got := RatioInterval([]float64{0, 0}, []float64{5, 7}, 0.95); got != (Interval{0, 0}) {

@@ -39,7 +39,7 @@ func Median(values []float64) float64 {
 	switch {
 	case n == 0:
 		return math.NaN()
-	case sorted[(n-1)/2] == sorted[n/2]: // also covers two infinite values
+	case sorted[(n-1)/2] == sorted[n/2]: // the two middle values are equal, which includes the case that both are infinite
 		return sorted[n/2]
 	}
 	return (sorted[(n-1)/2] + sorted[n/2]) / 2
@@ -72,7 +72,7 @@ func QuantileInterval(values []float64, q, confidence float64) Interval {
 	checkQuantile(q)
 	p := tailProbability(confidence)
 	n := len(values)
-	i := Unbounded()
+	i := UnboundedInterval()
 	sorted := slices.Clone(values)
 	slices.Sort(sorted)
 	// For a continuous distribution, the number of values below the quantile is Bin(n, q). The r-th
@@ -122,23 +122,23 @@ func BootstrapQuantiles(sketches []*Sketch, qs []float64, confidence float64, re
 		checkQuantile(q)
 	}
 	intervals := make([]Interval, len(qs))
-	grid := newBucketGrid(sketches)
-	n := len(grid.cells)
+	grid := newBootstrapBucketTable(sketches)
+	n := len(grid.weightsBySketch)
 	if n < 2 {
 		for i := range intervals {
-			intervals[i] = Unbounded()
+			intervals[i] = UnboundedInterval()
 		}
 		return intervals
 	}
 	estimates := make([][]float64, len(qs))
-	sums := make([]float64, len(grid.buckets))
+	sums := make([]float64, len(grid.mergedBuckets))
 	drawCounts := make([]int, n)
 	for range resamples {
 		clear(drawCounts)
 		for range n {
 			drawCounts[stream.IntN(n)]++
 		}
-		grid.sumResample(sums, drawCounts)
+		grid.sumResampleWeights(sums, drawCounts)
 		for i, q := range qs {
 			estimates[i] = append(estimates[i], grid.quantile(sums, q))
 		}
@@ -152,58 +152,59 @@ func BootstrapQuantiles(sketches []*Sketch, qs []float64, confidence float64, re
 	return intervals
 }
 
-// A bucketGrid maps the buckets of several non-empty sketches onto the buckets of the merged
-// sketch, so that a resample is a weighted sum.
-type bucketGrid struct {
-	buckets []Bucket     // buckets of the merged sketch, in ascending order
-	cells   [][]gridCell // one slice per non-empty sketch
+// A bootstrapBucketTable holds the bucket weights of several non-empty sketches, indexed by the
+// buckets of the sketch that results from merging them all. The histogram of a bootstrap resample
+// is then a weighted sum of these weights.
+type bootstrapBucketTable struct {
+	mergedBuckets   []Bucket         // buckets of the merged sketch, in ascending order
+	weightsBySketch [][]bucketWeight // bucket weights, one slice per non-empty sketch
 }
 
-// A gridCell is the weight of one sketch in one bucket of the merged sketch.
-type gridCell struct {
-	bucket int
-	weight float64
+// A bucketWeight is the weight of one sketch in one bucket of the merged sketch.
+type bucketWeight struct {
+	mergedBucketIndex int
+	weight            float64
 }
 
-func newBucketGrid(sketches []*Sketch) bucketGrid {
+func newBootstrapBucketTable(sketches []*Sketch) bootstrapBucketTable {
 	var merged Sketch
 	for _, s := range sketches {
 		merged.Merge(s)
 	}
-	g := bucketGrid{buckets: slices.Collect(merged.Buckets())}
+	g := bootstrapBucketTable{mergedBuckets: slices.Collect(merged.Buckets())}
 	for _, s := range sketches {
 		if s.Count() == 0 {
 			continue
 		}
-		var cells []gridCell
+		var cells []bucketWeight
 		at := 0
 		for b := range s.Buckets() {
-			for g.buckets[at].High < b.Low {
+			for g.mergedBuckets[at].High < b.Low {
 				at++
 			}
-			cells = append(cells, gridCell{at, float64(b.Weight)})
+			cells = append(cells, bucketWeight{at, float64(b.Weight)})
 		}
-		g.cells = append(g.cells, cells)
+		g.weightsBySketch = append(g.weightsBySketch, cells)
 	}
 	return g
 }
 
-// sumResample sets sums to the per-bucket weights of a resample that includes sketch i
+// sumResampleWeights sets sums to the per-bucket weights of a resample that includes sketch i
 // drawCounts[i] times.
-func (g *bucketGrid) sumResample(sums []float64, drawCounts []int) {
+func (g *bootstrapBucketTable) sumResampleWeights(sums []float64, drawCounts []int) {
 	clear(sums)
 	for i, drawCount := range drawCounts {
 		if drawCount == 0 {
 			continue
 		}
-		for _, c := range g.cells[i] {
-			sums[c.bucket] += float64(float64(drawCount) * c.weight)
+		for _, c := range g.weightsBySketch[i] {
+			sums[c.mergedBucketIndex] += float64(float64(drawCount) * c.weight)
 		}
 	}
 }
 
 // quantile returns the q-quantile of the per-bucket weights, computed as in Sketch.Quantile.
-func (g *bucketGrid) quantile(sums []float64, q float64) float64 {
+func (g *bootstrapBucketTable) quantile(sums []float64, q float64) float64 {
 	n := 0.0
 	for _, w := range sums {
 		n += w
@@ -213,7 +214,7 @@ func (g *bucketGrid) quantile(sums []float64, q float64) float64 {
 		if w == 0 {
 			continue
 		}
-		b := g.buckets[i]
+		b := g.mergedBuckets[i]
 		if below+w >= target {
 			return float64(b.Low) + float64((target-below)/w*float64(b.High-b.Low))
 		}

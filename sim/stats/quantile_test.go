@@ -31,9 +31,9 @@ func TestQuantileIntervalRanks(t *testing.T) {
 	for _, c := range []struct {
 		n    int
 		q    float64
-		want Interval // for the values 1 to n
+		want Interval // expected confidence interval for a sample of the values 1 to n
 	}{
-		{5, 0.5, Unbounded()}, // the full range covers only 1 − 2/2⁵ = 0.9375
+		{5, 0.5, UnboundedInterval()}, // with 5 values, even the interval from minimum to maximum has a coverage of only 1 − 2/2⁵ = 0.9375
 		{6, 0.5, Interval{1, 6}},
 		{8, 0.5, Interval{1, 8}},
 		{9, 0.5, Interval{2, 8}},
@@ -43,7 +43,7 @@ func TestQuantileIntervalRanks(t *testing.T) {
 		{20, 0.99, Interval{19, infinite}}, // P(fewer than 19 values are below the quantile) = 0.017
 		{20, 0, Interval{math.Inf(-1), 1}},
 		{20, 1, Interval{20, infinite}},
-		{0, 0.5, Unbounded()},
+		{0, 0.5, UnboundedInterval()},
 	} {
 		values := make([]float64, c.n)
 		for i := range values {
@@ -55,24 +55,24 @@ func TestQuantileIntervalRanks(t *testing.T) {
 	}
 }
 
-// correlatedSketches returns one sketch for each of n replications. The values within a sketch are
-// correlated, because each replication has its own mean.
+// correlatedSketches returns one sketch for each of n simulated runs. The values within a sketch
+// are correlated, because each run has its own mean.
 func correlatedSketches(s *rng.Stream, n int) []*Sketch {
 	sketches := make([]*Sketch, n)
 	for i := range sketches {
 		var sketch Sketch
-		level := s.LognormalDuration(10*time.Millisecond, 20*time.Millisecond)
+		runMean := s.LognormalDuration(10*time.Millisecond, 20*time.Millisecond)
 		for range 50 {
-			sketch.Add(int64(s.ExpDuration(level)), 1)
+			sketch.Add(int64(s.ExpDuration(runMean)), 1)
 		}
-		sketches[i] = sketch.Compact()
+		sketches[i] = sketch.CompactCopy()
 	}
 	return sketches
 }
 
-// The intervals for the pooled median and 90th percentile contain the true value in about 95 % of
-// the samples, within four standard errors. The true value is estimated to 0.2 % from 8,000
-// replications, while the intervals span about ± 8 %.
+// The bootstrap intervals for the pooled median and 90th percentile contain the true value in about
+// 95 % of the trials, within four standard errors. The true value is estimated to 0.2 % from 8,000
+// simulated runs, which is precise enough for intervals of about ± 8 %.
 func TestBootstrapCoverage(t *testing.T) {
 	s := rng.New(1, "bootstrap", "replications")
 	qs := []float64{0.5, 0.9}
@@ -118,7 +118,7 @@ func TestBootstrapDeterminismAndEdgeCases(t *testing.T) {
 		}
 	}
 	for _, few := range [][]*Sketch{nil, sketches[:1], {sketches[0], nil}} {
-		if got := BootstrapQuantiles(few, qs[:1], 0.95, 300, &a); got[0] != Unbounded() {
+		if got := BootstrapQuantiles(few, qs[:1], 0.95, 300, &a); got[0] != UnboundedInterval() {
 			t.Errorf("of %d sketches: %v", len(few), got)
 		}
 	}

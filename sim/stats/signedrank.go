@@ -8,11 +8,11 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
-// maxExactDifferences is the largest number of differences for which the distribution of the
+// maxDifferencesForExactTest is the largest number of differences for which the distribution of the
 // signed-rank statistic is computed exactly, which takes about a millisecond.
-const maxExactDifferences = 100
+const maxDifferencesForExactTest = 100
 
-// SignedRank performs the Wilcoxon signed-rank test on independent paired differences. The null
+// WilcoxonSignedRank performs the Wilcoxon signed-rank test on independent paired differences. The null
 // hypothesis is that their distribution is symmetric about 0, as it is when both values of a pair
 // come from the same distribution. The statistic is the sum of the ranks, by absolute value, of the
 // positive differences. Ties get their average rank, zeros are dropped, and infinite differences
@@ -25,7 +25,7 @@ const maxExactDifferences = 100
 //
 // Source: Wilcoxon, Individual comparisons by ranking methods, Biometrics Bulletin 1 (1945); for
 // ties and the normal approximation: Lehmann, Nonparametrics (1975), section 3.2.
-func SignedRank(differences []float64) TestResult {
+func WilcoxonSignedRank(differences []float64) TestResult {
 	ranks, sum := doubledRanks(differences)
 	if len(ranks) == 0 {
 		return noDataResult()
@@ -34,9 +34,9 @@ func SignedRank(differences []float64) TestResult {
 	for _, r := range ranks {
 		rankTotal += r
 	}
-	deviation := max(2*sum-rankTotal, rankTotal-2*sum) // distance from the mean, in quarters of a rank
+	deviation := max(2*sum-rankTotal, rankTotal-2*sum) // distance of the statistic from its mean, multiplied by 4 so that it is an integer
 	result := TestResult{Statistic: float64(sum) / 2}
-	if len(ranks) <= maxExactDifferences {
+	if len(ranks) <= maxDifferencesForExactTest {
 		result.P, result.Exact = exactSignedRankP(ranks, rankTotal, deviation), true
 		return result
 	}
@@ -44,8 +44,8 @@ func SignedRank(differences []float64) TestResult {
 	for _, r := range ranks {
 		squares += float64(r) * float64(r)
 	}
-	// The smallest step of the statistic is the smallest rank, and the continuity correction is
-	// half of that. The variance of the statistic is Σ rank²/4.
+	// The statistic changes in steps of at least the smallest rank, so the continuity correction is
+	// half of the smallest rank. The variance of the statistic is Σ rank²/4.
 	z := max(float64(deviation-slices.Min(ranks)), 0) / math.Sqrt(squares)
 	result.P = min(2*distuv.UnitNormal.CDF(-z), 1)
 	return result
@@ -96,7 +96,7 @@ func exactSignedRankP(ranks []int, rankTotal, deviation int) float64 {
 	return min(p, 1)
 }
 
-// MinSignedRankP returns the smallest p-value that SignedRank can yield for n differences, which
+// MinSignedRankP returns the smallest p-value that WilcoxonSignedRank can yield for n differences, which
 // occurs when all have the same sign.
 func MinSignedRankP(n int) float64 { return min(math.Ldexp(1, 1-n), 1) }
 

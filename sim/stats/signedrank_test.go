@@ -59,11 +59,11 @@ func TestSignedRankEqualsEnumeration(t *testing.T) {
 	for _, n := range []int{1, 2, 5, 8, 11} {
 		for _, shift := range []float64{0, 0.8, 3} {
 			d := normalSample(&s, n, shift)
-			assertNear(t, fmt.Sprintf("p of %d differences around %g", n, shift), SignedRank(d).P, bruteForceSignedRankP(d), 1e-12)
+			assertNear(t, fmt.Sprintf("p of %d differences around %g", n, shift), WilcoxonSignedRank(d).P, bruteForceSignedRankP(d), 1e-12)
 			for i := range d { // rounding creates ties and zeros
 				d[i] = math.Round(2 * d[i])
 			}
-			if got := SignedRank(d); !math.IsNaN(got.P) {
+			if got := WilcoxonSignedRank(d); !math.IsNaN(got.P) {
 				assertNear(t, fmt.Sprintf("p of %v", d), got.P, bruteForceSignedRankP(d), 1e-12)
 			}
 		}
@@ -80,14 +80,14 @@ func TestSignedRankMatchesPublishedExample(t *testing.T) {
 	for i := range d {
 		d[i] = first[i] - second[i]
 	}
-	got := SignedRank(d)
+	got := WilcoxonSignedRank(d)
 	assertNear(t, "the statistic", got.Statistic, 40, 0)
 	assertNear(t, "p", got.P, 2*0.01953, 0.00001)
 	for i := range d {
 		d[i] = -d[i]
 	}
-	assertNear(t, "the statistic the other way round", SignedRank(d).Statistic, 5, 0)
-	assertNear(t, "p the other way round", SignedRank(d).P, got.P, 1e-15)
+	assertNear(t, "the statistic the other way round", WilcoxonSignedRank(d).Statistic, 5, 0)
+	assertNear(t, "p the other way round", WilcoxonSignedRank(d).P, got.P, 1e-15)
 }
 
 // The table holds the critical values for a two-sided test at 5 %: the largest value of the smaller
@@ -97,17 +97,17 @@ func TestSignedRankMatchesCriticalValueTable(t *testing.T) {
 	for n, critical := range map[int]int{
 		6: 0, 7: 2, 8: 3, 9: 5, 10: 8, 11: 10, 12: 13, 13: 17, 14: 21, 15: 25, 16: 29, 17: 34, 18: 40, 19: 46, 20: 52, 25: 89,
 	} {
-		if p := SignedRank(differencesWithRankSum(n, critical)).P; p > 0.05 {
+		if p := WilcoxonSignedRank(differencesWithRankSum(n, critical)).P; p > 0.05 {
 			t.Errorf("%d differences with a rank sum of %d: p = %.4f, want at most 0.05", n, critical, p)
 		}
-		if p := SignedRank(differencesWithRankSum(n, critical+1)).P; p <= 0.05 {
+		if p := WilcoxonSignedRank(differencesWithRankSum(n, critical+1)).P; p <= 0.05 {
 			t.Errorf("%d differences with a rank sum of %d: p = %.4f, want more than 0.05", n, critical+1, p)
 		}
 	}
 }
 
-// differencesWithRankSum returns the differences 1 to n, with the largest ones that fit negated so
-// that the negative ranks add up to sum.
+// differencesWithRankSum returns the numbers 1 to n, with some of them negated so that the ranks of
+// the negative numbers add up to sum. It negates the largest possible numbers first.
 func differencesWithRankSum(n, sum int) []float64 {
 	d := make([]float64, n)
 	for i := n; i >= 1; i-- {
@@ -120,14 +120,14 @@ func differencesWithRankSum(n, sum int) []float64 {
 }
 
 // For 100 differences, with or without ties, and p above 0.001, the normal approximation is at most
-// 2 % below the exact p-value (which would cause false positives) and at most 15 % above it. The
-// normal tails are slightly heavier, and with tie groups of different sizes, half the smallest rank
-// is more than half a step.
+// 2 % below the exact p-value (which would cause false positives) and at most 15 % above it. It
+// tends to be too high for two reasons: the tails of the normal distribution are slightly heavier,
+// and the continuity correction is too large when groups of tied values differ in size.
 func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 	for _, shift := range []float64{0, 0.05, 0.1} {
 		for _, resolution := range []float64{1e-9, 0.5} {
 			s := rng.New(8, "signed rank", fmt.Sprint(shift, resolution))
-			d := normalSample(&s, maxExactDifferences, shift)
+			d := normalSample(&s, maxDifferencesForExactTest, shift)
 			for i := range d {
 				d[i] = (math.Floor(d[i]/resolution) + 0.5) * resolution // the offset avoids zero differences
 			}
@@ -138,7 +138,7 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 				squares += float64(r) * float64(r)
 			}
 			deviation := max(2*sum-rankTotal, rankTotal-2*sum)
-			got := SignedRank(append(d, 0)) // a zero difference does not affect the result
+			got := WilcoxonSignedRank(append(d, 0)) // a zero difference does not affect the result
 			if !got.Exact {
 				t.Fatal("not exact at its greatest size")
 			}
@@ -151,8 +151,8 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 			}
 		}
 	}
-	// Above the exact limit, the normal approximation is used. This case has 400 differences, of
-	// which 25 % are positive.
+	// With more differences than the exact test supports, the normal approximation is used. This
+	// case has 400 differences, of which 25 % are positive.
 	many := make([]float64, 400)
 	for i := range many {
 		many[i] = 1
@@ -160,33 +160,34 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 			many[i] = -1
 		}
 	}
-	got := SignedRank(many)
+	got := WilcoxonSignedRank(many)
 	if got.Exact || got.P <= 0 || got.P > 1e-20 { // the binomial p-value is 2 P(X <= 100) = 4.5e-24
 		t.Errorf("100 of 400 signs: %v", got)
 	}
 }
 
 func TestSignedRankEdgeCases(t *testing.T) {
-	if got := SignedRank([]float64{0, 0}); !math.IsNaN(got.P) {
+	if got := WilcoxonSignedRank([]float64{0, 0}); !math.IsNaN(got.P) {
 		t.Errorf("only zeros: %v, want no data", got)
 	}
 	inf := math.Inf(1)
-	if got := SignedRank([]float64{inf, inf, 1, 2, 3, 4}); got.P != MinSignedRankP(6) || got.Statistic != 21 {
+	if got := WilcoxonSignedRank([]float64{inf, inf, 1, 2, 3, 4}); got.P != MinSignedRankP(6) || got.Statistic != 21 {
 		t.Errorf("infinite differences: %v", got)
 	}
 	// With equal absolute values, the test reduces to the sign test. For 5 positive signs out of 6,
 	// p = 2·7/64.
-	assertNear(t, "p of equal sizes", SignedRank([]float64{1, 1, -1, 1, 1, 1}).P, 14./64, 1e-15)
+	assertNear(t, "p of equal sizes", WilcoxonSignedRank([]float64{1, 1, -1, 1, 1, 1}).P, 14./64, 1e-15)
 	assertNear(t, "the least p of 5", MinSignedRankP(5), 0.0625, 0)
 	assertNear(t, "the least p of 0", MinSignedRankP(0), 1, 0)
 	assertNear(t, "the least p of 5 and 5", MinMannWhitneyP(5, 5), MannWhitney([]float64{1, 2, 3, 4, 5}, []float64{6, 7, 8, 9, 10}).P, 1e-12)
 	assertNear(t, "the least p of nothing", MinMannWhitneyP(0, 5), 1, 0)
 }
 
-// For samples from the same distribution, tests at the 5 % level reject as often as their exact
-// distribution predicts, within four standard errors. For a shift of one standard deviation of the
-// difference, the power should be that of the t-test for 20 pairs (0.988) times roughly the
-// asymptotic efficiency (0.955), so at least 0.95 minus the same tolerance.
+// For samples from the same distribution, the rank tests reject at the 5 % level as often as their
+// exact distribution predicts, within four standard errors. For a shift of one standard deviation
+// of the paired difference, the t-test has a power of 0.988 with 20 pairs. The signed-rank test has
+// an asymptotic efficiency of 0.955 relative to the t-test, so its power should be at least 0.95,
+// again within four standard errors.
 func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 	const n = 20
 	s := rng.New(3, "tests", "size")
@@ -212,7 +213,7 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 		for i := range d {
 			d[i] = b[i] - a[i]
 		}
-		return SignedRank(d).P
+		return WilcoxonSignedRank(d).P
 	}
 	unpaired := func(a, b []float64) float64 { return MannWhitney(a, b).P }
 	const fine, coarse = 1e-9, 2.
@@ -240,11 +241,11 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 
 // The expected values for the four hypotheses were computed by hand.
 func TestHolmAdjust(t *testing.T) {
-	got, want := HolmAdjust([]float64{0.01, 0.04, 0.03, 0.005}), []float64{0.03, 0.06, 0.06, 0.02}
+	got, want := HolmAdjustPValues([]float64{0.01, 0.04, 0.03, 0.005}), []float64{0.03, 0.06, 0.06, 0.02}
 	for i := range want {
 		assertNear(t, fmt.Sprintf("the adjusted p of hypothesis %d", i), got[i], want[i], 1e-12)
 	}
-	if len(HolmAdjust(nil)) != 0 {
+	if len(HolmAdjustPValues(nil)) != 0 {
 		t.Error("nothing was adjusted to something")
 	}
 }

@@ -8,11 +8,11 @@ import (
 	"slices"
 )
 
-// subBuckets is the number of equal-width buckets into which a Sketch divides each power-of-two
+// bucketsPerPowerOfTwo is the number of equal-width buckets into which a Sketch divides each power-of-two
 // range [2^k, 2^(k+1)). With 256, the width of a bucket is at most 1/256 of its values.
 const (
-	subBucketBits = 8
-	subBuckets    = 1 << subBucketBits
+	log2BucketsPerPowerOfTwo = 8
+	bucketsPerPowerOfTwo     = 1 << log2BucketsPerPowerOfTwo
 )
 
 // A Sketch is a mergeable, weighted histogram of integers from 0 to 2⁶³−1, such as nanoseconds or
@@ -24,22 +24,23 @@ const (
 // weight must stay below 2⁶⁴ (585 years in nanoseconds); exceeding it panics. Assigning a Sketch
 // shares its memory, so use Merge or Compact to copy one.
 type Sketch struct {
-	count   uint64
-	sumHigh uint64 // high word of Σ value × weight, which is below 2¹²⁷ because count is below 2⁶⁴
-	sumLow  uint64
-	min     int64 // undefined while count is 0
-	max     int64
-	// rows[0] counts the values 0 to 255, and rows[r] the range [2^(r+7), 2^(r+8)). A row is nil
-	// until it receives a value.
-	rows []*[subBuckets]uint64
-	// If packed is not nil, it holds the buckets instead of rows. See Compact.
-	packed []byte
+	totalWeight uint64
+	sumHighWord uint64 // high word of Σ value × weight, which is below 2¹²⁷ because the total weight is below 2⁶⁴
+	sumLowWord  uint64
+	min         int64 // smallest value added; undefined while the sketch is empty
+	max         int64
+	// bucketRows holds the bucket weights. Row 0 counts the values 0 to 255, and row r the range
+	// [2^(r+7), 2^(r+8)). A row is nil until it receives a value.
+	bucketRows []*[bucketsPerPowerOfTwo]uint64
+	// packedBuckets holds the varint-encoded buckets of a sketch that CompactCopy returned. If it
+	// is not nil, it replaces bucketRows.
+	packedBuckets []byte
 }
 
-// bucketIndex returns the row and column of the bucket that holds v.
-func bucketIndex(v int64) (row, column int) {
-	row = bits.Len64(uint64(v)|(subBuckets-1)) - subBucketBits
-	return row, int(uint64(v)>>uint(max(row-1, 0))) & (subBuckets - 1)
+// bucketRowAndColumn returns the row and column of the bucket that holds v.
+func bucketRowAndColumn(v int64) (row, column int) {
+	row = bits.Len64(uint64(v)|(bucketsPerPowerOfTwo-1)) - log2BucketsPerPowerOfTwo
+	return row, int(uint64(v)>>uint(max(row-1, 0))) & (bucketsPerPowerOfTwo - 1)
 }
 
 // bucketBounds returns the smallest and the largest value of a bucket.
@@ -48,7 +49,7 @@ func bucketBounds(row, column int) (low, high int64) {
 		return int64(column), int64(column)
 	}
 	shift := uint(row - 1)
-	low = int64(subBuckets+column) << shift
+	low = int64(bucketsPerPowerOfTwo+column) << shift
 	return low, low + (1<<shift - 1)
 }
 
@@ -59,18 +60,18 @@ func (s *Sketch) Add(v int64, weight uint64) {
 	if weight == 0 {
 		return
 	}
-	row, column := bucketIndex(v)
-	if v < 0 || row >= len(s.rows) || s.rows[row] == nil {
-		s.prepareAdd(v, row)
+	row, column := bucketRowAndColumn(v)
+	if v < 0 || row >= len(s.bucketRows) || s.bucketRows[row] == nil {
+		s.prepareRowForAdd(v, row)
 	}
-	s.rows[row][column] += weight
-	s.updateTotals(v, v, weight)
+	s.bucketRows[row][column] += weight
+	s.updateWeightAndRange(v, v, weight)
 	high, low := bits.Mul64(uint64(v), weight)
-	s.addSum(high, low)
+	s.addToSum(high, low)
 }
 
-// prepareAdd unpacks the sketch and allocates the given row. It panics if v is negative.
-func (s *Sketch) prepareAdd(v int64, row int) {
+// prepareRowForAdd unpacks the sketch and allocates the given row. It panics if v is negative.
+func (s *Sketch) prepareRowForAdd(v int64, row int) {
 	if v < 0 {
 		panic(fmt.Sprintf("stats: a sketch takes no negative value, got %d", v))
 	}
@@ -78,33 +79,34 @@ func (s *Sketch) prepareAdd(v int64, row int) {
 	s.ensureRow(row)
 }
 
-// ensureRow allocates rows[row] if it does not exist.
+// ensureRow allocates the given row of buckets if it does not exist.
 func (s *Sketch) ensureRow(row int) {
-	for len(s.rows) <= row {
-		s.rows = append(s.rows, nil)
+	for len(s.bucketRows) <= row {
+		s.bucketRows = append(s.bucketRows, nil)
 	}
-	if s.rows[row] == nil {
-		s.rows[row] = new([subBuckets]uint64)
+	if s.bucketRows[row] == nil {
+		s.bucketRows[row] = new([bucketsPerPowerOfTwo]uint64)
 	}
 }
 
-// updateTotals updates count, min and max for a positive weight of values between low and high.
-func (s *Sketch) updateTotals(low, high int64, weight uint64) {
-	if s.count == 0 {
+// updateWeightAndRange adds a positive weight to the sketch's total weight, and extends its minimum
+// and maximum to include low and high.
+func (s *Sketch) updateWeightAndRange(low, high int64, weight uint64) {
+	if s.totalWeight == 0 {
 		s.min, s.max = low, high
 	}
 	s.min, s.max = min(s.min, low), max(s.max, high)
-	count, carry := bits.Add64(s.count, weight, 0)
+	count, carry := bits.Add64(s.totalWeight, weight, 0)
 	if carry != 0 {
 		panic("stats: the total weight of a sketch reached 2^64")
 	}
-	s.count = count
+	s.totalWeight = count
 }
 
-func (s *Sketch) addSum(high, low uint64) {
+func (s *Sketch) addToSum(high, low uint64) {
 	var carry uint64
-	s.sumLow, carry = bits.Add64(s.sumLow, low, 0)
-	s.sumHigh, _ = bits.Add64(s.sumHigh, high, carry)
+	s.sumLowWord, carry = bits.Add64(s.sumLowWord, low, 0)
+	s.sumHighWord, _ = bits.Add64(s.sumHighWord, high, carry)
 }
 
 // Merge adds all values of other to s. A nil other is treated as empty. It panics if the total
@@ -114,14 +116,14 @@ func (s *Sketch) Merge(other *Sketch) {
 		return
 	}
 	if other == s {
-		other = s.Compact()
+		other = s.CompactCopy()
 	}
 	s.unpack()
-	s.updateTotals(other.min, other.max, other.count)
-	s.addSum(other.sumHigh, other.sumLow)
-	for b := range other.cells() {
+	s.updateWeightAndRange(other.min, other.max, other.totalWeight)
+	s.addToSum(other.sumHighWord, other.sumLowWord)
+	for b := range other.nonEmptyBuckets() {
 		s.ensureRow(b.row)
-		s.rows[b.row][b.column] += b.weight
+		s.bucketRows[b.row][b.column] += b.weight
 	}
 }
 
@@ -135,7 +137,7 @@ func (s *Sketch) MergeScaled(other *Sketch, scale, weight float64) {
 	}
 	s.unpack()
 	cumulative, added := 0.0, uint64(0)
-	for c := range other.cells() {
+	for c := range other.nonEmptyBuckets() {
 		cumulative += float64(c.weight)
 		upTo := uint64(weight*cumulative/otherWeight + 0.5)
 		if n := upTo - added; n > 0 {
@@ -144,12 +146,12 @@ func (s *Sketch) MergeScaled(other *Sketch, scale, weight float64) {
 			middle, row, column := low+(high-low)/2, c.row, c.column
 			if scale != 1 {
 				middle = int64(float64(float64(middle)*scale) + 0.5)
-				row, column = bucketIndex(middle)
+				row, column = bucketRowAndColumn(middle)
 			}
 			s.ensureRow(row)
-			s.rows[row][column] += n
-			s.updateTotals(middle, middle, n)
-			s.addSum(bits.Mul64(uint64(middle), n))
+			s.bucketRows[row][column] += n
+			s.updateWeightAndRange(middle, middle, n)
+			s.addToSum(bits.Mul64(uint64(middle), n))
 			added = upTo
 		}
 	}
@@ -157,12 +159,12 @@ func (s *Sketch) MergeScaled(other *Sketch, scale, weight float64) {
 
 // Reset empties the sketch and keeps its allocated memory.
 func (s *Sketch) Reset() {
-	for _, row := range s.rows {
+	for _, row := range s.bucketRows {
 		if row != nil {
-			*row = [subBuckets]uint64{}
+			*row = [bucketsPerPowerOfTwo]uint64{}
 		}
 	}
-	*s = Sketch{rows: s.rows}
+	*s = Sketch{bucketRows: s.bucketRows}
 }
 
 // Count returns the total weight.
@@ -170,7 +172,7 @@ func (s *Sketch) Count() uint64 {
 	if s == nil {
 		return 0
 	}
-	return s.count
+	return s.totalWeight
 }
 
 // Sum returns Σ value × weight, which is exact up to float64 rounding.
@@ -178,7 +180,7 @@ func (s *Sketch) Sum() float64 {
 	if s == nil {
 		return 0
 	}
-	return float64(s.sumHigh)*0x1p64 + float64(s.sumLow)
+	return float64(s.sumHighWord)*0x1p64 + float64(s.sumLowWord)
 }
 
 // Mean returns the weighted mean, which is exact up to rounding, or NaN if the sketch is empty.
@@ -210,7 +212,7 @@ type Bucket struct {
 // the sketch's minimum and maximum.
 func (s *Sketch) Buckets() iter.Seq[Bucket] {
 	return func(yield func(Bucket) bool) {
-		for c := range s.cells() {
+		for c := range s.nonEmptyBuckets() {
 			if !yield(s.bucketOf(c)) {
 				return
 			}
@@ -218,7 +220,7 @@ func (s *Sketch) Buckets() iter.Seq[Bucket] {
 	}
 }
 
-func (s *Sketch) bucketOf(c cell) Bucket {
+func (s *Sketch) bucketOf(c nonEmptyBucket) Bucket {
 	low, high := bucketBounds(c.row, c.column)
 	return Bucket{max(low, s.min), min(high, s.max), c.weight}
 }
@@ -235,7 +237,7 @@ func (s *Sketch) Quantiles(qs []float64) []float64 {
 	n, below := float64(s.Count()), 0.0
 	out := make([]float64, 0, len(qs))
 	target := 0.0 // lower bound on the cumulative weight at the next quantile
-	for c := range s.cells() {
+	for c := range s.nonEmptyBuckets() {
 		weight := float64(c.weight)
 		for len(out) < len(qs) && below+weight >= target {
 			if target = quantileRank(qs[len(out)], n); below+weight < target {
@@ -265,31 +267,31 @@ func (s *Sketch) Quantiles(qs []float64) []float64 {
 	return out
 }
 
-// A cell is a non-empty bucket, identified by its row and column.
-type cell struct {
+// A nonEmptyBucket holds the position (row and column) and the weight of a sketch's bucket.
+type nonEmptyBucket struct {
 	row, column int
 	weight      uint64
 }
 
-// flatIndex returns the cell's index among all buckets, in ascending order of value.
-func (c cell) flatIndex() int { return c.row*subBuckets + c.column }
+// flatIndex returns the bucket's index among all buckets, in ascending order of value.
+func (c nonEmptyBucket) flatIndex() int { return c.row*bucketsPerPowerOfTwo + c.column }
 
-// cells yields the non-empty buckets in ascending order.
-func (s *Sketch) cells() iter.Seq[cell] {
-	return func(yield func(cell) bool) {
+// nonEmptyBuckets yields the non-empty buckets in ascending order.
+func (s *Sketch) nonEmptyBuckets() iter.Seq[nonEmptyBucket] {
+	return func(yield func(nonEmptyBucket) bool) {
 		if s.Count() == 0 {
 			return
 		}
-		if s.packed != nil {
-			unpackCells(s.packed, yield)
+		if s.packedBuckets != nil {
+			unpackBuckets(s.packedBuckets, yield)
 			return
 		}
-		for r, row := range s.rows {
+		for r, row := range s.bucketRows {
 			if row == nil {
 				continue
 			}
 			for c, weight := range row {
-				if weight != 0 && !yield(cell{r, c, weight}) {
+				if weight != 0 && !yield(nonEmptyBucket{r, c, weight}) {
 					return
 				}
 			}
@@ -302,6 +304,6 @@ func (s *Sketch) Equal(other *Sketch) bool {
 	if s.Count() != other.Count() || s.Count() == 0 {
 		return s.Count() == other.Count()
 	}
-	return s.sumHigh == other.sumHigh && s.sumLow == other.sumLow && s.min == other.min && s.max == other.max &&
-		slices.Equal(slices.Collect(s.cells()), slices.Collect(other.cells()))
+	return s.sumHighWord == other.sumHighWord && s.sumLowWord == other.sumLowWord && s.min == other.min && s.max == other.max &&
+		slices.Equal(slices.Collect(s.nonEmptyBuckets()), slices.Collect(other.nonEmptyBuckets()))
 }

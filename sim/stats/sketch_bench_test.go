@@ -24,7 +24,7 @@ func BenchmarkSketch(b *testing.B) {
 	for _, v := range values {
 		full.Add(v, 1)
 	}
-	compact := full.Compact()
+	compact := full.CompactCopy()
 	b.Run("add", func(b *testing.B) {
 		b.ReportAllocs()
 		var s Sketch
@@ -43,7 +43,7 @@ func BenchmarkSketch(b *testing.B) {
 		b.ReportAllocs()
 		size := 0
 		for range b.N {
-			size = len(full.Compact().packed)
+			size = len(full.CompactCopy().packedBuckets)
 		}
 		b.ReportMetric(float64(size), "B/sketch")
 	})

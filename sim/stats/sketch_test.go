@@ -30,9 +30,9 @@ func sketchOf(values []int64, weights []uint64) *Sketch {
 	return s
 }
 
-// expandWeights returns the values in sorted order, each repeated as often as its weight. It is the
+// repeatValuesByWeight returns the values in sorted order, each repeated as often as its weight. It is the
 // naive reference for a Sketch.
-func expandWeights(values []int64, weights []uint64) []int64 {
+func repeatValuesByWeight(values []int64, weights []uint64) []int64 {
 	var expanded []int64
 	for i, v := range values {
 		for range weights[i] {
@@ -47,14 +47,14 @@ func TestBucketsCoverAllValues(t *testing.T) {
 	row, column := 0, 0
 	for want := int64(0); ; {
 		low, high := bucketBounds(row, column)
-		if low != want || high < low || row > 0 && float64(high-low) > float64(low)/subBuckets {
+		if low != want || high < low || row > 0 && float64(high-low) > float64(low)/bucketsPerPowerOfTwo {
 			t.Fatalf("bucket %d/%d is %d to %d, want it to begin at %d and be narrow", row, column, low, high, want)
 		}
 		if low < 512 && high != low {
 			t.Fatalf("bucket %d/%d is %d to %d: not exact", row, column, low, high)
 		}
 		for _, v := range []int64{low, high, low + (high-low)/2} {
-			if r, c := bucketIndex(v); r != row || c != column {
+			if r, c := bucketRowAndColumn(v); r != row || c != column {
 				t.Fatalf("value %d is at %d/%d, want %d/%d", v, r, c, row, column)
 			}
 		}
@@ -62,7 +62,7 @@ func TestBucketsCoverAllValues(t *testing.T) {
 			break
 		}
 		want = high + 1
-		if column++; column == subBuckets {
+		if column++; column == bucketsPerPowerOfTwo {
 			row, column = row+1, 0
 		}
 	}
@@ -72,13 +72,13 @@ func TestBucketsCoverAllValues(t *testing.T) {
 // differ by at most 1/256.
 func TestSketchMatchesSortedValues(t *testing.T) {
 	values, weights := randomWeightedValues(1, 3000)
-	expanded := expandWeights(values, weights)
+	expanded := repeatValuesByWeight(values, weights)
 	sum := new(big.Int)
 	for _, v := range expanded {
 		sum.Add(sum, big.NewInt(v))
 	}
 	exact, _ := new(big.Float).SetInt(sum).Float64()
-	for name, s := range map[string]*Sketch{"sketch": sketchOf(values, weights), "compact": sketchOf(values, weights).Compact()} {
+	for name, s := range map[string]*Sketch{"sketch": sketchOf(values, weights), "compact": sketchOf(values, weights).CompactCopy()} {
 		if s.Count() != uint64(len(expanded)) || s.Min() != expanded[0] || s.Max() != expanded[len(expanded)-1] {
 			t.Errorf("%s: count %d, min %d, max %d; the twin has %d, %d, %d",
 				name, s.Count(), s.Min(), s.Max(), len(expanded), expanded[0], expanded[len(expanded)-1])
@@ -92,7 +92,7 @@ func TestSketchMatchesSortedValues(t *testing.T) {
 		}
 		for _, q := range []float64{0, 0.001, 0.01, 0.07, 0.5, 0.9, 0.99, 0.999, 1} {
 			want := float64(expanded[max(int(math.Ceil(q*float64(len(expanded))-1e-9)), 1)-1])
-			if got := s.Quantile(q); math.Abs(got-want) > want/subBuckets {
+			if got := s.Quantile(q); math.Abs(got-want) > want/bucketsPerPowerOfTwo {
 				t.Errorf("%s: Quantile(%g) = %g, want %g", name, q, got, want)
 			}
 		}
@@ -144,15 +144,15 @@ func TestMergeIsOrderIndependent(t *testing.T) {
 	var forwards, backwards Sketch
 	for i := range pieces {
 		forwards.Merge(pieces[i])
-		backwards.Merge(pieces[len(pieces)-1-i].Compact())
+		backwards.Merge(pieces[len(pieces)-1-i].CompactCopy())
 	}
 	tree := slices.Clone(pieces)
 	for len(tree) > 1 {
-		into := tree[0].Compact()
+		into := tree[0].CompactCopy()
 		into.Merge(tree[1])
-		tree = append(tree[2:], into.Compact())
+		tree = append(tree[2:], into.CompactCopy())
 	}
-	for name, got := range map[string]*Sketch{"forwards": &forwards, "backwards": &backwards, "tree": tree[0], "compact": want.Compact()} {
+	for name, got := range map[string]*Sketch{"forwards": &forwards, "backwards": &backwards, "tree": tree[0], "compact": want.CompactCopy()} {
 		if !got.Equal(want) || !want.Equal(got) {
 			t.Errorf("%s: not what one sketch saw", name)
 		}
@@ -164,27 +164,27 @@ func TestMergeIsOrderIndependent(t *testing.T) {
 	if forwards.Equal(want) {
 		t.Error("Equal does not see one more value")
 	}
-	double := want.Compact()
+	double := want.CompactCopy()
 	double.Merge(double)
 	if double.Count() != 2*want.Count() || double.Sum() != 2*want.Sum() || double.Quantile(0.5) != want.Quantile(0.5) {
 		t.Error("merging a sketch into itself does not double it")
 	}
 }
 
-func TestCompactIsIndependentAndSmall(t *testing.T) {
+func TestCompactCopyIsIndependentAndSmall(t *testing.T) {
 	s := rng.New(1, "sketch", "latencies")
 	var live Sketch
-	for range 100_000 { // latencies in ns, as in a typical replication
+	for range 100_000 { // latencies in ns, like those of a typical simulation run
 		live.Add(int64(s.LognormalDuration(5_000_000, 50_000_000)), 1)
 	}
-	c := live.Compact()
-	before := c.Compact()
+	c := live.CompactCopy()
+	before := c.CompactCopy()
 	live.Add(1, 1)
 	if !c.Equal(before) {
 		t.Error("the compact copy moved with its original")
 	}
 	// The sketch has about 2,000 buckets of two to four bytes each.
-	if size := int(unsafe.Sizeof(*c)) + cap(c.packed); size > 8192 || cap(c.packed) != len(c.packed) {
+	if size := int(unsafe.Sizeof(*c)) + cap(c.packedBuckets); size > 8192 || cap(c.packedBuckets) != len(c.packedBuckets) {
 		t.Errorf("a compact sketch takes %d bytes", size)
 	}
 	c.Add(1, 1)
@@ -192,7 +192,7 @@ func TestCompactIsIndependentAndSmall(t *testing.T) {
 		t.Error("adding to a compact copy is not adding to the original")
 	}
 	var empty Sketch
-	if got := empty.Compact(); got.Count() != 0 {
+	if got := empty.CompactCopy(); got.Count() != 0 {
 		t.Error("the compact copy of nothing is not empty")
 	}
 }
@@ -225,7 +225,7 @@ func TestEmptyAndNilSketches(t *testing.T) {
 		for b := range s.Buckets() {
 			t.Errorf("%s: has bucket %v", name, b)
 		}
-		if c := s.Compact(); c == nil || c.Count() != 0 {
+		if c := s.CompactCopy(); c == nil || c.Count() != 0 {
 			t.Errorf("%s: its compact copy is not empty", name)
 		}
 		into := sketchOf([]int64{3}, []uint64{1})

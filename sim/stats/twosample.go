@@ -90,10 +90,10 @@ func uStatistic(a, b []float64) (u, ties float64) {
 	return u, ties
 }
 
-// exactMannWhitneyP returns the probability that U is at least deviation away from its mean, if
-// every subset of the pooled values is equally likely to be the smaller sample. It counts subsets
-// by size and rank sum, adding one value at a time. Ranks are doubled so that tied ranks are
-// integers.
+// exactMannWhitneyP returns the probability that U is at least deviation away from its mean. Under
+// the null hypothesis, the smaller sample is a uniformly random subset of the pooled values. The
+// function counts the subsets by size and rank sum, adding one value at a time. Ranks are doubled
+// so that tied ranks are integers.
 //
 // Source: Streitberg and Röhmel, Exact distributions for permutation and rank tests, Statistical
 // Software Newsletter 12 (1986): the shift algorithm.

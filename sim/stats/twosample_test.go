@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// permutationP computes an exact p-value by enumeration: the fraction of all splits of the pooled
+// permutationTestPValue computes an exact p-value by enumeration: the fraction of all splits of the pooled
 // values into samples of the original sizes for which isExtreme is true.
-func permutationP(a, b []float64, isExtreme func(a, b []float64) bool) float64 {
+func permutationTestPValue(a, b []float64, isExtreme func(a, b []float64) bool) float64 {
 	pooled := append(append([]float64{}, a...), b...)
 	hits, total := 0.0, 0.0
 	for set := range uint64(1) << len(pooled) {
@@ -43,7 +43,7 @@ func normalSample(s *rng.Stream, n int, shift float64) []float64 {
 	return values
 }
 
-func TestExactTestsEqualEnumeration(t *testing.T) {
+func TestExactMannWhitneyPValueMatchesBruteForce(t *testing.T) {
 	s := rng.New(1, "tests", "samples")
 	for _, size := range [][2]int{{1, 1}, {1, 6}, {3, 4}, {5, 5}, {6, 4}, {7, 6}} {
 		for _, shift := range []float64{0, 1, 3} {
@@ -51,7 +51,7 @@ func TestExactTestsEqualEnumeration(t *testing.T) {
 			label := fmt.Sprintf("%d and %d values, shift %g", size[0], size[1], shift)
 			u := MannWhitney(a, b)
 			middle := float64(size[0]*size[1]) / 2
-			assertNear(t, "Mann-Whitney's p of "+label, u.P, min(permutationP(a, b, func(x, y []float64) bool {
+			assertNear(t, "Mann-Whitney's p of "+label, u.P, min(permutationTestPValue(a, b, func(x, y []float64) bool {
 				return math.Abs(MannWhitney(x, y).Statistic-middle) >= math.Abs(u.Statistic-middle)-1e-9
 			}), 1), 1e-12)
 			if !u.Exact {
@@ -79,7 +79,7 @@ func TestMannWhitneyWithTies(t *testing.T) {
 	a, b := []float64{1, 2, 2, 3, 3, 4, 5}, []float64{2, 3, 4, 4, 6, 7}
 	got := MannWhitney(a, b)
 	middle := 7 * 6 / 2.
-	want := permutationP(a, b, func(x, y []float64) bool {
+	want := permutationTestPValue(a, b, func(x, y []float64) bool {
 		return math.Abs(MannWhitney(x, y).Statistic-middle) >= math.Abs(got.Statistic-middle)-1e-9
 	})
 	assertNear(t, "p with ties", got.P, want, 1e-12)

@@ -9,10 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/harness/image"
 )
 
-// RealKafka returns a container engine and a Kafka image. It skips the test with -short. If the
+// RequireEngineAndImage returns a container engine and a Kafka image. It skips the test with -short. If the
 // engine or the image is unavailable, it skips the test, or fails it if KAFKASIM_REQUIRE_KAFKA=1 is
 // set.
-func RealKafka(t *testing.T) (*engine.Engine, image.Image) {
+func RequireEngineAndImage(t *testing.T) (*engine.Engine, image.Image) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("real Kafka takes its time")

@@ -19,8 +19,8 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// An Authority is a certificate authority for tests.
-type Authority struct {
+// An CertificateAuthority is a certificate authority for tests.
+type CertificateAuthority struct {
 	KeyPair
 
 	t *testing.T
@@ -32,17 +32,17 @@ type KeyPair struct {
 	Key         *ecdsa.PrivateKey
 }
 
-// NewAuthority returns a new self-signed certificate authority.
-func NewAuthority(t *testing.T) *Authority {
+// NewCertificateAuthority returns a new self-signed certificate authority.
+func NewCertificateAuthority(t *testing.T) *CertificateAuthority {
 	t.Helper()
-	a := &Authority{t: t}
+	a := &CertificateAuthority{t: t}
 	a.KeyPair = a.issue(&x509.Certificate{Subject: pkix.Name{CommonName: "authority"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign})
 	return a
 }
 
 // Issue returns a signed certificate with the given common name, valid for the given host names or
 // IP addresses.
-func (a *Authority) Issue(name string, hosts ...string) KeyPair {
+func (a *CertificateAuthority) Issue(name string, hosts ...string) KeyPair {
 	a.t.Helper()
 	c := &x509.Certificate{Subject: pkix.Name{CommonName: name}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
 	for _, host := range hosts {
@@ -55,7 +55,7 @@ func (a *Authority) Issue(name string, hosts ...string) KeyPair {
 	return a.issue(c)
 }
 
-func (a *Authority) issue(c *x509.Certificate) KeyPair {
+func (a *CertificateAuthority) issue(c *x509.Certificate) KeyPair {
 	a.t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -78,14 +78,14 @@ func (a *Authority) issue(c *x509.Certificate) KeyPair {
 }
 
 // CertificatePEM returns the certificate in PEM format.
-func (i KeyPair) CertificatePEM() string {
-	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: i.Certificate.Raw}))
+func (kp KeyPair) CertificatePEM() string {
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: kp.Certificate.Raw}))
 }
 
 // KeyDER returns the private key in PKCS#8 DER format.
-func (i KeyPair) KeyDER(t *testing.T) []byte {
+func (kp KeyPair) KeyDER(t *testing.T) []byte {
 	t.Helper()
-	der, err := x509.MarshalPKCS8PrivateKey(i.Key)
+	der, err := x509.MarshalPKCS8PrivateKey(kp.Key)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,15 +93,15 @@ func (i KeyPair) KeyDER(t *testing.T) []byte {
 }
 
 // KeyPEM returns the private key in PEM format.
-func (i KeyPair) KeyPEM(t *testing.T) string {
+func (kp KeyPair) KeyPEM(t *testing.T) string {
 	t.Helper()
-	return string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: i.KeyDER(t)}))
+	return string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: kp.KeyDER(t)}))
 }
 
 // BrokerSettings returns settings for brokers whose SECURED listener requires a TLS client
-// certificate and accepts PLAIN, SCRAM and OAUTHBEARER. The super users are anonymous clients of
-// the other listeners and the user admin, whose PLAIN password is password.
-func (a *Authority) BrokerSettings(password string) map[string]string {
+// certificate and accepts PLAIN, SCRAM and OAUTHBEARER. The super users are the anonymous clients
+// of the other listeners and the user "admin", who logs in with PLAIN using the given password.
+func (a *CertificateAuthority) BrokerSettings(password string) map[string]string {
 	a.t.Helper()
 	brokerCert := a.Issue("broker", "127.0.0.1")
 	const modules, listener = "org.apache.kafka.common.security.", "listener.name.secured."
@@ -124,7 +124,7 @@ func (a *Authority) BrokerSettings(password string) map[string]string {
 
 // ClientTLSProperties returns the TLS section of a client.properties file for brokers configured
 // with BrokerSettings.
-func (a *Authority) ClientTLSProperties() string {
+func (a *CertificateAuthority) ClientTLSProperties() string {
 	a.t.Helper()
 	trusted, err := pkcs12.Modern.EncodeTrustStore([]*x509.Certificate{a.Certificate}, "changeit")
 	if err != nil {

@@ -10,10 +10,10 @@ import (
 // constant, so most events are due after all pending events of the same kind. Such events go into
 // one FIFO per kind, and only the rest use the engine's heap.
 type eventQueue struct {
-	now       sim.Time
-	fifos     [eventKindCount]eventFIFO
-	headTimes [eventKindCount]sim.Time // time of each FIFO's first event, or Never if it is empty
-	heap      sim.Engine
+	now        sim.Time
+	fifoByKind [eventKindCount]eventFIFO
+	headTimes  [eventKindCount]sim.Time // time of each FIFO's first event, or Never if it is empty
+	heap       sim.Engine
 }
 
 func newEventQueue() (a eventQueue) {
@@ -29,49 +29,49 @@ type eventFIFO struct {
 	head   int
 }
 
-func (l *eventFIFO) hasEvents() bool { return l.head < len(l.events) }
+func (f *eventFIFO) hasEvents() bool { return f.head < len(f.events) }
 
-func (a *eventQueue) scheduleAfter(d time.Duration, kind sim.Kind, entity sim.Entity, arg int64) {
-	a.schedule(a.now.Add(d), kind, entity, arg)
+func (q *eventQueue) scheduleAfter(d time.Duration, kind sim.Kind, entity sim.Entity, arg int64) {
+	q.schedule(q.now.Add(d), kind, entity, arg)
 }
 
-func (a *eventQueue) schedule(at sim.Time, kind sim.Kind, entity sim.Entity, arg int64) {
-	l := &a.fifos[kind]
+func (q *eventQueue) schedule(at sim.Time, kind sim.Kind, entity sim.Entity, arg int64) {
+	l := &q.fifoByKind[kind]
 	if l.hasEvents() && l.events[len(l.events)-1].At > at {
-		a.heap.Schedule(at, kind, entity, arg)
+		q.heap.Schedule(at, kind, entity, arg)
 		return
 	}
 	if l.head > 0 && len(l.events) == cap(l.events) { // reuse the array instead of growing it
 		l.events, l.head = l.events[:copy(l.events, l.events[l.head:])], 0
 	}
 	l.events = append(l.events, sim.Event{At: at, Kind: kind, Entity: entity, Arg: arg})
-	a.headTimes[kind] = l.events[l.head].At
+	q.headTimes[kind] = l.events[l.head].At
 }
 
 // popNext removes the earliest event and advances the clock to its time. If no event is due by
 // until, it advances the clock to until and returns false.
-func (a *eventQueue) popNext(until sim.Time) (sim.Event, bool) {
+func (q *eventQueue) popNext(until sim.Time) (sim.Event, bool) {
 	at, from := until+1, -1
-	for i := range a.headTimes {
-		if a.headTimes[i] < at {
-			at, from = a.headTimes[i], i
+	for i := range q.headTimes {
+		if q.headTimes[i] < at {
+			at, from = q.headTimes[i], i
 		}
 	}
-	if due, ok := a.heap.PeekTime(); ok && due < at {
-		a.now = due
-		return a.heap.Next()
+	if due, ok := q.heap.NextEventTime(); ok && due < at {
+		q.now = due
+		return q.heap.Next()
 	}
 	if from < 0 {
-		a.now = until
+		q.now = until
 		return sim.Event{}, false
 	}
-	l := &a.fifos[from]
+	l := &q.fifoByKind[from]
 	e := l.events[l.head]
 	if l.head++; l.hasEvents() {
-		a.headTimes[from] = l.events[l.head].At
+		q.headTimes[from] = l.events[l.head].At
 	} else {
-		l.events, l.head, a.headTimes[from] = l.events[:0], 0, sim.Never
+		l.events, l.head, q.headTimes[from] = l.events[:0], 0, sim.Never
 	}
-	a.now = at
+	q.now = at
 	return e, true
 }

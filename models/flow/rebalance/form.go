@@ -8,45 +8,46 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// maxFormationTime is longer than any timeout for which a group waits for its members. A group may
-// never form: if a poll takes longer than max.poll.interval.ms, members leave as fast as they join.
+// maxFormationTime is how long FormGroup waits for a stable group. It exceeds every timeout of the
+// group protocol. A group may never form: if a poll takes longer than max.poll.interval.ms, members
+// leave as fast as they join.
 const maxFormationTime = time.Hour
 
 // FormGroup starts the given number of members before the run begins, and reports whether they form
 // a stable group. If they do not, the members keep running but receive no further events.
-func (c *Group) FormGroup(members int) bool {
-	c.IsForming = true
-	defer func() { c.IsForming = false }()
-	if c.config.Protocol == scenario.ConsumerProtocol {
-		c.startSettled(members)
+func (g *Group) FormGroup(members int) bool {
+	g.IsForming = true
+	defer func() { g.IsForming = false }()
+	if g.config.Protocol == scenario.ConsumerProtocol {
+		g.startAsStableGroup(members)
 	} else {
-		c.startAll(members)
+		g.startMembersInLockstep(members)
 	}
-	for c.suspended = members == 0; !c.suspended; {
-		if c.now() > sim.Time(maxFormationTime) {
-			c.queue, c.suspended, c.OwnershipChanges = newEventQueue(), true, nil
+	for g.isClockSuspended = members == 0; !g.isClockSuspended; {
+		if g.now() > sim.Time(maxFormationTime) {
+			g.queue, g.isClockSuspended, g.OwnershipChanges = newEventQueue(), true, nil
 			return false
 		}
-		c.Run(c.now().Add(time.Second))
+		g.Run(g.now().Add(time.Second))
 	}
-	c.clockOffset = -time.Duration(c.queue.now) // reset the simulation time to 0
+	g.clockOffset = -time.Duration(g.queue.now) // reset the simulation time to 0
 	return true
 }
 
-// startSettled starts members of the consumer protocol as if they had joined long ago, with
+// startAsStableGroup starts members of the consumer protocol as if they had joined long ago, with
 // staggered heartbeats.
-func (c *Group) startSettled(members int) {
+func (g *Group) startAsStableGroup(members int) {
 	machines := make([]*groups.Member, members)
 	for i := range machines {
-		machines[i] = &c.Members[i].machine
+		machines[i] = &g.Members[i].stateMachine
 	}
-	c.coordinator.InitStable(machines)
-	c.applyGroupEffects(c.coordinator.Load(c.queue.now, c.groupEffects[:0]))
+	g.coordinator.InitAsStableGroup(machines)
+	g.applyGroupEffects(g.coordinator.Load(g.queue.now, g.groupEffects[:0]))
 	for i := range int32(members) {
-		c.Start(i)
-		c.Run(c.now().Add(c.config.Config.HeartbeatInterval / time.Duration(members)))
+		g.Start(i)
+		g.Run(g.now().Add(g.config.Config.HeartbeatInterval / time.Duration(members)))
 	}
 }
 
 // Rebalances returns the number of rebalances that the group has completed.
-func (c *Group) Rebalances() int { return c.coordinator.RebalanceCount() }
+func (g *Group) Rebalances() int { return g.coordinator.RebalanceCount() }

@@ -17,56 +17,56 @@ import (
 // hours without a rebalance cost nothing. This is safe because every deadline in the state machines
 // is relative to a message. Call Wake before applying any event to the group.
 type Group struct {
-	config           *scenario.Group
-	oneWayDelay      time.Duration // latency of one message, including its handling
-	queue            eventQueue
-	clockOffset      time.Duration // simulation time minus the event queue's clock
-	coordinator      *groups.Group
-	Members          []Member
-	simulated        []int32 // running members that are not cohort followers
-	cohort           cohort
-	payloads         []eventPayload
-	freePayloads     []int32  // unused indexes of payloads
-	suspended        bool     // the event queue's clock is stopped
-	outageEnd        sim.Time // no broker is reachable before this time
-	generationKnown  bool     // the members know the latest generation
-	lastHeartbeat    sim.Time // last heartbeat or SyncGroup response, by the event queue's clock
-	deadMembers      []deadMember
-	OwnershipChanges []OwnershipChange     // accumulated until the caller clears them
-	memberEffects    []groups.MemberEffect // scratch buffer, reused between calls
-	groupEffects     []groups.GroupEffect  // scratch buffer, reused between calls
+	config                      *scenario.Group
+	oneWayDelay                 time.Duration // latency of one message, including its handling
+	queue                       eventQueue
+	clockOffset                 time.Duration // simulation time minus the event queue's clock
+	coordinator                 *groups.Group
+	Members                     []Member
+	individuallySimulated       []int32 // running members that are not simulated through a representative
+	lockstep                    lockstepMembers
+	payloads                    []eventPayload
+	freePayloadIndexes          []int32  // unused indexes of payloads
+	isClockSuspended            bool     // the event queue's clock is stopped
+	outageEnd                   sim.Time // no broker is reachable before this time
+	membersHaveLatestGeneration bool     // the members know the latest generation
+	lastHeartbeat               sim.Time // last heartbeat or SyncGroup response, by the event queue's clock
+	unresponsiveMembers         []unresponsiveMember
+	OwnershipChanges            []OwnershipChange     // partition assignments and revocations, accumulated until the caller clears them
+	memberEffects               []groups.MemberEffect // scratch buffer, reused between calls
+	groupEffects                []groups.GroupEffect  // scratch buffer, reused between calls
 
 	IsForming bool // FormGroup is running, and the clock is not yet simulation time
 	// Assign is the task assignor of a Kafka Streams group. It must be set before FormGroup is
 	// called for such a group.
-	Assign func(now sim.Time, roster *groups.Roster) *groups.Plan
+	Assign func(now sim.Time, roster *groups.GroupMemberList) *groups.GroupAssignment
 }
 
-// A deadMember is a crashed, paused or closed member that the coordinator still lists but that
-// sends no heartbeats. Its session expires in simulation time, because the group's own clock may be
-// suspended.
-type deadMember struct {
+// An unresponsiveMember is a crashed, paused or closed member that the coordinator still lists but
+// that sends no heartbeats. Its session expires in simulation time, because the group's own clock
+// may be suspended.
+type unresponsiveMember struct {
 	key           groups.MemberKey
 	sessionEnd    sim.Time
-	lastHeartbeat sim.Time // last common heartbeat before the member became unresponsive
+	lastHeartbeat sim.Time // the group's last heartbeat before the member became unresponsive
 }
 
 // A Member is the consumer client of one group member.
 type Member struct {
-	machine         groups.Member
-	Incarnation     int64 // incremented whenever the process starts or ends
-	Up              bool
-	Paused          bool
-	Leaving         bool          // the member is closing its client
-	deferredEvents  []sim.Event   // events that arrived while the member was paused
-	RestartPending  bool          // the member restarts as soon as it has left
-	PollTime        time.Duration // processing time per poll; 0 if the member waits for records
-	pollNumber      int64         // sequence number of the current poll
-	rebalanceCommit sim.Time      // last commit triggered by a rebalance, in simulation time
+	stateMachine      groups.Member
+	Incarnation       int64 // incremented whenever the process starts or ends
+	Up                bool
+	Paused            bool
+	Leaving           bool          // the member is closing its client
+	deferredEvents    []sim.Event   // events that arrived while the member was paused
+	RestartPending    bool          // the member restarts as soon as it has left
+	PollTime          time.Duration // processing time per poll; 0 if the member waits for records
+	pollNumber        int64         // sequence number of the current poll
+	rebalanceCommitAt sim.Time      // last commit triggered by a rebalance, in simulation time
 
-	inCohort bool             // the member is simulated through the cohort's representative
-	assigned []int32          // latest assignment, valid while inCohort is set
-	key      groups.MemberKey // member key for the coordinator, valid while inCohort is set
+	isRepresented      bool             // the member runs in lockstep with a representative, which is simulated in its place
+	assignedPartitions []int32          // latest assignment, valid while isRepresented is set
+	key                groups.MemberKey // member key for the coordinator, valid while isRepresented is set
 }
 
 // An eventPayload holds the request, response or timer of a pending event.
@@ -84,236 +84,236 @@ type OwnershipChange struct {
 	Partition int32
 	Member    int32
 	Assigned  bool
-	Commit    sim.Time // time of the commit before a revocation, or Never if there was none
+	CommitAt  sim.Time // time of the commit before a revocation, or Never if there was none
 }
 
 const (
-	evRequest          sim.Kind = iota + 1 // Arg: payload index
-	evResponse                             // Arg: payload index
-	evTimer                                // Arg: payload index
-	evStored                               // Arg: version of the group metadata record
-	evCoordinatorFound                     // Arg: incarnation, also for evWake, evRevoked and evClose
+	evRequest          sim.Kind = iota + 1 // a request reaches the coordinator; Arg is the payload index
+	evResponse                             // a response reaches a member; Arg is the payload index
+	evTimer                                // a coordinator timer fires; Arg is the payload index
+	evStored                               // the group metadata is stored; Arg is the version of its record
+	evCoordinatorFound                     // Arg is the member's incarnation, as it is for evWake, evRevoked and evClose
 	evWake
 	evRevoked
 	evClose
-	evPoll         // Arg: poll number
+	evPoll         // a member polls again; Arg is the poll's sequence number
 	eventKindCount // array size, not an event kind
 )
 
 // New returns a group whose members have not started yet.
-func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.TopicPartitions, oneWayDelay time.Duration) *Group {
+func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.PartitionCount, oneWayDelay time.Duration) *Group {
 	c := &Group{config: config, oneWayDelay: oneWayDelay, queue: newEventQueue(), coordinator: groups.NewGroup(groups.NewGroupConfig(config, cluster, topics))}
 	c.Members = make([]Member, config.MaxMembers())
 	for i := range c.Members {
 		member := groups.NewMemberConfig(config, i, topics)
-		if config.HasWarmups() {
-			member.Assign = func(roster *groups.Roster) *groups.Plan { return c.Assign(c.now(), roster) }
+		if config.UsesWarmupReplicas() {
+			member.CustomAssignor = func(roster *groups.GroupMemberList) *groups.GroupAssignment { return c.Assign(c.now(), roster) }
 		}
-		c.Members[i].machine = *groups.NewMember(member)
+		c.Members[i].stateMachine = *groups.NewMember(member)
 	}
 	c.applyGroupEffects(c.coordinator.Load(0, c.groupEffects[:0]))
 	return c
 }
 
 // IsQuiescent reports whether the group is stable or empty and has no rebalance activity pending.
-func (c *Group) IsQuiescent() bool {
-	if c.suspended { // only a quiescent group is suspended
+func (g *Group) IsQuiescent() bool {
+	if g.isClockSuspended { // only a quiescent group is suspended
 		return true
 	}
-	if c.coordinator.State() != groups.GroupStable && c.coordinator.State() != groups.GroupEmpty {
+	if g.coordinator.State() != groups.GroupStable && g.coordinator.State() != groups.GroupEmpty {
 		return false
 	}
 	live := 0
-	for _, i := range c.simulated {
-		m := &c.Members[i]
+	for _, i := range g.individuallySimulated {
+		m := &g.Members[i]
 		if m.Paused {
 			continue
 		}
-		if live++; m.Leaving || !m.machine.IsIdle() || m.machine.Generation() != c.coordinator.Generation() {
+		if live++; m.Leaving || !m.stateMachine.IsIdle() || m.stateMachine.Generation() != g.coordinator.Generation() {
 			return false
 		}
 	}
-	for i := range c.deadMembers {
-		if c.coordinator.HasMember(c.deadMembers[i].key) {
+	for i := range g.unresponsiveMembers {
+		if g.coordinator.HasMember(g.unresponsiveMembers[i].key) {
 			live++
 		}
 	}
-	return live == c.coordinator.MemberCount()
+	return live == g.coordinator.MemberCount()
 }
 
 // NextDeadline returns the next time at which a quiescent group changes without outside input,
 // because a session expires or a cluster outage ends.
-func (c *Group) NextDeadline() sim.Time {
+func (g *Group) NextDeadline() sim.Time {
 	at := sim.Never
-	if len(c.deadMembers) > 0 {
-		at = c.deadMembers[0].sessionEnd
+	if len(g.unresponsiveMembers) > 0 {
+		at = g.unresponsiveMembers[0].sessionEnd
 	}
-	if c.outageEnd > 0 {
-		at = min(at, c.outageEnd)
+	if g.outageEnd > 0 {
+		at = min(at, g.outageEnd)
 	}
 	return at
 }
 
 // Run advances the group to the given simulation time.
-func (c *Group) Run(until sim.Time) {
-	if c.outageEnd > 0 && c.outageEnd <= until {
-		c.advanceTo(max(c.outageEnd, c.now()))
-		c.outageEnd, c.suspended = 0, false
+func (g *Group) Run(until sim.Time) {
+	if g.outageEnd > 0 && g.outageEnd <= until {
+		g.advanceTo(max(g.outageEnd, g.now()))
+		g.outageEnd, g.isClockSuspended = 0, false
 	}
-	for len(c.deadMembers) > 0 && c.deadMembers[0].sessionEnd <= until {
-		x := c.deadMembers[0]
-		c.advanceTo(max(x.sessionEnd, c.now()))
-		c.deadMembers = c.deadMembers[1:]
-		if c.coordinator.HasMember(x.key) {
-			c.Wake(c.now().Sub(x.lastHeartbeat))
+	for len(g.unresponsiveMembers) > 0 && g.unresponsiveMembers[0].sessionEnd <= until {
+		x := g.unresponsiveMembers[0]
+		g.advanceTo(max(x.sessionEnd, g.now()))
+		g.unresponsiveMembers = g.unresponsiveMembers[1:]
+		if g.coordinator.HasMember(x.key) {
+			g.Wake(g.now().Sub(x.lastHeartbeat))
 			// For the other members, a session timeout has the same effect as a LeaveGroup request.
-			c.applyGroupEffects(c.coordinator.OnRequest(c.queue.now, groups.GroupRequest{Kind: groups.LeaveGroup, Key: x.key}, c.groupEffects[:0]))
+			g.applyGroupEffects(g.coordinator.OnRequest(g.queue.now, groups.GroupRequest{Kind: groups.LeaveGroup, Key: x.key}, g.groupEffects[:0]))
 		}
 	}
-	c.advanceTo(until)
+	g.advanceTo(until)
 }
 
 // advanceTo processes events up to the given time, assuming that no session expires. A quiescent
 // group is suspended after its next heartbeats.
-func (c *Group) advanceTo(until sim.Time) {
-	for !c.suspended {
-		e, ok := c.queue.popNext(until.Add(-c.clockOffset))
+func (g *Group) advanceTo(until sim.Time) {
+	for !g.isClockSuspended {
+		e, ok := g.queue.popNext(until.Add(-g.clockOffset))
 		if !ok {
 			return
 		}
-		c.handle(&e)
-		if c.suspended = c.generationKnown && !c.queue.fifos[evResponse].hasEvents() && c.IsQuiescent(); c.suspended {
-			c.mergeIntoCohort()
+		g.handleEvent(&e)
+		if g.isClockSuspended = g.membersHaveLatestGeneration && !g.queue.fifoByKind[evResponse].hasEvents() && g.IsQuiescent(); g.isClockSuspended {
+			g.mergeLockstepMembers()
 		}
 	}
-	c.clockOffset = until.Sub(c.queue.now)
+	g.clockOffset = until.Sub(g.queue.now)
 }
 
-// Wake restarts the clock of a suspended group. after is the time since the members' last
-// heartbeats at which the group continues.
-func (c *Group) Wake(after time.Duration) {
-	if !c.suspended || c.outageEnd > 0 {
+// Wake restarts the clock of a suspended group. The group resumes as if its members had sent their
+// last heartbeats sinceHeartbeat ago.
+func (g *Group) Wake(sinceHeartbeat time.Duration) {
+	if !g.isClockSuspended || g.outageEnd > 0 {
 		return
 	}
-	interval := c.config.Config.HeartbeatInterval
-	ahead := (after - c.queue.now.Sub(c.lastHeartbeat)) % interval
+	interval := g.config.Config.HeartbeatInterval
+	ahead := (sinceHeartbeat - g.queue.now.Sub(g.lastHeartbeat)) % interval
 	if ahead < 0 {
 		ahead += interval
 	}
-	now := c.now()
-	for until := c.queue.now.Add(ahead); ; {
-		e, ok := c.queue.popNext(until)
+	now := g.now()
+	for until := g.queue.now.Add(ahead); ; {
+		e, ok := g.queue.popNext(until)
 		if !ok {
 			break
 		}
-		c.handle(&e)
+		g.handleEvent(&e)
 	}
-	c.clockOffset = now.Sub(c.queue.now)
-	c.suspended = false
-	c.mergeIntoCohort()
+	g.clockOffset = now.Sub(g.queue.now)
+	g.isClockSuspended = false
+	g.mergeLockstepMembers()
 }
 
 // DisconnectUntil leaves the members without any broker until the given time. Like kgo clients,
 // they drop their partitions and rejoin afterwards. Their sessions start afresh with the restarted
 // coordinator.
-func (c *Group) DisconnectUntil(until sim.Time) {
-	for _, i := range slices.Clone(c.simulated) {
-		if m := &c.Members[i]; !m.Paused {
-			c.applyMemberEffects(i, m.machine.OnDisconnect(c.queue.now, c.memberEffects[:0]))
-			c.applyMemberEffects(i, m.machine.OnRequestFailed(c.queue.now, c.memberEffects[:0]))
+func (g *Group) DisconnectUntil(until sim.Time) {
+	for _, i := range slices.Clone(g.individuallySimulated) {
+		if m := &g.Members[i]; !m.Paused {
+			g.applyMemberEffects(i, m.stateMachine.OnDisconnect(g.queue.now, g.memberEffects[:0]))
+			g.applyMemberEffects(i, m.stateMachine.OnRequestFailed(g.queue.now, g.memberEffects[:0]))
 		}
 	}
-	c.outageEnd, c.suspended = max(c.outageEnd, until), true
+	g.outageEnd, g.isClockSuspended = max(g.outageEnd, until), true
 }
 
 // now returns the current simulation time.
-func (c *Group) now() sim.Time { return c.queue.now.Add(c.clockOffset) }
+func (g *Group) now() sim.Time { return g.queue.now.Add(g.clockOffset) }
 
 // Start starts a member's process. If the member is still leaving, it restarts once it has left.
-func (c *Group) Start(i int32) {
-	m := &c.Members[i]
+func (g *Group) Start(i int32) {
+	m := &g.Members[i]
 	if m.Up {
 		m.RestartPending = m.Leaving
 		return
 	}
 	m.Up, m.Paused, m.Leaving, m.RestartPending, m.PollTime = true, false, false, false, 0
 	m.Incarnation++
-	c.simulated = append(c.simulated, i)
-	now := c.queue.now
-	c.applyMemberEffects(i, m.machine.Start(now, c.memberEffects[:0]))
-	c.applyMemberEffects(i, m.machine.OnPoll(now, c.memberEffects[:0]))
+	g.individuallySimulated = append(g.individuallySimulated, i)
+	now := g.queue.now
+	g.applyMemberEffects(i, m.stateMachine.Start(now, g.memberEffects[:0]))
+	g.applyMemberEffects(i, m.stateMachine.OnPoll(now, g.memberEffects[:0]))
 }
 
 // startSessionTimeout schedules the session expiry of a member that stops responding. The timeout
-// counts from the member's last heartbeat, which all members of a generation send together, or from
-// its last commit, sinceCommit ago, if that is later. With the consumer protocol, only the member's
-// own last heartbeat counts.
-func (c *Group) startSessionTimeout(i int32, sinceCommit time.Duration) {
-	m, sinceHeartbeat := &c.Members[i].machine, c.queue.now.Sub(c.lastHeartbeat)%c.config.Config.HeartbeatInterval
+// counts from the member's last heartbeat or its last commit (sinceCommit ago), whichever is later.
+// All members of a generation send their heartbeats together. With the consumer protocol, only the
+// member's own last heartbeat counts.
+func (g *Group) startSessionTimeout(i int32, sinceCommit time.Duration) {
+	m, sinceHeartbeat := &g.Members[i].stateMachine, g.queue.now.Sub(g.lastHeartbeat)%g.config.Config.HeartbeatInterval
 	sinceContact := min(sinceHeartbeat, sinceCommit)
-	if c.config.Protocol == scenario.ConsumerProtocol {
-		sinceContact = m.SinceLastHeartbeat(c.queue.now)
+	if g.config.Protocol == scenario.ConsumerProtocol {
+		sinceContact = m.SinceLastHeartbeat(g.queue.now)
 	}
-	x := deadMember{key: m.Key(), lastHeartbeat: c.now().Add(-sinceHeartbeat), sessionEnd: c.now().Add(c.config.Config.SessionTimeout - sinceContact)}
-	at := len(c.deadMembers)
-	for at > 0 && c.deadMembers[at-1].sessionEnd > x.sessionEnd {
+	x := unresponsiveMember{key: m.Key(), lastHeartbeat: g.now().Add(-sinceHeartbeat), sessionEnd: g.now().Add(g.config.Config.SessionTimeout - sinceContact)}
+	at := len(g.unresponsiveMembers)
+	for at > 0 && g.unresponsiveMembers[at-1].sessionEnd > x.sessionEnd {
 		at--
 	}
-	c.deadMembers = slices.Insert(c.deadMembers, at, x)
+	g.unresponsiveMembers = slices.Insert(g.unresponsiveMembers, at, x)
 }
 
 // Crash kills a member's process. sinceCommit is the time since the member's last commit.
-func (c *Group) Crash(i int32, sinceCommit time.Duration) {
-	m := &c.Members[i]
+func (g *Group) Crash(i int32, sinceCommit time.Duration) {
+	m := &g.Members[i]
 	if !m.Up {
 		return
 	}
-	c.detachFromCohort(i)
-	c.changeOwnership(i, m.machine.Owned(), false, sim.Never)
-	c.startSessionTimeout(i, sinceCommit)
-	c.endProcess(i)
-	m.machine.Crash()
+	g.simulateIndividually(i)
+	g.changeOwnership(i, m.stateMachine.OwnedPartitions(), false, sim.Never)
+	g.startSessionTimeout(i, sinceCommit)
+	g.endProcess(i)
+	m.stateMachine.Crash()
 }
 
 // Leave makes a member close its client after the remaining time of its current poll. The process
 // ends when the member has left.
-func (c *Group) Leave(i int32, poll time.Duration) {
-	if m := &c.Members[i]; m.Up && !m.Leaving {
-		c.detachFromCohort(i)
+func (g *Group) Leave(i int32, remainingPollTime time.Duration) {
+	if m := &g.Members[i]; m.Up && !m.Leaving {
+		g.simulateIndividually(i)
 		m.Leaving = true
-		c.queue.scheduleAfter(poll, evClose, sim.Entity(i), m.Incarnation)
+		g.queue.scheduleAfter(remainingPollTime, evClose, sim.Entity(i), m.Incarnation)
 	}
 }
 
 // onMemberLeft ends the process of a member that has closed its client. Static members and Kafka
 // Streams members send no LeaveGroup request, so the coordinator keeps them for one session timeout
 // after their last commit.
-func (c *Group) onMemberLeft(i int32) {
-	m := &c.Members[i]
-	if c.config.Config.StaticMembership || c.config.Config.StaysOnClose {
-		c.startSessionTimeout(i, 0)
+func (g *Group) onMemberLeft(i int32) {
+	m := &g.Members[i]
+	if g.config.Config.StaticMembership || g.config.Config.StaysOnClose {
+		g.startSessionTimeout(i, 0)
 	}
-	c.endProcess(i)
+	g.endProcess(i)
 	if m.RestartPending {
-		c.Start(i)
+		g.Start(i)
 	}
 }
 
 // endProcess marks a member's process as terminated.
-func (c *Group) endProcess(i int32) {
-	m := &c.Members[i]
+func (g *Group) endProcess(i int32) {
+	m := &g.Members[i]
 	m.Up = false
 	m.Incarnation++
-	c.simulated = slices.DeleteFunc(c.simulated, func(k int32) bool { return k == i })
+	g.individuallySimulated = slices.DeleteFunc(g.individuallySimulated, func(k int32) bool { return k == i })
 }
 
 // EnforceRebalance makes the group's leader start a rebalance. A leader that is down does nothing,
 // but its absence leads to a rebalance as well.
-func (c *Group) EnforceRebalance() {
-	for _, i := range c.simulated {
-		if m := &c.Members[i]; m.machine.Key() == c.coordinator.Leader() && !m.Paused {
-			c.detachFromCohort(i)
-			c.applyMemberEffects(i, m.machine.EnforceRebalance(c.queue.now, c.memberEffects[:0]))
+func (g *Group) EnforceRebalance() {
+	for _, i := range g.individuallySimulated {
+		if m := &g.Members[i]; m.stateMachine.Key() == g.coordinator.Leader() && !m.Paused {
+			g.simulateIndividually(i)
+			g.applyMemberEffects(i, m.stateMachine.EnforceRebalance(g.queue.now, g.memberEffects[:0]))
 			return
 		}
 	}
@@ -321,102 +321,102 @@ func (c *Group) EnforceRebalance() {
 
 // Pause suspends a member's process. sinceCommit is the time since the member's last commit. The
 // member keeps its partitions until the group reassigns them.
-func (c *Group) Pause(i int32, sinceCommit time.Duration) {
-	if m := &c.Members[i]; m.Up && !m.Paused {
-		c.detachFromCohort(i)
+func (g *Group) Pause(i int32, sinceCommit time.Duration) {
+	if m := &g.Members[i]; m.Up && !m.Paused {
+		g.simulateIndividually(i)
 		m.Paused = true
-		c.startSessionTimeout(i, sinceCommit)
+		g.startSessionTimeout(i, sinceCommit)
 	}
 }
 
-// Owned returns the partitions that a member's client believes it owns.
-func (c *Group) Owned(i int32) []int32 { return c.Members[i].machine.Owned() }
+// OwnedPartitions returns the partitions that a member's client believes it owns.
+func (g *Group) OwnedPartitions(i int32) []int32 { return g.Members[i].stateMachine.OwnedPartitions() }
 
 // Resume continues a paused member and delivers its deferred events. Actions that need a poll by
-// the application are delayed by the duration poll.
-func (c *Group) Resume(i int32, poll time.Duration) {
-	m := &c.Members[i]
+// the application are delayed by remainingPollTime.
+func (g *Group) Resume(i int32, remainingPollTime time.Duration) {
+	m := &g.Members[i]
 	if !m.Up || !m.Paused {
 		return
 	}
 	m.Paused = false
-	c.deadMembers = slices.DeleteFunc(c.deadMembers, func(x deadMember) bool { return x.key == m.machine.Key() })
-	if poll > 0 {
+	g.unresponsiveMembers = slices.DeleteFunc(g.unresponsiveMembers, func(x unresponsiveMember) bool { return x.key == m.stateMachine.Key() })
+	if remainingPollTime > 0 {
 		m.pollNumber++
-		c.applyMemberEffects(i, m.machine.OnProcessing(c.queue.now, c.memberEffects[:0]))
-		c.queue.scheduleAfter(poll, evPoll, sim.Entity(i), m.pollNumber)
+		g.applyMemberEffects(i, m.stateMachine.OnProcessingStarted(g.queue.now, g.memberEffects[:0]))
+		g.queue.scheduleAfter(remainingPollTime, evPoll, sim.Entity(i), m.pollNumber)
 	}
 	deferred := m.deferredEvents
 	m.deferredEvents = nil
 	for _, e := range deferred {
-		if e.At = c.queue.now; e.Kind == evClose {
-			c.queue.scheduleAfter(poll, e.Kind, e.Entity, e.Arg)
+		if e.At = g.queue.now; e.Kind == evClose {
+			g.queue.scheduleAfter(remainingPollTime, e.Kind, e.Entity, e.Arg)
 		} else {
-			c.onMember(&e)
+			g.deliverToMember(&e)
 		}
 	}
 	if m.Up {
-		c.applyMemberEffects(i, m.machine.OnWake(c.queue.now, c.memberEffects[:0]))
+		g.applyMemberEffects(i, m.stateMachine.OnWake(g.queue.now, g.memberEffects[:0]))
 	}
 }
 
 // SetPollTime sets how long a member spends processing each poll from now on.
-func (c *Group) SetPollTime(i int32, work time.Duration) {
-	m := &c.Members[i]
+func (g *Group) SetPollTime(i int32, work time.Duration) {
+	m := &g.Members[i]
 	idle := m.PollTime == 0
 	if idle && work > 0 {
-		c.detachFromCohort(i)
+		g.simulateIndividually(i)
 	}
 	m.PollTime = work
 	if idle && work > 0 && m.Up && !m.Paused {
-		c.startProcessing(i)
+		g.startProcessing(i)
 	}
 }
 
 // startProcessing makes a member start to process one poll.
-func (c *Group) startProcessing(i int32) {
-	m := &c.Members[i]
+func (g *Group) startProcessing(i int32) {
+	m := &g.Members[i]
 	m.pollNumber++
-	c.applyMemberEffects(i, m.machine.OnProcessing(c.queue.now, c.memberEffects[:0]))
-	c.queue.scheduleAfter(m.PollTime, evPoll, sim.Entity(i), m.pollNumber)
+	g.applyMemberEffects(i, m.stateMachine.OnProcessingStarted(g.queue.now, g.memberEffects[:0]))
+	g.queue.scheduleAfter(m.PollTime, evPoll, sim.Entity(i), m.pollNumber)
 }
 
-func (c *Group) handle(e *sim.Event) {
+func (g *Group) handleEvent(e *sim.Event) {
 	switch e.Kind {
 	case evRequest:
-		c.onRequest(e)
+		g.onRequest(e)
 	case evTimer:
-		c.applyGroupEffects(c.coordinator.OnTimer(e.At, c.takePayload(e.Arg).timer, c.groupEffects[:0]))
+		g.applyGroupEffects(g.coordinator.OnTimer(e.At, g.takePayload(e.Arg).timer, g.groupEffects[:0]))
 	case evStored:
-		c.applyGroupEffects(c.coordinator.OnStored(e.At, int32(e.Arg), groups.NoGroupError, c.groupEffects[:0]))
+		g.applyGroupEffects(g.coordinator.OnStored(e.At, int32(e.Arg), groups.NoGroupError, g.groupEffects[:0]))
 	default:
-		c.onMember(e)
+		g.deliverToMember(e)
 	}
 }
 
 // onRequest delivers a request to the coordinator.
-func (c *Group) onRequest(e *sim.Event) {
-	x := c.takePayload(e.Arg)
-	c.generationKnown = x.request.Kind == groups.GroupHeartbeat
-	if c.generationKnown && c.config.Protocol != scenario.ConsumerProtocol { // with the consumer protocol, each member keeps its own heartbeat phase
-		c.lastHeartbeat = e.At
+func (g *Group) onRequest(e *sim.Event) {
+	x := g.takePayload(e.Arg)
+	g.membersHaveLatestGeneration = x.request.Kind == groups.GroupHeartbeat
+	if g.membersHaveLatestGeneration && g.config.Protocol != scenario.ConsumerProtocol { // with the consumer protocol, each member keeps its own heartbeat phase
+		g.lastHeartbeat = e.At
 	}
-	c.applyGroupEffects(c.coordinator.OnRequest(e.At, x.request, c.groupEffects[:0]))
+	g.applyGroupEffects(g.coordinator.OnRequest(e.At, x.request, g.groupEffects[:0]))
 }
 
-// onMember delivers an event to a member's client.
-func (c *Group) onMember(e *sim.Event) {
-	m, i := &c.Members[e.Entity], int32(e.Entity)
+// deliverToMember delivers an event to a member's client.
+func (g *Group) deliverToMember(e *sim.Event) {
+	m, i := &g.Members[e.Entity], int32(e.Entity)
 	incarnation := e.Arg
 	if e.Kind == evResponse {
-		incarnation = c.payloads[e.Arg].incarnation
+		incarnation = g.payloads[e.Arg].incarnation
 	}
 	if e.Kind == evPoll {
 		incarnation = m.Incarnation // poll events are validated by pollNumber instead
 	}
-	if !m.Up || m.inCohort || incarnation != m.Incarnation {
+	if !m.Up || m.isRepresented || incarnation != m.Incarnation {
 		if e.Kind == evResponse {
-			c.takePayload(e.Arg)
+			g.takePayload(e.Arg)
 		}
 		return
 	}
@@ -428,127 +428,127 @@ func (c *Group) onMember(e *sim.Event) {
 	}
 	switch e.Kind {
 	case evResponse:
-		x := c.takePayload(e.Arg).response
+		x := g.takePayload(e.Arg).response
 		if x.Kind == groups.SyncGroup { // the heartbeat interval starts at the SyncGroup response
-			c.generationKnown, c.lastHeartbeat = true, e.At
+			g.membersHaveLatestGeneration, g.lastHeartbeat = true, e.At
 		}
-		c.applyMemberEffects(i, m.machine.OnResponse(e.At, x, c.memberEffects[:0]))
+		g.applyMemberEffects(i, m.stateMachine.OnResponse(e.At, x, g.memberEffects[:0]))
 	case evCoordinatorFound:
-		c.applyMemberEffects(i, m.machine.OnCoordinator(e.At, c.memberEffects[:0]))
+		g.applyMemberEffects(i, m.stateMachine.OnCoordinatorFound(e.At, g.memberEffects[:0]))
 	case evWake:
-		c.applyMemberEffects(i, m.machine.OnWake(e.At, c.memberEffects[:0]))
+		g.applyMemberEffects(i, m.stateMachine.OnWake(e.At, g.memberEffects[:0]))
 	case evRevoked:
-		c.applyMemberEffects(i, m.machine.OnRevoked(e.At, c.memberEffects[:0]))
+		g.applyMemberEffects(i, m.stateMachine.OnRevoked(e.At, g.memberEffects[:0]))
 	case evClose:
-		c.applyMemberEffects(i, m.machine.OnClose(e.At, c.memberEffects[:0]))
+		g.applyMemberEffects(i, m.stateMachine.OnClose(e.At, g.memberEffects[:0]))
 	case evPoll:
 		if e.Arg != m.pollNumber {
 			return
 		}
-		c.applyMemberEffects(i, m.machine.OnPoll(e.At, c.memberEffects[:0]))
+		g.applyMemberEffects(i, m.stateMachine.OnPoll(e.At, g.memberEffects[:0]))
 		if m.PollTime > 0 && m.Up {
-			c.startProcessing(i)
+			g.startProcessing(i)
 		}
 	}
 }
 
 // applyMemberEffects executes the effects that a member's state machine has returned.
-func (c *Group) applyMemberEffects(i int32, effects []groups.MemberEffect) {
-	m := &c.Members[i]
-	c.memberEffects = effects
-	var plan *groups.Plan
+func (g *Group) applyMemberEffects(i int32, effects []groups.MemberEffect) {
+	m := &g.Members[i]
+	g.memberEffects = effects
+	var plan *groups.GroupAssignment
 	for k := range effects {
 		e := &effects[k]
 		switch e.Kind {
 		case groups.SendToCoordinator:
-			if e.Request.Plan != nil {
-				plan = e.Request.Plan
+			if e.Request.GroupAssignment != nil {
+				plan = e.Request.GroupAssignment
 			}
-			c.send(evRequest, i, eventPayload{request: e.Request, incarnation: m.Incarnation})
+			g.send(evRequest, i, eventPayload{request: e.Request, incarnation: m.Incarnation})
 		case groups.FindCoordinator:
-			c.queue.scheduleAfter(2*c.oneWayDelay, evCoordinatorFound, sim.Entity(i), m.Incarnation)
+			g.queue.scheduleAfter(2*g.oneWayDelay, evCoordinatorFound, sim.Entity(i), m.Incarnation)
 		case groups.CommitBeforeRevoke:
-			if m.rebalanceCommit = c.now(); e.Stop {
-				c.changeOwnership(i, e.Partitions, false, m.rebalanceCommit)
+			if m.rebalanceCommitAt = g.now(); e.StopDelivery {
+				g.changeOwnership(i, e.Partitions, false, m.rebalanceCommitAt)
 			}
-			c.queue.scheduleAfter(2*c.oneWayDelay, evRevoked, sim.Entity(i), m.Incarnation)
+			g.queue.scheduleAfter(2*g.oneWayDelay, evRevoked, sim.Entity(i), m.Incarnation)
 		case groups.RevokePartitions:
-			c.changeOwnership(i, e.Partitions, false, m.rebalanceCommit)
+			g.changeOwnership(i, e.Partitions, false, m.rebalanceCommitAt)
 		case groups.LosePartitions:
-			c.changeOwnership(i, e.Partitions, false, sim.Never)
+			g.changeOwnership(i, e.Partitions, false, sim.Never)
 		case groups.AssignPartitions:
-			c.changeOwnership(i, e.Partitions, true, sim.Never)
+			g.changeOwnership(i, e.Partitions, true, sim.Never)
 		case groups.WakeMember:
-			c.queue.schedule(max(e.At, c.queue.now), evWake, sim.Entity(i), m.Incarnation)
+			g.queue.schedule(max(e.WakeAt, g.queue.now), evWake, sim.Entity(i), m.Incarnation)
 		case groups.MemberFailed:
 		}
 	}
 	if plan != nil {
-		c.splitCohortByPlan(plan)
+		g.detachMembersWithAtypicalAssignment(plan)
 	}
-	if m.Up && m.machine.State() == groups.MemberLeft {
-		c.onMemberLeft(i)
+	if m.Up && m.stateMachine.State() == groups.MemberLeft {
+		g.onMemberLeft(i)
 	}
 }
 
-// changeOwnership records that a member gains or loses partitions. If the member represents the
-// cohort, the followers gain or lose their own partitions too.
-func (c *Group) changeOwnership(i int32, partitions []int32, assigned bool, commit sim.Time) {
-	c.recordOwnership(i, partitions, assigned, commit)
-	if i != c.cohort.representative || c.cohort.followerCount == 0 {
+// changeOwnership records that a member gains or loses partitions. If the member represents others
+// that run in lockstep with it, they gain or lose their own partitions too.
+func (g *Group) changeOwnership(i int32, partitions []int32, assigned bool, commit sim.Time) {
+	g.recordOwnership(i, partitions, assigned, commit)
+	if i != g.lockstep.representative || g.lockstep.representedCount == 0 {
 		return
 	}
-	for k := range c.Members {
-		if m := &c.Members[k]; m.inCohort {
-			c.recordOwnership(int32(k), m.assigned, assigned, commit)
+	for k := range g.Members {
+		if m := &g.Members[k]; m.isRepresented {
+			g.recordOwnership(int32(k), m.assignedPartitions, assigned, commit)
 		}
 	}
 }
 
-func (c *Group) recordOwnership(i int32, partitions []int32, assigned bool, commit sim.Time) {
-	c.OwnershipChanges = slices.Grow(c.OwnershipChanges, len(partitions))
+func (g *Group) recordOwnership(i int32, partitions []int32, assigned bool, commit sim.Time) {
+	g.OwnershipChanges = slices.Grow(g.OwnershipChanges, len(partitions))
 	for _, p := range partitions {
-		c.OwnershipChanges = append(c.OwnershipChanges, OwnershipChange{At: c.now(), Partition: p, Member: i, Assigned: assigned, Commit: commit})
+		g.OwnershipChanges = append(g.OwnershipChanges, OwnershipChange{At: g.now(), Partition: p, Member: i, Assigned: assigned, CommitAt: commit})
 	}
 }
 
 // applyGroupEffects executes the effects that the coordinator's state machine has returned.
-func (c *Group) applyGroupEffects(effects []groups.GroupEffect) {
-	c.groupEffects = effects
+func (g *Group) applyGroupEffects(effects []groups.GroupEffect) {
+	g.groupEffects = effects
 	for k := range effects {
 		e := &effects[k]
 		switch e.Kind {
-		case groups.GroupRespond:
+		case groups.SendGroupResponse:
 			i := int32(e.Response.Key.Member)
-			e.Response.Roster = c.addFollowersToRoster(e.Response.Roster)
-			c.send(evResponse, i, eventPayload{response: e.Response, incarnation: c.Members[i].Incarnation})
-		case groups.GroupStore:
-			c.queue.scheduleAfter(c.oneWayDelay, evStored, 0, int64(e.Version))
-		case groups.GroupWake:
-			c.queue.schedule(max(e.Timer.At, c.queue.now), evTimer, 0, c.storePayload(eventPayload{timer: e.Timer}))
+			e.Response.MemberList = g.addRepresentedMembersToRoster(e.Response.MemberList)
+			g.send(evResponse, i, eventPayload{response: e.Response, incarnation: g.Members[i].Incarnation})
+		case groups.StoreGroupRecord:
+			g.queue.scheduleAfter(g.oneWayDelay, evStored, 0, int64(e.RecordVersion))
+		case groups.ScheduleGroupTimer:
+			g.queue.schedule(max(e.Timer.At, g.queue.now), evTimer, 0, g.storePayload(eventPayload{timer: e.Timer}))
 		}
 	}
 }
 
 // send schedules a message to arrive after the one-way delay.
-func (c *Group) send(kind sim.Kind, i int32, x eventPayload) {
-	c.queue.scheduleAfter(c.oneWayDelay, kind, sim.Entity(i), c.storePayload(x))
+func (g *Group) send(kind sim.Kind, i int32, x eventPayload) {
+	g.queue.scheduleAfter(g.oneWayDelay, kind, sim.Entity(i), g.storePayload(x))
 }
 
 // storePayload stores the payload of an event and returns its index.
-func (c *Group) storePayload(x eventPayload) int64 {
-	if n := len(c.freePayloads); n > 0 {
-		at := c.freePayloads[n-1]
-		c.freePayloads = c.freePayloads[:n-1]
-		c.payloads[at] = x
+func (g *Group) storePayload(x eventPayload) int64 {
+	if n := len(g.freePayloadIndexes); n > 0 {
+		at := g.freePayloadIndexes[n-1]
+		g.freePayloadIndexes = g.freePayloadIndexes[:n-1]
+		g.payloads[at] = x
 		return int64(at)
 	}
-	c.payloads = append(c.payloads, x)
-	return int64(len(c.payloads) - 1)
+	g.payloads = append(g.payloads, x)
+	return int64(len(g.payloads) - 1)
 }
 
 // takePayload returns a stored payload and frees its slot.
-func (c *Group) takePayload(at int64) eventPayload {
-	c.freePayloads = append(c.freePayloads, int32(at))
-	return c.payloads[at]
+func (g *Group) takePayload(at int64) eventPayload {
+	g.freePayloadIndexes = append(g.freePayloadIndexes, int32(at))
+	return g.payloads[at]
 }

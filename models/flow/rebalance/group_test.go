@@ -26,7 +26,7 @@ consumers:
 	if len(problems) > 0 {
 		tb.Fatal(problems)
 	}
-	return New(&spec.Groups[0], &spec.Clusters[0], []groups.TopicPartitions{groups.TopicPartitions(partitions)}, time.Millisecond)
+	return New(&spec.Groups[0], &spec.Clusters[0], []groups.PartitionCount{groups.PartitionCount(partitions)}, time.Millisecond)
 }
 
 // newStableGroup returns a group that has run for one minute and is stable.
@@ -222,9 +222,9 @@ func BenchmarkJoin(b *testing.B) {
 	}
 }
 
-// TestMemberPausedDuringRebalanceCompletesIt pauses a member at each step of a rebalance and checks
+// TestPausedMemberCompletesRebalanceAfterResuming pauses a member at each step of a rebalance and checks
 // that it handles the deferred responses when it resumes.
-func TestMemberPausedDuringRebalanceCompletesIt(t *testing.T) {
+func TestPausedMemberCompletesRebalanceAfterResuming(t *testing.T) {
 	for _, protocol := range []string{"eager", "cooperative", "consumer"} {
 		for step := range 12 {
 			c := newStableGroup(t, 2, 4, protocol)
@@ -240,8 +240,8 @@ func TestMemberPausedDuringRebalanceCompletesIt(t *testing.T) {
 			c.Wake(0)
 			c.Resume(1, 0)
 			c.Run(begins.Add(30 * time.Second))
-			if !c.IsQuiescent() || len(c.Owned(1)) != 2 {
-				t.Errorf("%s, paused %d ms after its start: 25 s after its pause it has %v, and the group is %v", protocol, step, c.Owned(1), c.coordinator.State())
+			if !c.IsQuiescent() || len(c.OwnedPartitions(1)) != 2 {
+				t.Errorf("%s, paused %d ms after its start: 25 s after its pause it has %v, and the group is %v", protocol, step, c.OwnedPartitions(1), c.coordinator.State())
 			}
 		}
 	}

@@ -15,7 +15,7 @@ func (c *Controller) Activate(now sim.Time) {
 	for i := range c.brokers {
 		broker := &c.brokers[i]
 		broker.MetadataOffset = -1
-		broker.shutdownOffset = -1
+		broker.controlledShutdownOffset = -1
 		broker.HasSession = !broker.Fenced || c.config.Version == scenario.V40
 		broker.LastContact = now
 	}
@@ -32,10 +32,10 @@ type RegisterRequest struct {
 	// matches the epoch known to the controller.
 	CleanShutdown bool
 	PreviousEpoch kafka.BrokerEpoch
-	// EmptyDirectory is true if the disk was replaced, so the log directory is new and has a new
+	// HasEmptyLogDirectory is true if the disk was replaced, so the log directory is new and has a new
 	// id. The broker cannot lead any of its earlier partitions until AssignDirectory reports the
 	// new location of its replicas.
-	EmptyDirectory bool
+	HasEmptyLogDirectory bool
 }
 
 // RegisterResult is the response to a RegisterRequest.
@@ -53,7 +53,7 @@ type RegisterResult struct {
 //
 // A process that registers again because it never received the first response keeps its
 // registration and epoch.
-func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka.Change) (RegisterResult, []kafka.Change) {
+func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka.MetadataChange) (RegisterResult, []kafka.MetadataChange) {
 	b, broker := request.Broker, c.broker(request.Broker)
 	if request.Incarnation == broker.incarnation {
 		return RegisterResult{Epoch: broker.Epoch}, out
@@ -61,9 +61,9 @@ func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka
 	if broker.HasSession && !c.isSessionExpired(broker.LastContact, now) {
 		return RegisterResult{Rejected: true}, out
 	}
-	epoch := kafka.BrokerEpoch(c.offset + 1) // QuorumController.registerBroker: nextWriteOffset
+	epoch := kafka.BrokerEpoch(c.lastMetadataOffset + 1) // QuorumController.registerBroker: nextWriteOffset
 	overrides := noOverrides()
-	if clean := request.CleanShutdown && request.PreviousEpoch == broker.Epoch; c.config.ELR && !clean {
+	if clean := request.CleanShutdown && request.PreviousEpoch == broker.Epoch; c.config.ELREnabled && !clean {
 		overrides.uncleanShutdownBroker = b
 		out = c.removeFromISRs(b, overrides, out)
 		out = c.removeFromELRs(b, overrides, out)
@@ -72,10 +72,10 @@ func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka
 		out = c.removeFromISRs(b, overrides, out)
 	}
 	broker.BrokerState = BrokerState{Epoch: epoch, Fenced: true}
-	broker.incarnation, broker.shutdownOffset = request.Incarnation, -1
-	broker.hasEmptyDirectory = broker.hasEmptyDirectory || request.EmptyDirectory
+	broker.incarnation, broker.controlledShutdownOffset = request.Incarnation, -1
+	broker.hasEmptyDirectory = broker.hasEmptyDirectory || request.HasEmptyLogDirectory
 	out = c.appendBrokerRecord(kafka.BrokerRegistered, b, out)
-	broker.registerOffset = c.offset
+	broker.registerOffset = c.lastMetadataOffset
 	return RegisterResult{Epoch: epoch}, out
 }
 
@@ -85,7 +85,7 @@ func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka
 // (core/.../server/BrokerServer.scala). A replica that becomes eligible is not elected until the
 // next change to its partition. AssignDirectory returns false if epoch is not the broker's current
 // epoch.
-func (c *Controller) AssignDirectory(b kafka.BrokerID, epoch kafka.BrokerEpoch, out []kafka.Change) (bool, []kafka.Change) {
+func (c *Controller) AssignDirectory(b kafka.BrokerID, epoch kafka.BrokerEpoch, out []kafka.MetadataChange) (bool, []kafka.MetadataChange) {
 	broker := c.broker(b)
 	if broker.Epoch != epoch {
 		return false, out
@@ -95,7 +95,7 @@ func (c *Controller) AssignDirectory(b kafka.BrokerID, epoch kafka.BrokerEpoch, 
 	}
 	for _, replica := range c.hostedReplicas[b-1] {
 		p := replica.partition
-		if c.partitions[p].Absent.Has(replica.index) {
+		if c.partitions[p].AbsentReplicas.Has(replica.index) {
 			continue
 		}
 		change := c.newPartitionChange(p, electOnline, noOverrides())
@@ -104,7 +104,7 @@ func (c *Controller) AssignDirectory(b kafka.BrokerID, epoch kafka.BrokerEpoch, 
 			next.PartitionEpoch++ // the directory assignment alone bumps the partition epoch
 		}
 		c.storePartition(p, next)
-		out = c.appendRecord(kafka.Change{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
+		out = c.appendMetadataRecord(kafka.MetadataChange{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
 	}
 	broker.hasEmptyDirectory = false
 	return true, out
@@ -116,7 +116,7 @@ type HeartbeatRequest struct {
 	Broker         kafka.BrokerID
 	Epoch          kafka.BrokerEpoch
 	MetadataOffset int64 // offset of the last metadata record that the broker has applied
-	WantFence      bool  // not ready to serve yet
+	WantFence      bool  // the broker asks to be fenced because it is not ready to serve
 	WantShutdown   bool
 }
 
@@ -142,7 +142,7 @@ const (
 // Heartbeat handles a broker heartbeat. It renews the session, and may unfence the broker, fence
 // it, begin its controlled shutdown or allow it to exit
 // (ReplicationControlManager.processBrokerHeartbeat).
-func (c *Controller) Heartbeat(now sim.Time, request HeartbeatRequest, out []kafka.Change) (HeartbeatResult, []kafka.Change) {
+func (c *Controller) Heartbeat(now sim.Time, request HeartbeatRequest, out []kafka.MetadataChange) (HeartbeatResult, []kafka.MetadataChange) {
 	b, broker := request.Broker, c.broker(request.Broker)
 	if request.Epoch != broker.Epoch {
 		return HeartbeatResult{StaleEpoch: true}, out
@@ -173,7 +173,7 @@ func (c *Controller) Heartbeat(now sim.Time, request HeartbeatRequest, out []kaf
 // controlState returns the broker's current lifecycle state.
 func (b *brokerRecord) controlState() controlState {
 	switch {
-	case b.shutdownOffset >= 0:
+	case b.controlledShutdownOffset >= 0:
 		return stateControlledShutdown
 	case b.Fenced:
 		return stateFenced
@@ -206,7 +206,7 @@ func (c *Controller) nextControlState(current controlState, broker *brokerRecord
 		}
 		return stateUnfenced
 	case stateControlledShutdown:
-		if hasLeaders || !c.isAppliedByAllBrokers(broker.shutdownOffset) {
+		if hasLeaders || !c.isAppliedByAllBrokers(broker.controlledShutdownOffset) {
 			return stateControlledShutdown
 		}
 		return stateShutdownNow
@@ -223,7 +223,7 @@ func (c *Controller) isAppliedByAllBrokers(offset int64) bool {
 		// After Activate, a broker that was in controlled shutdown counts as active here even
 		// though its registration does not. Kafka's heartbeat manager keeps its own set of active
 		// brokers.
-		if !broker.Fenced && broker.shutdownOffset < 0 && broker.MetadataOffset < offset {
+		if !broker.Fenced && broker.controlledShutdownOffset < 0 && broker.MetadataOffset < offset {
 			return false
 		}
 	}
@@ -232,9 +232,9 @@ func (c *Controller) isAppliedByAllBrokers(offset int64) bool {
 
 // fence removes b from all ISRs, moves its leaderships and then fences it (handleBrokerFenced). It
 // writes no record for a broker that is already fenced, since that record would change nothing.
-func (c *Controller) fence(b kafka.BrokerID, out []kafka.Change) []kafka.Change {
+func (c *Controller) fence(b kafka.BrokerID, out []kafka.MetadataChange) []kafka.MetadataChange {
 	broker := c.broker(b)
-	broker.shutdownOffset = -1
+	broker.controlledShutdownOffset = -1
 	if broker.Fenced {
 		return out
 	}
@@ -247,13 +247,13 @@ func (c *Controller) fence(b kafka.BrokerID, out []kafka.Change) []kafka.Change 
 
 // unfence makes b eligible and attempts an election for every leaderless partition. Partitions that
 // have a leader are not touched (handleBrokerUnfenced).
-func (c *Controller) unfence(b kafka.BrokerID, out []kafka.Change) []kafka.Change {
+func (c *Controller) unfence(b kafka.BrokerID, out []kafka.MetadataChange) []kafka.MetadataChange {
 	broker := c.broker(b)
 	out = c.appendBrokerRecord(kafka.BrokerUnfenced, b, out)
 	broker.Fenced = false
 	overrides := noOverrides()
 	overrides.brokerToAdd = b
-	for p, ok := c.leaderless.next(0); ok; p, ok = c.leaderless.next(p + 1) {
+	for p, ok := c.leaderlessPartitions.firstAtOrAfter(0); ok; p, ok = c.leaderlessPartitions.firstAtOrAfter(p + 1) {
 		out = c.updateLeaderAndISR(p, overrides, out)
 	}
 	return out
@@ -262,7 +262,7 @@ func (c *Controller) unfence(b kafka.BrokerID, out []kafka.Change) []kafka.Chang
 // beginControlledShutdown removes b from all ISRs and moves its leaderships
 // (handleBrokerInControlledShutdown). The broker may not exit until the other brokers have applied
 // the last record of this batch.
-func (c *Controller) beginControlledShutdown(b kafka.BrokerID, out []kafka.Change) []kafka.Change {
+func (c *Controller) beginControlledShutdown(b kafka.BrokerID, out []kafka.MetadataChange) []kafka.MetadataChange {
 	broker := c.broker(b)
 	if !broker.InControlledShutdown {
 		out = c.appendBrokerRecord(kafka.BrokerInControlledShutdown, b, out)
@@ -271,16 +271,16 @@ func (c *Controller) beginControlledShutdown(b kafka.BrokerID, out []kafka.Chang
 	overrides := noOverrides()
 	overrides.brokerToRemove = b
 	out = c.removeFromISRs(b, overrides, out)
-	broker.shutdownOffset = c.offset
+	broker.controlledShutdownOffset = c.lastMetadataOffset
 	return out
 }
 
-// FenceStale fences the lowest-numbered broker whose session has expired and returns its id, or
-// NoBroker if there is none (maybeFenceOneStaleBroker). Call it every StaleCheckPeriod, and
+// FenceOneStaleBroker fences the lowest-numbered broker whose session has expired and returns its id, or
+// NoBroker if there is none (maybeFenceOneStaleBroker). Call it every StaleBrokerCheckPeriod, and
 // TaskRepeatDelay after a pass that fenced a broker. Kafka iterates over a hash map and spends a
 // separate pass on each expired session of a fenced broker or an obsolete epoch; this method drops
 // such sessions as it scans.
-func (c *Controller) FenceStale(now sim.Time, out []kafka.Change) (kafka.BrokerID, []kafka.Change) {
+func (c *Controller) FenceOneStaleBroker(now sim.Time, out []kafka.MetadataChange) (kafka.BrokerID, []kafka.MetadataChange) {
 	for i := range c.brokers {
 		broker := &c.brokers[i]
 		if !broker.HasSession || !c.isSessionExpired(broker.LastContact, now) {

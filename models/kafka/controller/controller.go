@@ -14,34 +14,36 @@ import (
 // Periods of the active controller's periodic tasks. Each task first runs one period after the
 // controller becomes active (PeriodicTaskControlManager).
 const (
-	// TaskRepeatDelay is the delay before a task runs again when it may have work left, because it
-	// fenced a broker or reached the election limit (PeriodicTask.DEFAULT_IMMEDIATE_PERIOD_NS).
+	// TaskRepeatDelay is the short delay before a periodic controller task runs again when it may
+	// have work left, because it just fenced a broker or reached the election limit
+	// (PeriodicTask.DEFAULT_IMMEDIATE_PERIOD_NS).
 	TaskRepeatDelay = 10 * time.Millisecond
 	// maxElectionsPerTask limits the elections in one run of an election task
 	// (ReplicationControlManager.MAX_ELECTIONS_PER_IMBALANCE).
 	maxElectionsPerTask = 1000
 )
 
-// StaleCheckPeriod returns the interval at which the active controller calls FenceStale: an eighth
-// of broker.session.timeout.ms, but at least 1 ms (QuorumController.maybeFenceStaleBrokerPeriodNs).
-// After a pass that fenced a broker, the next pass follows TaskRepeatDelay later.
-func StaleCheckPeriod(session time.Duration) time.Duration {
+// StaleBrokerCheckPeriod returns the interval at which the active controller checks for expired
+// broker sessions: an eighth of broker.session.timeout.ms, but at least 1 ms
+// (QuorumController.maybeFenceStaleBrokerPeriodNs). After a check that fenced a broker, the next
+// check follows TaskRepeatDelay later.
+func StaleBrokerCheckPeriod(session time.Duration) time.Duration {
 	return max(time.Millisecond, session/8)
 }
 
 // Config holds the startup settings of a controller.
 type Config struct {
 	SessionTimeout time.Duration    // broker.session.timeout.ms, more than 0
-	ELR            bool             // feature eligible.leader.replicas.version = 1
-	Version        scenario.Version // release line whose rules apply
+	ELREnabled     bool             // feature eligible.leader.replicas.version = 1
+	Version        scenario.Version // Kafka version whose controller behaviour is modelled
 }
 
 // PartitionInfo describes a partition at creation.
 type PartitionInfo struct {
-	Replicas          []kafka.BrokerID // assignment, preferred leader first, 1 to MaxReplicas
-	AbsentCount       int              // number of trailing Replicas that do not exist until Reassign adds them
-	MinInsyncReplicas int              // min.insync.replicas of its topic, at least 1
-	UncleanElection   bool             // unclean.leader.election.enable of its topic
+	Replicas           []kafka.BrokerID // assignment, preferred leader first, 1 to MaxReplicas
+	AbsentReplicaCount int              // number of trailing Replicas that do not exist until Reassign adds them
+	MinInsyncReplicas  int              // min.insync.replicas of its topic, at least 1
+	UncleanElection    bool             // unclean.leader.election.enable of its topic
 }
 
 // BrokerState holds a broker's registration and its heartbeat state on the active controller.
@@ -49,19 +51,19 @@ type BrokerState struct {
 	Epoch                kafka.BrokerEpoch
 	Fenced               bool
 	InControlledShutdown bool     // stays set until the broker registers again
-	HasSession           bool     // this broker epoch has a session, which may have expired
-	LastContact          sim.Time // valid if HasSession
-	MetadataOffset       int64    // last reported offset; -1 if none since the registration last changed
+	HasSession           bool     // the broker has a heartbeat session in this epoch, possibly expired
+	LastContact          sim.Time // time of the last heartbeat; valid only if HasSession
+	MetadataOffset       int64    // metadata offset from the last heartbeat; -1 if none since the registration changed
 }
 
 // brokerRecord extends BrokerState with fields that are private to the controller.
 type brokerRecord struct {
 	BrokerState
-	incarnation       int32 // id of the broker process; 0 for the initial process
-	registerOffset    int64 // metadata offset of the broker's registration record
-	shutdownOffset    int64 // offset that active brokers must reach before this broker exits; -1 unless in controlled shutdown
-	leaderCount       int32 // number of partitions that the broker leads
-	hasEmptyDirectory bool  // the log directory is new, and the assignments still name the old one
+	incarnation              int32 // id of the broker process; 0 for the initial process
+	registerOffset           int64 // metadata offset of the broker's registration record
+	controlledShutdownOffset int64 // offset that active brokers must reach before this broker exits; -1 unless in controlled shutdown
+	leaderCount              int32 // number of partitions that the broker leads
+	hasEmptyDirectory        bool  // the disk was replaced, and the replicas are not yet assigned to the new log directory
 }
 
 // isActive reports whether the broker may be a leader or an ISR member
@@ -88,16 +90,16 @@ type partitionSettings struct {
 // Input methods append the records they write to a slice owned by the caller, and return that
 // slice. The records of one call form an atomic batch.
 type Controller struct {
-	config     Config
-	offset     int64 // offset of the last metadata record
-	brokers    []brokerRecord
-	partitions []kafka.PartitionState
-	settings   []partitionSettings
-	leaderless partitionSet
-	imbalanced partitionSet // partitions not led by their preferred replica
+	config               Config
+	lastMetadataOffset   int64 // offset of the last metadata record
+	brokers              []brokerRecord
+	partitions           []kafka.PartitionState
+	settingsByPartition  []partitionSettings
+	leaderlessPartitions partitionSet
+	imbalancedPartitions partitionSet // partitions not led by their preferred replica
 
-	assignments    [][]kafka.BrokerID     // indexed by partition; immutable
-	hostedReplicas [][]hostedReplica      // indexed by broker; immutable
+	assignments    [][]kafka.BrokerID     // brokers assigned to each partition; immutable
+	hostedReplicas [][]hostedReplica      // replicas hosted by each broker; immutable
 	replicaOrders  [][]kafka.ReplicaIndex // replica order of each reassigned partition; nil until the first reassignment
 }
 
@@ -110,21 +112,21 @@ func New(config Config, brokers int, partitions []PartitionInfo) *Controller {
 		panic(fmt.Sprintf("controller: session timeout %s", config.SessionTimeout))
 	}
 	c := &Controller{
-		config:         config,
-		offset:         int64(2*brokers + len(partitions)),
-		brokers:        make([]brokerRecord, brokers),
-		partitions:     make([]kafka.PartitionState, len(partitions)),
-		settings:       make([]partitionSettings, len(partitions)),
-		leaderless:     newPartitionSet(len(partitions)),
-		imbalanced:     newPartitionSet(len(partitions)),
-		assignments:    make([][]kafka.BrokerID, len(partitions)),
-		hostedReplicas: make([][]hostedReplica, brokers),
+		config:               config,
+		lastMetadataOffset:   int64(2*brokers + len(partitions)),
+		brokers:              make([]brokerRecord, brokers),
+		partitions:           make([]kafka.PartitionState, len(partitions)),
+		settingsByPartition:  make([]partitionSettings, len(partitions)),
+		leaderlessPartitions: newPartitionSet(len(partitions)),
+		imbalancedPartitions: newPartitionSet(len(partitions)),
+		assignments:          make([][]kafka.BrokerID, len(partitions)),
+		hostedReplicas:       make([][]hostedReplica, brokers),
 	}
 	for i := range c.brokers {
 		c.brokers[i] = brokerRecord{
-			BrokerState:    BrokerState{Epoch: kafka.BrokerEpoch(i + 1), HasSession: true, MetadataOffset: c.offset},
-			registerOffset: int64(i + 1),
-			shutdownOffset: -1,
+			BrokerState:              BrokerState{Epoch: kafka.BrokerEpoch(i + 1), HasSession: true, MetadataOffset: c.lastMetadataOffset},
+			registerOffset:           int64(i + 1),
+			controlledShutdownOffset: -1,
 		}
 	}
 	for i := range partitions {
@@ -151,9 +153,9 @@ func (c *Controller) createPartition(p kafka.PartitionID, info *PartitionInfo) {
 		c.hostedReplicas[b-1] = append(c.hostedReplicas[b-1], hostedReplica{p, kafka.ReplicaIndex(i)})
 	}
 	c.assignments[p] = info.Replicas
-	c.settings[p] = partitionSettings{info.MinInsyncReplicas, info.UncleanElection}
-	c.partitions[p] = kafka.PartitionState{LastKnownLeader: kafka.NoReplica, ISR: kafka.AllReplicas(n - info.AbsentCount)}
-	c.partitions[p].Absent = kafka.AllReplicas(n) &^ c.partitions[p].ISR
+	c.settingsByPartition[p] = partitionSettings{info.MinInsyncReplicas, info.UncleanElection}
+	c.partitions[p] = kafka.PartitionState{LastKnownLeader: kafka.NoReplica, ISR: kafka.AllReplicas(n - info.AbsentReplicaCount)}
+	c.partitions[p].AbsentReplicas = kafka.AllReplicas(n) &^ c.partitions[p].ISR
 	c.broker(info.Replicas[0]).leaderCount++
 }
 
@@ -165,12 +167,12 @@ func (c *Controller) Broker(b kafka.BrokerID) BrokerState { return c.broker(b).B
 
 // MetadataOffset is the offset of the last record in the metadata log. A broker
 // that has applied every change so far reports it in its heartbeats.
-func (c *Controller) MetadataOffset() int64 { return c.offset }
+func (c *Controller) MetadataOffset() int64 { return c.lastMetadataOffset }
 
 // EffectiveMinISR returns min.insync.replicas of p's topic, capped at its replication factor
 // (getTopicEffectiveMinIsr; KAFKA-15583).
 func (c *Controller) EffectiveMinISR(p kafka.PartitionID) int {
-	return scenario.EffectiveMinISR(c.settings[p].minInsyncReplicas, len(c.assignments[p])-c.partitions[p].Absent.Len())
+	return scenario.EffectiveMinISR(c.settingsByPartition[p].minInsyncReplicas, len(c.assignments[p])-c.partitions[p].AbsentReplicas.Len())
 }
 
 // broker returns the record of b.
@@ -181,9 +183,9 @@ func (c *Controller) broker(b kafka.BrokerID) *brokerRecord {
 	return &c.brokers[b-1]
 }
 
-// appendRecord writes one record to the metadata log.
-func (c *Controller) appendRecord(change kafka.Change, out []kafka.Change) []kafka.Change {
-	c.offset++
+// appendMetadataRecord writes one record to the metadata log.
+func (c *Controller) appendMetadataRecord(change kafka.MetadataChange, out []kafka.MetadataChange) []kafka.MetadataChange {
+	c.lastMetadataOffset++
 	return append(out, change)
 }
 
@@ -191,24 +193,25 @@ func (c *Controller) appendRecord(change kafka.Change, out []kafka.Change) []kaf
 // heartbeat manager resets the broker's reported offset, because it has already set the fencing
 // state (BrokerHeartbeatManager.register). The next heartbeat restores the offset; until then, a
 // controlled shutdown of another broker has to wait.
-func (c *Controller) appendBrokerRecord(kind kafka.ChangeKind, b kafka.BrokerID, out []kafka.Change) []kafka.Change {
+func (c *Controller) appendBrokerRecord(kind kafka.MetadataChangeKind, b kafka.BrokerID, out []kafka.MetadataChange) []kafka.MetadataChange {
 	broker := c.broker(b)
 	broker.MetadataOffset = -1
-	return c.appendRecord(kafka.Change{Kind: kind, Broker: b, Epoch: broker.Epoch}, out)
+	return c.appendMetadataRecord(kafka.MetadataChange{Kind: kind, Broker: b, Epoch: broker.Epoch}, out)
 }
 
 // updatePartition applies change to p and writes a record if the state changed.
-func (c *Controller) updatePartition(p kafka.PartitionID, change *partitionChange, out []kafka.Change) []kafka.Change {
+func (c *Controller) updatePartition(p kafka.PartitionID, change *partitionChange, out []kafka.MetadataChange) []kafka.MetadataChange {
 	old := c.partitions[p]
 	next, kind := c.applyChange(p, change)
 	if next == old {
 		return out
 	}
 	c.storePartition(p, next)
-	return c.appendRecord(kafka.Change{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
+	return c.appendMetadataRecord(kafka.MetadataChange{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
 }
 
-// storePartition stores the new state of p and updates the leader counts and indexes.
+// storePartition stores the new state of p. It also updates the brokers' leader counts and the sets
+// of leaderless and imbalanced partitions.
 func (c *Controller) storePartition(p kafka.PartitionID, next kafka.PartitionState) {
 	old := c.partitions[p]
 	c.partitions[p] = next
@@ -221,25 +224,26 @@ func (c *Controller) storePartition(p kafka.PartitionID, next kafka.PartitionSta
 	if next.Leader != kafka.NoReplica {
 		c.broker(c.assignments[p][next.Leader]).leaderCount++
 	}
-	c.leaderless.set(p, next.Leader == kafka.NoReplica)
-	c.imbalanced.set(p, next.Leader != c.PreferredReplica(p))
+	c.leaderlessPartitions.setMembership(p, next.Leader == kafka.NoReplica)
+	c.imbalancedPartitions.setMembership(p, next.Leader != c.PreferredReplica(p))
 }
 
-// brokerOverrides names the brokers whose registration is about to change, and which a partition
-// update must therefore treat differently from their current records. Unused fields are NoBroker.
-type brokerOverrides struct {
-	brokerToRemove        kafka.BrokerID // is removed from the ISR and loses leadership
-	brokerToAdd           kafka.BrokerID // is treated as unfenced
-	uncleanShutdownBroker kafka.BrokerID // is removed from the ISR and ELR and loses leadership
+// brokerStateOverrides names the brokers whose state is about to change. A partition update treats
+// them as if the change had already happened. Unused fields are NoBroker.
+type brokerStateOverrides struct {
+	brokerToRemove        kafka.BrokerID // broker that leaves the ISR and loses leadership
+	brokerToAdd           kafka.BrokerID // broker that is treated as unfenced
+	uncleanShutdownBroker kafka.BrokerID // broker that leaves the ISR and ELR and loses leadership
 }
 
-// noOverrides returns a brokerOverrides that names no broker.
-func noOverrides() brokerOverrides {
-	return brokerOverrides{kafka.NoBroker, kafka.NoBroker, kafka.NoBroker}
+// noOverrides returns a brokerStateOverrides in which every field is NoBroker.
+func noOverrides() brokerStateOverrides {
+	return brokerStateOverrides{kafka.NoBroker, kafka.NoBroker, kafka.NoBroker}
 }
 
-// newPartitionChange returns a change of p that requests nothing beyond the given overrides.
-func (c *Controller) newPartitionChange(p kafka.PartitionID, mode electionMode, overrides brokerOverrides) partitionChange {
+// newPartitionChange returns a proposed change to partition p. The change keeps the current ISR,
+// except for the brokers that overrides removes.
+func (c *Controller) newPartitionChange(p kafka.PartitionID, mode electionMode, overrides brokerStateOverrides) partitionChange {
 	state := &c.partitions[p]
 	change := partitionChange{
 		targetISR:                state.ISR,
@@ -247,7 +251,7 @@ func (c *Controller) newPartitionChange(p kafka.PartitionID, mode electionMode, 
 		minISR:                   c.EffectiveMinISR(p),
 		mode:                     mode,
 		replicaOrder:             c.replicaOrder(p),
-		elrEnabled:               c.config.ELR,
+		elrEnabled:               c.config.ELREnabled,
 		allowDeadLastKnownLeader: c.config.Version == scenario.V40,
 	}
 	for i, b := range c.assignments[p] {
@@ -257,8 +261,8 @@ func (c *Controller) newPartitionChange(p kafka.PartitionID, mode electionMode, 
 			change.targetISR = change.targetISR.Without(replica)
 		case b == overrides.uncleanShutdownBroker:
 			change.targetISR = change.targetISR.Without(replica)
-			change.uncleanShutdown = change.uncleanShutdown.With(replica)
-		case broker.hasEmptyDirectory || state.Absent.Has(replica):
+			change.uncleanShutdownReplicas = change.uncleanShutdownReplicas.With(replica)
+		case broker.hasEmptyDirectory || state.AbsentReplicas.Has(replica):
 		case b == overrides.brokerToAdd || broker.isActive():
 			change.acceptableLeaders = change.acceptableLeaders.With(replica)
 		}
@@ -269,9 +273,9 @@ func (c *Controller) newPartitionChange(p kafka.PartitionID, mode electionMode, 
 // updateLeaderAndISR recomputes the leader and ISR of p when a broker is removed or becomes
 // available (generateLeaderAndIsrUpdates). It honours the topic's unclean election setting
 // immediately.
-func (c *Controller) updateLeaderAndISR(p kafka.PartitionID, overrides brokerOverrides, out []kafka.Change) []kafka.Change {
+func (c *Controller) updateLeaderAndISR(p kafka.PartitionID, overrides brokerStateOverrides, out []kafka.MetadataChange) []kafka.MetadataChange {
 	mode := electOnline
-	if c.settings[p].uncleanElection {
+	if c.settingsByPartition[p].uncleanElection {
 		mode = electUnclean
 	}
 	change := c.newPartitionChange(p, mode, overrides)
@@ -279,7 +283,7 @@ func (c *Controller) updateLeaderAndISR(p kafka.PartitionID, overrides brokerOve
 }
 
 // removeFromISRs updates every partition that has b in its ISR.
-func (c *Controller) removeFromISRs(b kafka.BrokerID, overrides brokerOverrides, out []kafka.Change) []kafka.Change {
+func (c *Controller) removeFromISRs(b kafka.BrokerID, overrides brokerStateOverrides, out []kafka.MetadataChange) []kafka.MetadataChange {
 	for _, replica := range c.hostedReplicas[b-1] {
 		if c.partitions[replica.partition].ISR.Has(replica.index) {
 			out = c.updateLeaderAndISR(replica.partition, overrides, out)
@@ -289,7 +293,7 @@ func (c *Controller) removeFromISRs(b kafka.BrokerID, overrides brokerOverrides,
 }
 
 // removeFromELRs updates every partition that has b in its ELR.
-func (c *Controller) removeFromELRs(b kafka.BrokerID, overrides brokerOverrides, out []kafka.Change) []kafka.Change {
+func (c *Controller) removeFromELRs(b kafka.BrokerID, overrides brokerStateOverrides, out []kafka.MetadataChange) []kafka.MetadataChange {
 	for _, replica := range c.hostedReplicas[b-1] {
 		if c.partitions[replica.partition].ELR.Has(replica.index) {
 			out = c.updateLeaderAndISR(replica.partition, overrides, out)

@@ -11,7 +11,7 @@ import (
 )
 
 func testConfig(elr bool) Config {
-	return Config{SessionTimeout: 9 * time.Second, ELR: elr, Version: scenario.V43}
+	return Config{SessionTimeout: 9 * time.Second, ELREnabled: elr, Version: scenario.V43}
 }
 
 // This test ports BrokerHeartbeatManagerTest.testCalculateNextBrokerState, with brokers 1 to 6 for
@@ -24,12 +24,12 @@ func TestNextControlStateMatchesKafka(t *testing.T) {
 		c.brokers[i].registerOffset = 100
 	}
 	c.brokers[0].Fenced, c.brokers[4].Fenced = true, true
-	c.brokers[5].shutdownOffset = 99
+	c.brokers[5].controlledShutdownOffset = 99
 	for _, step := range []struct {
-		broker  kafka.BrokerID
-		leads   int32
-		request HeartbeatRequest
-		want    controlState
+		broker      kafka.BrokerID
+		leaderCount int32
+		request     HeartbeatRequest
+		want        controlState
 	}{
 		{1, 0, HeartbeatRequest{WantShutdown: true}, stateShutdownNow},
 		{1, 0, HeartbeatRequest{MetadataOffset: 100}, stateUnfenced},
@@ -44,26 +44,27 @@ func TestNextControlStateMatchesKafka(t *testing.T) {
 		{6, 0, HeartbeatRequest{WantShutdown: true}, stateControlledShutdown},
 	} {
 		broker := c.broker(step.broker)
-		broker.leaderCount = step.leads
+		broker.leaderCount = step.leaderCount
 		if got := c.nextControlState(broker.controlState(), broker, step.request); got != step.want {
-			t.Errorf("broker %d leading %d, %+v: state %d, want %d", step.broker, step.leads, step.request, got, step.want)
+			t.Errorf("broker %d leading %d, %+v: state %d, want %d", step.broker, step.leaderCount, step.request, got, step.want)
 		}
 	}
 	c.brokers[1].Fenced = true // fence the slowest broker, so the lowest active offset becomes 100
 	leaving := c.broker(6)
-	for leads, want := range []controlState{stateShutdownNow, stateControlledShutdown} {
-		leaving.leaderCount = int32(leads)
+	for leaderCount, want := range []controlState{stateShutdownNow, stateControlledShutdown} {
+		leaving.leaderCount = int32(leaderCount)
 		if got := c.nextControlState(leaving.controlState(), leaving, HeartbeatRequest{WantShutdown: true}); got != want {
-			t.Errorf("leading %d: state %d, want %d", leads, got, want)
+			t.Errorf("leading %d: state %d, want %d", leaderCount, got, want)
 		}
 	}
 }
 
-// A broker that dies at a uniformly random point of the heartbeat and stale-check cycles is fenced
-// 7.0 to 10.1 s later: 9 − U(0, 2) + U(0, 1.125) s.
-func TestDeadBrokerIsFencedWithinExpectedWindow(t *testing.T) {
+// A broker is fenced 7.0 to 10.1 s after it dies. The delay is the 9 s session timeout, minus the
+// age of the last heartbeat (0 to 2 s), plus the wait for the next check of expired sessions (0 to
+// 1.125 s).
+func TestDeadBrokerIsFenced7To10SecondsAfterCrash(t *testing.T) {
 	const steps = 40
-	heartbeat, check := 2*time.Second, StaleCheckPeriod(9*time.Second)
+	heartbeat, check := 2*time.Second, StaleBrokerCheckPeriod(9*time.Second)
 	if check != 1125*time.Millisecond {
 		t.Fatalf("the check runs every %s", check)
 	}
@@ -76,7 +77,7 @@ func TestDeadBrokerIsFencedWithinExpectedWindow(t *testing.T) {
 			at := sim.Time(0).Add(check * time.Duration(j) / steps)
 			for {
 				c.Heartbeat(at, HeartbeatRequest{Broker: 2, Epoch: 2}, nil)
-				if fenced, _ := c.FenceStale(at, nil); fenced != kafka.NoBroker {
+				if fenced, _ := c.FenceOneStaleBroker(at, nil); fenced != kafka.NoBroker {
 					break
 				}
 				at = at.Add(check)
@@ -88,15 +89,15 @@ func TestDeadBrokerIsFencedWithinExpectedWindow(t *testing.T) {
 	if shortest < 7*time.Second || longest > 10125*time.Millisecond {
 		t.Errorf("fenced %s to %s after the death", shortest, longest)
 	}
-	// The phases are sampled on a grid, which shifts the mean by up to 39 ms (half a step of each
-	// phase).
+	// The test samples the heartbeat age and the check time on a grid, which shifts the mean by up
+	// to 39 ms (half a grid step of each).
 	if mean := sum / (steps * steps); mean < 8520*time.Millisecond || mean > 8605*time.Millisecond {
 		t.Errorf("fenced %s after the death in the mean, expected 8.56 s", mean)
 	}
 }
 
 // An election task stops after 1000 elections and asks to be run again.
-func TestElectionTasksAreBounded(t *testing.T) {
+func TestElectionTasksStopAfter1000Elections(t *testing.T) {
 	partitions := make([]PartitionInfo, 1500)
 	for i := range partitions {
 		partitions[i] = PartitionInfo{Replicas: []kafka.BrokerID{1, 2}, MinInsyncReplicas: 1, UncleanElection: i%2 == 0}
@@ -109,36 +110,36 @@ func TestElectionTasksAreBounded(t *testing.T) {
 	}
 	for p := range partitions {
 		state := c.Partition(kafka.PartitionID(p))
-		c.AlterPartition(AlterRequest{
+		c.AlterPartition(AlterPartitionRequest{
 			Broker: 2, BrokerEpoch: 2, Partition: kafka.PartitionID(p),
 			LeaderEpoch: state.LeaderEpoch, PartitionEpoch: state.PartitionEpoch, NewISR: 0b11,
 		}, nil)
 	}
 	for run, want := range []struct {
-		elections int
-		again     bool
+		elections      int
+		shouldRunAgain bool
 	}{{1000, true}, {500, false}, {0, false}} {
-		again, out := c.ElectPreferred(nil)
-		if len(out) != want.elections || again != want.again {
-			t.Errorf("run %d: %d elections, again %t", run, len(out), again)
+		shouldRunAgain, out := c.ElectPreferredLeaders(nil)
+		if len(out) != want.elections || shouldRunAgain != want.shouldRunAgain {
+			t.Errorf("run %d: %d elections, again %t", run, len(out), shouldRunAgain)
 		}
 	}
 	// Remove broker 2 from the ISRs, then fence broker 1. Half of the partitions elect broker 2
 	// immediately, and the other half only once unclean elections are enabled.
 	for p := range partitions {
 		state := c.Partition(kafka.PartitionID(p))
-		c.AlterPartition(AlterRequest{
+		c.AlterPartition(AlterPartitionRequest{
 			Broker: 1, BrokerEpoch: 1, Partition: kafka.PartitionID(p),
 			LeaderEpoch: state.LeaderEpoch, PartitionEpoch: state.PartitionEpoch, NewISR: 0b01,
 		}, nil)
 	}
 	c.Heartbeat(0, HeartbeatRequest{Broker: 1, Epoch: 1, WantFence: true}, nil)
-	if again, out := c.ElectUnclean(nil); len(out) != 0 || again {
+	if shouldRunAgain, out := c.ElectUncleanLeaders(nil); len(out) != 0 || shouldRunAgain {
 		t.Errorf("%d unclean elections that no topic allows", len(out))
 	}
 	c.SetTopicConfig(PartitionRange{0, 1500}, TopicConfig{1, true}, nil)
-	if again, out := c.ElectUnclean(nil); len(out) != 750 || again {
-		t.Errorf("%d unclean elections, again %t", len(out), again)
+	if shouldRunAgain, out := c.ElectUncleanLeaders(nil); len(out) != 750 || shouldRunAgain {
+		t.Errorf("%d unclean elections, again %t", len(out), shouldRunAgain)
 	}
 }
 
@@ -146,154 +147,154 @@ func TestElectionTasksAreBounded(t *testing.T) {
 type controllerFuzzer struct {
 	t                  *testing.T
 	random             *rand.Rand
-	c                  *Controller
+	controller         *Controller
 	elrEnabled         bool
 	now                sim.Time
 	leaderByEpoch      []map[kafka.LeaderEpoch]kafka.ReplicaIndex // per partition, the leader seen in each leader epoch
 	replayedPartitions []kafka.PartitionState                     // partition states rebuilt from the change records
-	fenced             []bool                                     // fencing states rebuilt from the change records
+	isFencedByBroker   []bool                                     // fencing states rebuilt from the change records
 }
 
-func (s *controllerFuzzer) step() {
-	s.t.Helper()
-	s.now = s.now.Add(time.Duration(s.random.IntN(3000)) * time.Millisecond)
-	b := kafka.BrokerID(1 + s.random.IntN(len(s.c.brokers)))
-	before := s.c.MetadataOffset()
-	var out []kafka.Change
+func (f *controllerFuzzer) applyRandomInput() {
+	f.t.Helper()
+	f.now = f.now.Add(time.Duration(f.random.IntN(3000)) * time.Millisecond)
+	b := kafka.BrokerID(1 + f.random.IntN(len(f.controller.brokers)))
+	before := f.controller.MetadataOffset()
+	var out []kafka.MetadataChange
 	records := true
-	switch s.random.IntN(12) {
+	switch f.random.IntN(12) {
 	case 0, 1, 2, 3:
-		epoch := s.c.Broker(b).Epoch
-		if s.random.IntN(20) == 0 {
+		epoch := f.controller.Broker(b).Epoch
+		if f.random.IntN(20) == 0 {
 			epoch--
 		}
-		_, out = s.c.Heartbeat(s.now, HeartbeatRequest{
-			Broker: b, Epoch: epoch, MetadataOffset: s.c.MetadataOffset() - int64(s.random.IntN(4)),
-			WantFence: s.random.IntN(8) == 0,
+		_, out = f.controller.Heartbeat(f.now, HeartbeatRequest{
+			Broker: b, Epoch: epoch, MetadataOffset: f.controller.MetadataOffset() - int64(f.random.IntN(4)),
+			WantFence: f.random.IntN(8) == 0,
 			// A broker never cancels a controlled shutdown.
-			WantShutdown: s.c.Broker(b).InControlledShutdown || s.random.IntN(8) == 0,
+			WantShutdown: f.controller.Broker(b).InControlledShutdown || f.random.IntN(8) == 0,
 		}, nil)
 	case 4:
-		_, out = s.c.FenceStale(s.now, nil)
+		_, out = f.controller.FenceOneStaleBroker(f.now, nil)
 	case 5:
-		_, out = s.c.Register(s.now, RegisterRequest{
-			Broker: b, Incarnation: int32(s.c.MetadataOffset()), CleanShutdown: s.random.IntN(2) == 0, PreviousEpoch: s.c.Broker(b).Epoch, EmptyDirectory: s.random.IntN(4) == 0,
+		_, out = f.controller.Register(f.now, RegisterRequest{
+			Broker: b, Incarnation: int32(f.controller.MetadataOffset()), CleanShutdown: f.random.IntN(2) == 0, PreviousEpoch: f.controller.Broker(b).Epoch, HasEmptyLogDirectory: f.random.IntN(4) == 0,
 		}, nil)
 	case 6, 7, 8:
-		out = s.alterPartition()
+		out = f.alterPartition()
 	case 9:
-		_, out = s.c.ElectPreferred(nil)
+		_, out = f.controller.ElectPreferredLeaders(nil)
 	case 10:
-		if s.random.IntN(2) == 0 {
-			_, out = s.c.ElectUnclean(nil)
+		if f.random.IntN(2) == 0 {
+			_, out = f.controller.ElectUncleanLeaders(nil)
 		} else {
-			_, out = s.c.AssignDirectory(b, s.c.Broker(b).Epoch, nil)
+			_, out = f.controller.AssignDirectory(b, f.controller.Broker(b).Epoch, nil)
 		}
 	case 11:
-		if s.random.IntN(4) == 0 {
-			s.c.Activate(s.now)
-		} else if s.random.IntN(4) == 0 {
+		if f.random.IntN(4) == 0 {
+			f.controller.Activate(f.now)
+		} else if f.random.IntN(4) == 0 {
 			records = false // one ClearElrRecord produces several changes
-			first := kafka.PartitionID(s.random.IntN(len(s.replayedPartitions)))
-			out = s.c.SetTopicConfig(PartitionRange{first, first + 1}, TopicConfig{1 + s.random.IntN(4), s.random.IntN(2) == 0}, nil)
+			first := kafka.PartitionID(f.random.IntN(len(f.replayedPartitions)))
+			out = f.controller.SetTopicConfig(PartitionRange{first, first + 1}, TopicConfig{1 + f.random.IntN(4), f.random.IntN(2) == 0}, nil)
 		}
 	}
-	if records && s.c.MetadataOffset() != before+int64(len(out)) {
-		s.t.Fatalf("%d changes moved the metadata offset by %d", len(out), s.c.MetadataOffset()-before)
+	if records && f.controller.MetadataOffset() != before+int64(len(out)) {
+		f.t.Fatalf("%d changes moved the metadata offset by %d", len(out), f.controller.MetadataOffset()-before)
 	}
-	s.replay(out)
-	s.checkInvariants()
+	f.replayChanges(out)
+	f.checkInvariants()
 }
 
 // alterPartition sends a plausible leader request: a random ISR that contains the leader.
-func (s *controllerFuzzer) alterPartition() []kafka.Change {
-	p := kafka.PartitionID(s.random.IntN(len(s.replayedPartitions)))
-	state, replicas := s.c.Partition(p), s.c.assignments[p]
+func (f *controllerFuzzer) alterPartition() []kafka.MetadataChange {
+	p := kafka.PartitionID(f.random.IntN(len(f.replayedPartitions)))
+	state, replicas := f.controller.Partition(p), f.controller.assignments[p]
 	if state.Leader == kafka.NoReplica {
 		return nil
 	}
 	leader := replicas[state.Leader]
-	result, out := s.c.AlterPartition(AlterRequest{
-		Broker: leader, BrokerEpoch: s.c.Broker(leader).Epoch, Partition: p,
+	result, out := f.controller.AlterPartition(AlterPartitionRequest{
+		Broker: leader, BrokerEpoch: f.controller.Broker(leader).Epoch, Partition: p,
 		LeaderEpoch: state.LeaderEpoch, PartitionEpoch: state.PartitionEpoch,
-		NewISR: (kafka.ReplicaSet(s.random.Uint32()) & kafka.AllReplicas(len(replicas))).With(state.Leader),
+		NewISR: (kafka.ReplicaSet(f.random.Uint32()) & kafka.AllReplicas(len(replicas))).With(state.Leader),
 	}, nil)
-	if result.Error == AlterOK && result.State != s.c.Partition(p) {
-		s.t.Fatalf("granted %+v, but the partition is %+v", result.State, s.c.Partition(p))
+	if result.Error == AlterOK && result.State != f.controller.Partition(p) {
+		f.t.Fatalf("granted %+v, but the partition is %+v", result.State, f.controller.Partition(p))
 	}
 	return out
 }
 
-// replay applies the changes as a broker would, and checks each one against the previous state.
-func (s *controllerFuzzer) replay(out []kafka.Change) {
-	s.t.Helper()
+// replayChanges applies the changes as a broker would, and checks each one against the previous state.
+func (f *controllerFuzzer) replayChanges(out []kafka.MetadataChange) {
+	f.t.Helper()
 	for _, change := range out {
 		switch change.Kind {
 		case kafka.PartitionChanged:
-			old, next := s.replayedPartitions[change.Partition], change.State
+			old, next := f.replayedPartitions[change.Partition], change.State
 			if next.PartitionEpoch != old.PartitionEpoch+1 {
-				s.t.Fatalf("partition epoch %d after %d", next.PartitionEpoch, old.PartitionEpoch)
+				f.t.Fatalf("partition epoch %d after %d", next.PartitionEpoch, old.PartitionEpoch)
 			}
 			if bumped := next.LeaderEpoch == old.LeaderEpoch+1; bumped != (next.Leader != old.Leader) || !bumped && next.LeaderEpoch != old.LeaderEpoch {
-				s.t.Fatalf("leader %d in epoch %d after %d in %d", next.Leader, next.LeaderEpoch, old.Leader, old.LeaderEpoch)
+				f.t.Fatalf("leader %d in epoch %d after %d in %d", next.Leader, next.LeaderEpoch, old.Leader, old.LeaderEpoch)
 			}
 			if elected := next.Leader != old.Leader && next.Leader != kafka.NoReplica; elected != (change.Election != kafka.NoElection) {
-				s.t.Fatalf("election %d from %+v to %+v", change.Election, old, next)
+				f.t.Fatalf("election %d from %+v to %+v", change.Election, old, next)
 			}
 			unclean := change.Election == kafka.UncleanElection || change.Election == kafka.LastKnownLeaderElection
 			if unclean == (old.ISR|old.ELR).Has(next.Leader) && change.Election != kafka.NoElection {
-				s.t.Fatalf("election %d from %+v to %+v", change.Election, old, next)
+				f.t.Fatalf("election %d from %+v to %+v", change.Election, old, next)
 			}
-			s.replayedPartitions[change.Partition] = next
+			f.replayedPartitions[change.Partition] = next
 		case kafka.BrokerRegistered, kafka.BrokerFenced:
-			s.fenced[change.Broker-1] = true
+			f.isFencedByBroker[change.Broker-1] = true
 		case kafka.BrokerUnfenced:
-			s.fenced[change.Broker-1] = false
+			f.isFencedByBroker[change.Broker-1] = false
 		case kafka.BrokerInControlledShutdown, kafka.MinISRChanged:
 		}
 	}
 }
 
-func (s *controllerFuzzer) checkInvariants() {
-	s.t.Helper()
-	leads := make([]int32, len(s.c.brokers))
-	for i := range s.replayedPartitions {
+func (f *controllerFuzzer) checkInvariants() {
+	f.t.Helper()
+	leaderCounts := make([]int32, len(f.controller.brokers))
+	for i := range f.replayedPartitions {
 		p := kafka.PartitionID(i)
-		state, replicas := s.c.Partition(p), s.c.assignments[p]
-		if state != s.replayedPartitions[i] {
-			s.t.Fatalf("partition %d is %+v, its changes say %+v", p, state, s.replayedPartitions[i])
+		state, replicas := f.controller.Partition(p), f.controller.assignments[p]
+		if state != f.replayedPartitions[i] {
+			f.t.Fatalf("partition %d is %+v, its changes say %+v", p, state, f.replayedPartitions[i])
 		}
 		if (state.ISR|state.ELR)&^kafka.AllReplicas(len(replicas)) != 0 || state.ISR&state.ELR != 0 {
-			s.t.Fatalf("ISR and ELR of %+v", state)
+			f.t.Fatalf("ISR and ELR of %+v", state)
 		}
-		if !s.elrEnabled && (state.ELR != 0 || state.LastKnownLeader != kafka.NoReplica || state.ISR == 0) {
-			s.t.Fatalf("without the ELR feature: %+v", state)
+		if !f.elrEnabled && (state.ELR != 0 || state.LastKnownLeader != kafka.NoReplica || state.ISR == 0) {
+			f.t.Fatalf("without the ELR feature: %+v", state)
 		}
-		if s.c.leaderless[i>>6]>>(i&63)&1 != 0 != (state.Leader == kafka.NoReplica) ||
-			s.c.imbalanced[i>>6]>>(i&63)&1 != 0 != (state.Leader != 0) {
-			s.t.Fatalf("indexes of %+v", state)
+		if f.controller.leaderlessPartitions[i>>6]>>(i&63)&1 != 0 != (state.Leader == kafka.NoReplica) ||
+			f.controller.imbalancedPartitions[i>>6]>>(i&63)&1 != 0 != (state.Leader != 0) {
+			f.t.Fatalf("indexes of %+v", state)
 		}
 		if state.Leader == kafka.NoReplica {
 			continue
 		}
-		leader := s.c.broker(replicas[state.Leader])
-		leads[replicas[state.Leader]-1]++
+		leader := f.controller.broker(replicas[state.Leader])
+		leaderCounts[replicas[state.Leader]-1]++
 		if !state.ISR.Has(state.Leader) || !leader.isActive() || state.LastKnownLeader != kafka.NoReplica {
-			s.t.Fatalf("leader of %+v is %+v", state, *leader)
+			f.t.Fatalf("leader of %+v is %+v", state, *leader)
 		}
-		if before, known := s.leaderByEpoch[i][state.LeaderEpoch]; known && before != state.Leader {
-			s.t.Fatalf("%d and %d lead partition %d in epoch %d", before, state.Leader, p, state.LeaderEpoch)
+		if before, known := f.leaderByEpoch[i][state.LeaderEpoch]; known && before != state.Leader {
+			f.t.Fatalf("%d and %d lead partition %d in epoch %d", before, state.Leader, p, state.LeaderEpoch)
 		}
-		s.leaderByEpoch[i][state.LeaderEpoch] = state.Leader
+		f.leaderByEpoch[i][state.LeaderEpoch] = state.Leader
 		for r, b := range replicas {
-			if state.ISR.Has(kafka.ReplicaIndex(r)) && !s.c.broker(b).isActive() {
-				s.t.Fatalf("broker %d is in the ISR of %+v", b, state)
+			if state.ISR.Has(kafka.ReplicaIndex(r)) && !f.controller.broker(b).isActive() {
+				f.t.Fatalf("broker %d is in the ISR of %+v", b, state)
 			}
 		}
 	}
-	for i := range s.c.brokers {
-		if leads[i] != s.c.brokers[i].leaderCount || s.c.brokers[i].Fenced != s.fenced[i] {
-			s.t.Fatalf("broker %d leads %d: %+v", i+1, leads[i], s.c.brokers[i])
+	for i := range f.controller.brokers {
+		if leaderCounts[i] != f.controller.brokers[i].leaderCount || f.controller.brokers[i].Fenced != f.isFencedByBroker[i] {
+			f.t.Fatalf("broker %d leads %d: %+v", i+1, leaderCounts[i], f.controller.brokers[i])
 		}
 	}
 }
@@ -304,37 +305,37 @@ func (s *controllerFuzzer) checkInvariants() {
 // change records reproduces the full state.
 func TestControllerInvariants(t *testing.T) {
 	for seed := range uint64(60) {
-		s := &controllerFuzzer{t: t, random: rand.New(rand.NewPCG(seed, 1)), elrEnabled: seed%2 == 0}
-		brokers := 3 + s.random.IntN(3)
-		partitions := make([]PartitionInfo, 1+s.random.IntN(70))
+		f := &controllerFuzzer{t: t, random: rand.New(rand.NewPCG(seed, 1)), elrEnabled: seed%2 == 0}
+		brokers := 3 + f.random.IntN(3)
+		partitions := make([]PartitionInfo, 1+f.random.IntN(70))
 		for i := range partitions {
-			for _, b := range s.random.Perm(brokers)[:1+s.random.IntN(brokers)] {
+			for _, b := range f.random.Perm(brokers)[:1+f.random.IntN(brokers)] {
 				partitions[i].Replicas = append(partitions[i].Replicas, kafka.BrokerID(b+1))
 			}
-			partitions[i].MinInsyncReplicas = 1 + s.random.IntN(3)
-			partitions[i].UncleanElection = s.random.IntN(3) == 0
-			s.leaderByEpoch = append(s.leaderByEpoch, map[kafka.LeaderEpoch]kafka.ReplicaIndex{})
+			partitions[i].MinInsyncReplicas = 1 + f.random.IntN(3)
+			partitions[i].UncleanElection = f.random.IntN(3) == 0
+			f.leaderByEpoch = append(f.leaderByEpoch, map[kafka.LeaderEpoch]kafka.ReplicaIndex{})
 		}
-		s.c = New(testConfig(s.elrEnabled), brokers, partitions)
-		s.replayedPartitions = append(s.replayedPartitions, s.c.partitions...)
-		s.fenced = make([]bool, brokers)
+		f.controller = New(testConfig(f.elrEnabled), brokers, partitions)
+		f.replayedPartitions = append(f.replayedPartitions, f.controller.partitions...)
+		f.isFencedByBroker = make([]bool, brokers)
 		for range 500 {
-			s.step()
+			f.applyRandomInput()
 		}
 	}
 }
 
 // In steady state the controller allocates nothing, given an output slice with enough capacity.
-func TestControllerAllocations(t *testing.T) {
+func TestControllerDoesNotAllocateInSteadyState(t *testing.T) {
 	c := New(testConfig(true), 3, []PartitionInfo{{Replicas: []kafka.BrokerID{1, 2, 3}, MinInsyncReplicas: 2}})
-	out := make([]kafka.Change, 0, 16)
+	out := make([]kafka.MetadataChange, 0, 16)
 	now := sim.Time(0)
 	if n := testing.AllocsPerRun(100, func() {
 		now = now.Add(time.Second)
 		_, out = c.Heartbeat(now, HeartbeatRequest{Broker: 1, Epoch: 1, WantFence: true}, out[:0])
 		_, out = c.Heartbeat(now, HeartbeatRequest{Broker: 1, Epoch: 1, MetadataOffset: c.MetadataOffset()}, out[:0])
-		_, out = c.FenceStale(now, out[:0])
-		_, out = c.ElectPreferred(out[:0])
+		_, out = c.FenceOneStaleBroker(now, out[:0])
+		_, out = c.ElectPreferredLeaders(out[:0])
 	}); n != 0 {
 		t.Errorf("%v allocations", n)
 	}

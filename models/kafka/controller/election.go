@@ -20,7 +20,7 @@ const (
 type partitionChange struct {
 	acceptableLeaders        kafka.ReplicaSet     // replicas that are unfenced, not shutting down and have an online log directory
 	targetISR                kafka.ReplicaSet     // the requested ISR
-	uncleanShutdown          kafka.ReplicaSet     // replicas that registered without proof of a clean shutdown and are no longer eligible
+	uncleanShutdownReplicas  kafka.ReplicaSet     // replicas that registered without proof of a clean shutdown and are no longer eligible
 	recovering               bool                 // the requested leader recovery state
 	minISR                   int                  // effective min ISR, at least 1
 	replicaOrder             []kafka.ReplicaIndex // order of the target replicas after a reassignment; nil means index order
@@ -83,7 +83,7 @@ func (change *partitionChange) targetELR(old kafka.PartitionState) kafka.Replica
 	case change.targetISR.Len() >= change.minISR:
 		return 0
 	default:
-		return (old.ELR | old.ISR) &^ change.targetISR &^ change.uncleanShutdown
+		return (old.ELR | old.ISR) &^ change.targetISR &^ change.uncleanShutdownReplicas
 	}
 }
 

@@ -10,10 +10,12 @@ import (
 // keep its test names, with replica indexes in place of broker ids. Cases with reassignments are
 // omitted, as are those that disable the last known leader, which a real cluster cannot do.
 func TestPartitionChangeMatchesKafka(t *testing.T) {
-	// FOO has replicas 2 1 3, leader 1, and broker 3 is dead.
+	// foo is the FOO partition of Kafka's test: replicas on brokers 2, 1 and 3, with broker 1 as
+	// leader and broker 3 down.
 	foo := kafka.PartitionState{Leader: 1, LastKnownLeader: kafka.NoReplica, ISR: 0b111, LeaderEpoch: 100, PartitionEpoch: 200}
 	fooChange := partitionChange{acceptableLeaders: 0b011, targetISR: 0b111, minISR: 2}
-	// BAZ has replicas 2 1 3, ISR 1 3, leader 3, and all live.
+	// baz is the BAZ partition of Kafka's test: replicas on brokers 2, 1 and 3, all up, with
+	// brokers 1 and 3 in the ISR and broker 3 as leader.
 	baz := kafka.PartitionState{Leader: 2, LastKnownLeader: kafka.NoReplica, ISR: 0b110, LeaderEpoch: 100, PartitionEpoch: 200}
 	bazChange := partitionChange{acceptableLeaders: 0b111, targetISR: 0b110, minISR: 2}
 	offline := kafka.PartitionState{Leader: kafka.NoReplica, LastKnownLeader: kafka.NoReplica, ISR: 0b100, LeaderEpoch: 100, PartitionEpoch: 200}
@@ -30,7 +32,7 @@ func TestPartitionChangeMatchesKafka(t *testing.T) {
 		change(&s)
 		return s
 	}
-	led := func(by kafka.ReplicaIndex, isr kafka.ReplicaSet) func(*kafka.PartitionState) {
+	newLeader := func(by kafka.ReplicaIndex, isr kafka.ReplicaSet) func(*kafka.PartitionState) {
 		return func(s *kafka.PartitionState) { s.Leader, s.ISR, s.LeaderEpoch = by, isr, s.LeaderEpoch+1 }
 	}
 	with := func(change partitionChange, edit func(*partitionChange)) partitionChange {
@@ -44,7 +46,7 @@ func TestPartitionChangeMatchesKafka(t *testing.T) {
 	}{
 		"testElectLeader, preferred": {
 			foo, with(fooChange, func(c *partitionChange) { c.mode = electPreferred }),
-			expected{after(foo, led(0, 0b111)), kafka.PreferredElection},
+			expected{after(foo, newLeader(0, 0b111)), kafka.PreferredElection},
 		},
 		"testNoChange":          {foo, fooChange, expected{foo, kafka.NoElection}},
 		"testNoChange, unclean": {foo, with(fooChange, func(c *partitionChange) { c.mode = electUnclean }), expected{foo, kafka.NoElection}},
@@ -53,7 +55,7 @@ func TestPartitionChangeMatchesKafka(t *testing.T) {
 		},
 		"testElectLeader, ISR left to a dead replica": {
 			foo, with(fooChange, func(c *partitionChange) { c.targetISR = 0b100 }),
-			expected{after(foo, led(kafka.NoReplica, 0b100)), kafka.NoElection},
+			expected{after(foo, newLeader(kafka.NoReplica, 0b100)), kafka.NoElection},
 		},
 		"testIsrChangeDoesntBumpLeaderEpoch": {
 			foo, with(fooChange, func(c *partitionChange) { c.targetISR = 0b011 }),
@@ -61,11 +63,11 @@ func TestPartitionChangeMatchesKafka(t *testing.T) {
 		},
 		"testIsrChangeAndLeaderChange": {
 			foo, with(fooChange, func(c *partitionChange) { c.targetISR = 0b101 }),
-			expected{after(foo, led(0, 0b101)), kafka.CleanElection},
+			expected{after(foo, newLeader(0, 0b101)), kafka.CleanElection},
 		},
 		"testUncleanLeaderElection": {
 			foo, with(fooChange, func(c *partitionChange) { c.targetISR, c.mode = 0b100, electUnclean }),
-			expected{after(after(foo, led(0, 0b001)), func(s *kafka.PartitionState) {
+			expected{after(after(foo, newLeader(0, 0b001)), func(s *kafka.PartitionState) {
 				s.Recovering, s.PartitionEpoch = true, s.PartitionEpoch-1
 			}), kafka.UncleanElection},
 		},
@@ -116,7 +118,7 @@ func TestPartitionChangeMatchesKafka(t *testing.T) {
 		},
 		"testEligibleLeaderReplicas_IsrCanShrinkToZero, then an unclean shutdown": {
 			kafka.PartitionState{Leader: kafka.NoReplica, LastKnownLeader: 0, ELR: 0b1111, LeaderEpoch: 101, PartitionEpoch: 201},
-			partitionChange{uncleanShutdown: 0b0010, minISR: 3, mode: electPreferred, elrEnabled: true},
+			partitionChange{uncleanShutdownReplicas: 0b0010, minISR: 3, mode: electPreferred, elrEnabled: true},
 			expected{kafka.PartitionState{
 				Leader: kafka.NoReplica, LastKnownLeader: 0, ELR: 0b1101, LeaderEpoch: 101, PartitionEpoch: 202,
 			}, kafka.NoElection},
@@ -157,13 +159,13 @@ func TestPartitionChangeMatchesKafka(t *testing.T) {
 // down and comes back is still recovering.
 func TestElectionPreservesRecoveryState(t *testing.T) {
 	state := kafka.PartitionState{Leader: 0, LastKnownLeader: kafka.NoReplica, ISR: 0b001, Recovering: true, LeaderEpoch: 100, PartitionEpoch: 200}
-	gone := partitionChange{minISR: 2, recovering: true}
-	state, _ = gone.apply(state)
+	leaderDown := partitionChange{minISR: 2, recovering: true}
+	state, _ = leaderDown.apply(state)
 	if state.Leader != kafka.NoReplica || state.ISR != 0b001 || !state.Recovering {
 		t.Errorf("after the leader has gone: %+v", state)
 	}
-	back := partitionChange{acceptableLeaders: 0b111, targetISR: 0b001, minISR: 2, recovering: true}
-	state, kind := back.apply(state)
+	leaderUp := partitionChange{acceptableLeaders: 0b111, targetISR: 0b001, minISR: 2, recovering: true}
+	state, kind := leaderUp.apply(state)
 	if state.Leader != 0 || state.ISR != 0b001 || !state.Recovering || kind != kafka.CleanElection {
 		t.Errorf("after it is back: %+v, election %d", state, kind)
 	}

@@ -6,40 +6,40 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// AlterRequest is a leader's AlterPartition request to change the ISR of one partition.
-type AlterRequest struct {
+// AlterPartitionRequest is a leader's AlterPartition request to change the ISR of one partition.
+type AlterPartitionRequest struct {
 	Broker         kafka.BrokerID
 	BrokerEpoch    kafka.BrokerEpoch
 	Partition      kafka.PartitionID
 	LeaderEpoch    kafka.LeaderEpoch
 	PartitionEpoch kafka.PartitionEpoch
 	NewISR         kafka.ReplicaSet
-	// MemberEpochs holds the broker epochs of the members of NewISR as known to the leader, by
+	// ISRBrokerEpochs holds the broker epochs of the members of NewISR as known to the leader, by
 	// replica index. NoBrokerEpoch or a nil slice skips the check.
-	MemberEpochs []kafka.BrokerEpoch
-	Recovering   bool // the leader is still recovering from an unclean election
+	ISRBrokerEpochs []kafka.BrokerEpoch
+	Recovering      bool // the leader is still recovering from an unclean election
 }
 
-// AlterError is the Kafka error code of an AlterPartition response.
-type AlterError uint8
+// AlterPartitionError is the Kafka error code of an AlterPartition response.
+type AlterPartitionError uint8
 
 // Outcomes of AlterPartition. After a stale-epoch error the leader waits for newer metadata, after
 // AlterIneligibleReplica it reverts to the committed ISR, and after other errors it retries
 // (core/.../cluster/Partition.scala, handleAlterPartitionError).
 const (
-	AlterOK                      AlterError = iota + 1
-	AlterStaleBrokerEpoch                   // STALE_BROKER_EPOCH, for the whole request
-	AlterUnknownTopicOrPartition            // UNKNOWN_TOPIC_OR_PARTITION
-	AlterNotController                      // NOT_CONTROLLER: the request has newer epochs than this controller
-	AlterFencedLeaderEpoch                  // FENCED_LEADER_EPOCH: an older leader epoch
-	AlterInvalidRequest                     // INVALID_REQUEST: not the leader, or an impossible ISR
-	AlterInvalidUpdateVersion               // INVALID_UPDATE_VERSION: an older partition epoch
-	AlterIneligibleReplica                  // INELIGIBLE_REPLICA: a member is fenced, shutting down or another incarnation
-	AlterNewLeaderElected                   // NEW_LEADER_ELECTED: the change was applied and the leader changed
+	AlterOK                      AlterPartitionError = iota + 1
+	AlterStaleBrokerEpoch                            // STALE_BROKER_EPOCH, for the whole request
+	AlterUnknownTopicOrPartition                     // UNKNOWN_TOPIC_OR_PARTITION
+	AlterNotController                               // NOT_CONTROLLER: the request has newer epochs than this controller
+	AlterFencedLeaderEpoch                           // FENCED_LEADER_EPOCH: an older leader epoch
+	AlterInvalidRequest                              // INVALID_REQUEST: not the leader, or an impossible ISR
+	AlterInvalidUpdateVersion                        // INVALID_UPDATE_VERSION: an older partition epoch
+	AlterIneligibleReplica                           // INELIGIBLE_REPLICA: an ISR member is fenced, shutting down or has a stale epoch
+	AlterNewLeaderElected                            // NEW_LEADER_ELECTED: the change was applied and the leader changed
 )
 
 // String returns Kafka's name for the error.
-func (e AlterError) String() string {
+func (e AlterPartitionError) String() string {
 	switch e {
 	case AlterOK:
 		return "NONE"
@@ -64,22 +64,22 @@ func (e AlterError) String() string {
 	}
 }
 
-// AlterResult is the response to an AlterRequest.
-type AlterResult struct {
-	Error AlterError
+// AlterPartitionResult is the response to an AlterPartitionRequest.
+type AlterPartitionResult struct {
+	Error AlterPartitionError
 	State kafka.PartitionState // partition state after the request; valid only with AlterOK
 }
 
 // AlterPartition validates a leader's request and sets the requested ISR
 // (ReplicationControlManager.alterPartition). A request that changes nothing succeeds without
 // writing a record. If the ISR drops below min ISR, the ELR rules apply to the removed replicas.
-func (c *Controller) AlterPartition(request AlterRequest, out []kafka.Change) (AlterResult, []kafka.Change) {
-	if err := c.validateAlter(&request); err != AlterOK {
-		return AlterResult{Error: err}, out
+func (c *Controller) AlterPartition(request AlterPartitionRequest, out []kafka.MetadataChange) (AlterPartitionResult, []kafka.MetadataChange) {
+	if err := c.validateAlterPartition(&request); err != AlterOK {
+		return AlterPartitionResult{Error: err}, out
 	}
 	p := request.Partition
 	mode := electOnline
-	if c.settings[p].uncleanElection {
+	if c.settingsByPartition[p].uncleanElection {
 		mode = electUnclean
 	}
 	change := c.newPartitionChange(p, mode, noOverrides())
@@ -87,15 +87,15 @@ func (c *Controller) AlterPartition(request AlterRequest, out []kafka.Change) (A
 	change.recovering = request.Recovering
 	epoch := c.partitions[p].LeaderEpoch
 	out = c.updatePartition(p, &change, out)
-	if c.partitions[p].LeaderEpoch != epoch { // a leader that keeps leadership also ignores a response with a newer leader epoch
-		return AlterResult{Error: AlterNewLeaderElected}, out
+	if c.partitions[p].LeaderEpoch != epoch { // even a re-elected leader would ignore a success response with a newer leader epoch
+		return AlterPartitionResult{Error: AlterNewLeaderElected}, out
 	}
-	return AlterResult{Error: AlterOK, State: c.partitions[p]}, out
+	return AlterPartitionResult{Error: AlterOK, State: c.partitions[p]}, out
 }
 
-// validateAlter performs Kafka's checkBrokerEpoch and validateAlterPartitionData checks, in the
+// validateAlterPartition performs Kafka's checkBrokerEpoch and validateAlterPartitionData checks, in the
 // same order as Kafka.
-func (c *Controller) validateAlter(request *AlterRequest) AlterError {
+func (c *Controller) validateAlterPartition(request *AlterPartitionRequest) AlterPartitionError {
 	if request.Broker < 1 || int(request.Broker) > len(c.brokers) ||
 		c.broker(request.Broker).Epoch != request.BrokerEpoch {
 		return AlterStaleBrokerEpoch
@@ -115,7 +115,7 @@ func (c *Controller) validateAlter(request *AlterRequest) AlterError {
 		return AlterInvalidRequest
 	case request.PartitionEpoch < state.PartitionEpoch:
 		return AlterInvalidUpdateVersion
-	case isr&^kafka.AllReplicas(len(replicas)) != 0 || isr&state.Absent != 0 || !isr.Has(state.Leader):
+	case isr&^kafka.AllReplicas(len(replicas)) != 0 || isr&state.AbsentReplicas != 0 || !isr.Has(state.Leader):
 		return AlterInvalidRequest
 	case request.Recovering && (isr.Len() > 1 || !state.Recovering):
 		return AlterInvalidRequest
@@ -128,7 +128,7 @@ func (c *Controller) validateAlter(request *AlterRequest) AlterError {
 
 // isEligibleISR reports whether every member of the requested ISR is unfenced, is not shutting
 // down, and has the broker epoch that the leader expects (ineligibleReplicasForIsr).
-func (c *Controller) isEligibleISR(request *AlterRequest) bool {
+func (c *Controller) isEligibleISR(request *AlterPartitionRequest) bool {
 	for i, b := range c.assignments[request.Partition] {
 		if !request.NewISR.Has(kafka.ReplicaIndex(i)) {
 			continue
@@ -137,8 +137,8 @@ func (c *Controller) isEligibleISR(request *AlterRequest) bool {
 		if !broker.isActive() {
 			return false
 		}
-		if i < len(request.MemberEpochs) {
-			if epoch := request.MemberEpochs[i]; epoch != kafka.NoBrokerEpoch && epoch != broker.Epoch {
+		if i < len(request.ISRBrokerEpochs) {
+			if epoch := request.ISRBrokerEpochs[i]; epoch != kafka.NoBrokerEpoch && epoch != broker.Epoch {
 				return false
 			}
 		}
@@ -146,14 +146,14 @@ func (c *Controller) isEligibleISR(request *AlterRequest) bool {
 	return true
 }
 
-// ElectPreferred moves leadership back to the preferred replica wherever that replica is eligible,
+// ElectPreferredLeaders moves leadership back to the preferred replica wherever that replica is eligible,
 // for at most 1000 partitions per call and without an imbalance threshold
 // (maybeBalancePartitionLeaders). This is the auto.leader.rebalance.enable task, which runs every
 // leader.imbalance.check.interval.seconds. It returns true if it should run again after
 // TaskRepeatDelay.
-func (c *Controller) ElectPreferred(out []kafka.Change) (bool, []kafka.Change) {
+func (c *Controller) ElectPreferredLeaders(out []kafka.MetadataChange) (bool, []kafka.MetadataChange) {
 	before := len(out)
-	for p, ok := c.imbalanced.next(0); ok; p, ok = c.imbalanced.next(p + 1) {
+	for p, ok := c.imbalancedPartitions.firstAtOrAfter(0); ok; p, ok = c.imbalancedPartitions.firstAtOrAfter(p + 1) {
 		if len(out)-before >= maxElectionsPerTask {
 			break
 		}
@@ -163,17 +163,17 @@ func (c *Controller) ElectPreferred(out []kafka.Change) (bool, []kafka.Change) {
 	return len(out)-before >= maxElectionsPerTask, out
 }
 
-// ElectUnclean elects leaders for leaderless partitions whose topic allows unclean elections, at
+// ElectUncleanLeaders elects leaders for leaderless partitions whose topic allows unclean elections, at
 // most 1000 per call (maybeElectUncleanLeaders). The task runs every
 // unclean.leader.election.interval.ms and picks up topics that enabled the setting later. It
 // returns true if it should run again after TaskRepeatDelay.
-func (c *Controller) ElectUnclean(out []kafka.Change) (bool, []kafka.Change) {
+func (c *Controller) ElectUncleanLeaders(out []kafka.MetadataChange) (bool, []kafka.MetadataChange) {
 	before := len(out)
-	for p, ok := c.leaderless.next(0); ok; p, ok = c.leaderless.next(p + 1) {
+	for p, ok := c.leaderlessPartitions.firstAtOrAfter(0); ok; p, ok = c.leaderlessPartitions.firstAtOrAfter(p + 1) {
 		if len(out)-before >= maxElectionsPerTask {
 			break
 		}
-		if c.settings[p].uncleanElection {
+		if c.settingsByPartition[p].uncleanElection {
 			change := c.newPartitionChange(p, electUnclean, noOverrides())
 			out = c.updatePartition(p, &change, out)
 		}
@@ -186,7 +186,7 @@ type PartitionRange struct {
 	First, End kafka.PartitionID
 }
 
-// TopicConfig are the settings of a topic that the controller acts on.
+// TopicConfig holds the topic settings that affect the controller.
 type TopicConfig struct {
 	MinInsyncReplicas int  // min.insync.replicas, at least 1
 	UncleanElection   bool // unclean.leader.election.enable
@@ -195,33 +195,33 @@ type TopicConfig struct {
 // SetTopicConfig changes the settings of the topic with the given partitions. With ELR, changing
 // min.insync.replicas clears the ELR and last known leader of all its partitions
 // (ConfigurationControlManager.createClearElrRecordsAsNeeded). Enabling unclean elections does not
-// itself trigger one; that takes the next change to the partition, or ElectUnclean.
-func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, out []kafka.Change) []kafka.Change {
+// itself trigger one; that takes the next change to the partition, or ElectUncleanLeaders.
+func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, out []kafka.MetadataChange) []kafka.MetadataChange {
 	if topic.First < 0 || topic.First >= topic.End || int(topic.End) > len(c.partitions) || config.MinInsyncReplicas < 1 {
 		panic(fmt.Sprintf("controller: partitions %d to %d with min.insync.replicas %d", topic.First, topic.End, config.MinInsyncReplicas))
 	}
-	before := c.settings[topic.First]
+	before := c.settingsByPartition[topic.First]
 	after := partitionSettings{config.MinInsyncReplicas, config.UncleanElection}
 	if after.uncleanElection != before.uncleanElection {
-		c.offset++ // account for the ConfigRecord
+		c.lastMetadataOffset++ // account for the ConfigRecord
 	}
-	cleared := after.minInsyncReplicas != before.minInsyncReplicas
-	if cleared && c.config.ELR {
-		c.offset++ // account for the topic's single ClearElrRecord
+	minISRChanged := after.minInsyncReplicas != before.minInsyncReplicas
+	if minISRChanged && c.config.ELREnabled {
+		c.lastMetadataOffset++ // account for the topic's single ClearElrRecord
 	}
 	for p := topic.First; p < topic.End; p++ {
-		c.settings[p] = after
+		c.settingsByPartition[p] = after
 		state := &c.partitions[p]
-		if cleared && c.config.ELR && (state.ELR != 0 || state.LastKnownLeader != kafka.NoReplica) {
+		if minISRChanged && c.config.ELREnabled && (state.ELR != 0 || state.LastKnownLeader != kafka.NoReplica) {
 			state.ELR, state.LastKnownLeader = 0, kafka.NoReplica
 			state.PartitionEpoch++
-			out = append(out, kafka.Change{Kind: kafka.PartitionChanged, Partition: p, State: *state})
+			out = append(out, kafka.MetadataChange{Kind: kafka.PartitionChanged, Partition: p, State: *state})
 		}
 	}
-	if cleared {
+	if minISRChanged {
 		// Emit this record last, because a broker applies partition changes before config changes
 		// (BrokerMetadataPublisher.onMetadataUpdate).
-		out = c.appendRecord(kafka.Change{Kind: kafka.MinISRChanged, Partition: topic.First, MinISR: after.minInsyncReplicas}, out)
+		out = c.appendMetadataRecord(kafka.MetadataChange{Kind: kafka.MinISRChanged, Partition: topic.First, MinISR: after.minInsyncReplicas}, out)
 	}
 	return out
 }

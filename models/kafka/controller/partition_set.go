@@ -13,18 +13,18 @@ func newPartitionSet(partitions int) partitionSet {
 	return make(partitionSet, (partitions+63)/64)
 }
 
-// set adds p to the set if in is true, and removes it otherwise.
-func (s partitionSet) set(p kafka.PartitionID, in bool) {
+// setMembership adds p to the set if isMember is true, and removes it otherwise.
+func (s partitionSet) setMembership(p kafka.PartitionID, isMember bool) {
 	word, bit := p>>6, uint64(1)<<uint(p&63)
-	if in {
+	if isMember {
 		s[word] |= bit
 	} else {
 		s[word] &^= bit
 	}
 }
 
-// next returns the first member at or after p, or false if there is none.
-func (s partitionSet) next(p kafka.PartitionID) (kafka.PartitionID, bool) {
+// firstAtOrAfter returns the first member at or after p, or false if there is none.
+func (s partitionSet) firstAtOrAfter(p kafka.PartitionID) (kafka.PartitionID, bool) {
 	for word := int(p >> 6); word < len(s); word++ {
 		rest := s[word]
 		if word == int(p>>6) {

@@ -26,47 +26,47 @@ func PlaceReplicas(racks []string, partitions, replicationFactor int, draw func(
 	placer := newRackList(racks, draw)
 	placement := make([][]kafka.BrokerID, partitions)
 	for p := range placement {
-		placement[p] = placer.place(replicationFactor, draw)
+		placement[p] = placer.placePartition(replicationFactor, draw)
 	}
 	return placement
 }
 
 // rack holds the brokers of one rack, which are assigned round-robin.
 type rack struct {
-	name    string
-	brokers []kafka.BrokerID
-	index   int // number of brokers already used for the current partition
-	offset  int // index of the first broker used for the current partition
-	epoch   int // the partition that index and offset belong to
+	name             string
+	brokers          []kafka.BrokerID
+	usedBrokerCount  int // number of brokers already used for the current partition
+	firstBrokerIndex int // index of the first broker used for the current partition
+	placementEpoch   int // number of the partition being placed, counted from the last shuffle
 }
 
-// next returns the rack's next broker for the partition numbered epoch, or NoBroker if all have
-// been used.
-func (r *rack) next(epoch int) kafka.BrokerID {
-	if r.epoch != epoch {
-		r.epoch, r.index = epoch, 0
-		r.offset = (r.offset + 1) % len(r.brokers)
+// nextBroker returns the rack's next broker for the partition being placed, which epoch identifies.
+// It returns NoBroker if that partition has already used all of the rack's brokers.
+func (r *rack) nextBroker(epoch int) kafka.BrokerID {
+	if r.placementEpoch != epoch {
+		r.placementEpoch, r.usedBrokerCount = epoch, 0
+		r.firstBrokerIndex = (r.firstBrokerIndex + 1) % len(r.brokers)
 	}
-	if r.index >= len(r.brokers) {
+	if r.usedBrokerCount >= len(r.brokers) {
 		return kafka.NoBroker
 	}
-	broker := r.brokers[(r.index+r.offset)%len(r.brokers)]
-	r.index++
+	broker := r.brokers[(r.usedBrokerCount+r.firstBrokerIndex)%len(r.brokers)]
+	r.usedBrokerCount++
 	return broker
 }
 
 // rackList holds all racks, which are used round-robin.
 type rackList struct {
-	racks   []*rack
-	brokers int
-	offset  int // rack of the next partition's first replica
-	epoch   int // partitions placed since the last shuffle
+	racks                  []*rack
+	brokerCount            int
+	firstRackIndex         int // rack of the next partition's first replica
+	partitionsSinceShuffle int // partitions placed since the last shuffle
 }
 
 func newRackList(racks []string, draw func(n int) int) *rackList {
 	names := slices.Clone(racks)
 	slices.Sort(names)
-	list := &rackList{brokers: len(racks)}
+	list := &rackList{brokerCount: len(racks)}
 	for _, name := range slices.Compact(names) {
 		r := &rack{name: name}
 		for i := range racks {
@@ -74,44 +74,44 @@ func newRackList(racks []string, draw func(n int) int) *rackList {
 				r.brokers = append(r.brokers, kafka.BrokerID(i+1))
 			}
 		}
-		r.offset = draw(len(r.brokers))
+		r.firstBrokerIndex = draw(len(r.brokers))
 		list.racks = append(list.racks, r)
 	}
-	list.offset = draw(len(list.racks))
+	list.firstRackIndex = draw(len(list.racks))
 	return list
 }
 
-// place chooses the replicas of one partition.
-func (l *rackList) place(replicationFactor int, draw func(n int) int) []kafka.BrokerID {
-	if l.epoch == l.brokers && l.brokers > 1 {
+// placePartition chooses the replicas of one partition.
+func (l *rackList) placePartition(replicationFactor int, draw func(n int) int) []kafka.BrokerID {
+	if l.partitionsSinceShuffle == l.brokerCount && l.brokerCount > 1 {
 		l.shuffle(draw)
-		l.epoch = 0
+		l.partitionsSinceShuffle = 0
 	}
-	if l.offset == len(l.racks) {
-		l.offset = 0
+	if l.firstRackIndex == len(l.racks) {
+		l.firstRackIndex = 0
 	}
-	first := l.offset
-	leader := l.racks[first].next(l.epoch)
-	for leader == kafka.NoBroker { // after a shuffle, a rack may already be exhausted for this epoch number
+	first := l.firstRackIndex
+	leader := l.racks[first].nextBroker(l.partitionsSinceShuffle)
+	for leader == kafka.NoBroker { // the epoch restarts after a shuffle, so this rack may appear to have no unused broker
 		first = (first + 1) % len(l.racks)
-		leader = l.racks[first].next(l.epoch)
+		leader = l.racks[first].nextBroker(l.partitionsSinceShuffle)
 	}
 	replicas := append(make([]kafka.BrokerID, 0, replicationFactor), leader)
-	at := l.offset
+	at := l.firstRackIndex
 	for len(replicas) < replicationFactor {
 		broker := kafka.NoBroker
 		for broker == kafka.NoBroker {
 			if at == first {
 				first = -1 // skip the leader's rack once, since it already holds a replica
 			} else {
-				broker = l.racks[at].next(l.epoch)
+				broker = l.racks[at].nextBroker(l.partitionsSinceShuffle)
 			}
 			at = (at + 1) % len(l.racks)
 		}
 		replicas = append(replicas, broker)
 	}
-	l.epoch++
-	l.offset++
+	l.partitionsSinceShuffle++
+	l.firstRackIndex++
 	return replicas
 }
 

@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// scriptedDraws returns a draw function that yields the given values in order. It fails the test if
-// the values run out or one is not below n.
-func scriptedDraws(t *testing.T, draws ...int) func(int) int {
+// scriptedRandomInts returns a fake random number generator that yields the given values in order.
+// It fails the test if the values run out or one is not below n.
+func scriptedRandomInts(t *testing.T, draws ...int) func(int) int {
 	t.Helper()
 	return func(n int) int {
 		t.Helper()
@@ -33,8 +33,9 @@ func TestPlaceReplicas(t *testing.T) {
 		draws             []int
 		want              [][]kafka.BrokerID
 	}{
-		// This is the example in the StripedReplicaPlacer comment, with all offsets 0: A0 B0 C0, B1
-		// C1 A1, C2 A2 B2.
+		// This is the example from the documentation of Kafka's StripedReplicaPlacer, with all
+		// offsets 0. With racks A, B and C, the three partitions go to brokers A0 B0 C0, B1 C1 A1
+		// and C2 A2 B2.
 		"three racks of three": {
 			[]string{"a", "a", "a", "b", "b", "b", "c", "c", "c"},
 			3,
@@ -64,8 +65,9 @@ func TestPlaceReplicas(t *testing.T) {
 			[]int{0, 0, 0, 1},
 			[][]kafka.BrokerID{{3}, {1}, {2}},
 		},
-		// The shuffle leaves rack a first, and its only broker was already used in epoch 0. Epochs
-		// restart at 0 after a shuffle, so the next rack provides the leader.
+		// After the shuffle, rack "a" is still first. Its epoch counter is still 0 from the first
+		// partition, and the placer's epoch restarts at 0, so the rack's only broker counts as
+		// used. The next rack therefore provides the leader.
 		"a rack that has had its turn": {
 			[]string{"a", "b", "c"},
 			1,
@@ -80,7 +82,7 @@ func TestPlaceReplicas(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := PlaceReplicas(c.racks, len(c.want), c.replicationFactor, scriptedDraws(t, c.draws...))
+			got := PlaceReplicas(c.racks, len(c.want), c.replicationFactor, scriptedRandomInts(t, c.draws...))
 			if !reflect.DeepEqual(got, c.want) {
 				t.Errorf("got %v, want %v", got, c.want)
 			}
@@ -92,7 +94,7 @@ func TestPlaceReplicas(t *testing.T) {
 // replicas for any draws, and the replicas of a partition are in different racks.
 func TestPlacementSpreadsReplicas(t *testing.T) {
 	racks := []string{"a", "b", "c", "a", "b", "c", "a", "b", "c"}
-	draw := pseudoRandomDraws()
+	draw := pseudoRandomInts()
 	for range 100 {
 		replicaCounts := make([]int, len(racks)+1)
 		for _, replicas := range PlaceReplicas(racks, len(racks), 3, draw) {
@@ -130,7 +132,7 @@ func TestPlacementSpreadsLeaders(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			leaderCounts := make([]int, len(c.racks)+1)
-			for _, replicas := range PlaceReplicas(c.racks, len(c.racks), 3, pseudoRandomDraws()) {
+			for _, replicas := range PlaceReplicas(c.racks, len(c.racks), 3, pseudoRandomInts()) {
 				leaderCounts[replicas[0]]++
 			}
 			leaders := 0
@@ -146,9 +148,9 @@ func TestPlacementSpreadsLeaders(t *testing.T) {
 	}
 }
 
-// pseudoRandomDraws returns a simple deterministic generator for tests in which the values do not
+// pseudoRandomInts returns a simple deterministic generator for tests in which the values do not
 // matter.
-func pseudoRandomDraws() func(int) int {
+func pseudoRandomInts() func(int) int {
 	seed := uint32(1)
 	return func(n int) int {
 		seed = seed*1664525 + 1013904223
@@ -162,5 +164,5 @@ func TestPlaceReplicasPanicsWithMoreReplicasThanBrokers(t *testing.T) {
 			t.Errorf("panic %v", got)
 		}
 	}()
-	PlaceReplicas([]string{"", ""}, 1, 3, scriptedDraws(t))
+	PlaceReplicas([]string{"", ""}, 1, 3, scriptedRandomInts(t))
 }

@@ -11,13 +11,13 @@ import (
 
 // QuorumConfig holds the timings that determine how long a cluster is without an active controller.
 type QuorumConfig struct {
-	FetchTimeout     time.Duration // controller.quorum.fetch.timeout.ms
-	ElectionTimeout  time.Duration // controller.quorum.election.timeout.ms; timers are uniform in once to twice it
-	FetchInterval    time.Duration // longest time between two successful fetches of a healthy follower
-	FetchSkew        time.Duration // maximum offset between the fetch timers of voters whose fetches the same record completed
-	PreVoteLatency   time.Duration // time for a pre-vote request to reach another voter and pass through its queue
-	ActivationMin    time.Duration // minimum time from winning a pre-vote to becoming the active controller
-	ActivationSpread time.Duration // maximum random time added to ActivationMin
+	FetchTimeout        time.Duration // controller.quorum.fetch.timeout.ms
+	ElectionTimeout     time.Duration // controller.quorum.election.timeout.ms; each timer is random, 1 to 2 times this value
+	FetchInterval       time.Duration // longest time between two successful fetches of a healthy follower
+	MaxFetchTimerSkew   time.Duration // maximum difference between the times at which the voters' fetch timers restart
+	PreVoteLatency      time.Duration // time for a pre-vote request to reach another voter and pass through its queue
+	MinActivationDelay  time.Duration // minimum time from winning a pre-vote to becoming the active controller
+	MaxActivationJitter time.Duration // maximum random time added to MinActivationDelay
 }
 
 // DefaultQuorumConfig returns Kafka's defaults (raft/.../QuorumConfig.java). FetchInterval is the
@@ -36,26 +36,27 @@ type QuorumConfig struct {
 // 2.2 s.
 func DefaultQuorumConfig() QuorumConfig {
 	return QuorumConfig{
-		FetchTimeout:     2 * time.Second,
-		ElectionTimeout:  time.Second,
-		FetchInterval:    500 * time.Millisecond,
-		FetchSkew:        20 * time.Millisecond,
-		PreVoteLatency:   4 * time.Millisecond,
-		ActivationMin:    50 * time.Millisecond,
-		ActivationSpread: 100 * time.Millisecond,
+		FetchTimeout:        2 * time.Second,
+		ElectionTimeout:     time.Second,
+		FetchInterval:       500 * time.Millisecond,
+		MaxFetchTimerSkew:   20 * time.Millisecond,
+		PreVoteLatency:      4 * time.Millisecond,
+		MinActivationDelay:  50 * time.Millisecond,
+		MaxActivationJitter: 100 * time.Millisecond,
 	}
 }
 
 // MaxVoters is the largest controller quorum that the model supports.
 const MaxVoters = 15
 
-// QuorumDraws are the uniform draws in [0, 1) that one input may use.
-type QuorumDraws struct {
-	FetchAge   float64            // age of the record that completed all voters' last fetches, as a fraction of FetchInterval
-	Skew       [MaxVoters]float64 // each voter's delay in seeing the last record, as a fraction of FetchSkew
-	Retry      [2]float64         // extra timeout of the two candidates in a split vote, as a fraction of ElectionTimeout
-	Phase      float64            // position of a leaderless voter in its timer cycle
-	Activation float64            // fraction of ActivationSpread
+// QuorumRandomDraws holds the uniform random numbers in [0, 1) for one call to OnVoterDown or
+// OnVoterUp. They determine how long an election takes.
+type QuorumRandomDraws struct {
+	FetchAgeFraction          float64            // time since the voters' last fetch response, as a fraction of FetchInterval
+	SkewFractionByVoter       [MaxVoters]float64 // delay of each voter's last fetch response, as a fraction of MaxFetchTimerSkew
+	SplitVoteTimeoutFractions [2]float64         // extra timeout of the two candidates in a split vote, as a fraction of ElectionTimeout
+	PreVoteCycleFraction      float64            // how far a leaderless voter is through its cycle of pre-voting and waiting
+	ActivationJitterFraction  float64            // random part of the activation delay, as a fraction of MaxActivationJitter
 }
 
 // A VoterDownCause describes how a voter became unavailable.
@@ -74,17 +75,18 @@ type QuorumChange uint8
 
 // Quorum changes.
 const (
-	QuorumUnchanged QuorumChange = iota + 1 // the active controller, its absence or the pending election is unchanged
-	QuorumElecting                          // Voter becomes active at At, unless another change intervenes
+	QuorumUnchanged QuorumChange = iota + 1 // no change to the active controller or to a pending election
+	QuorumElecting                          // LeaderID becomes the active controller at ActiveAt, unless the quorum changes again
 	QuorumLost                              // no active controller until enough voters are back
-	QuorumResumed                           // Voter is active again and was never replaced, so Activate is not needed
+	QuorumResumed                           // the old leader is active again without an election; do not call Activate
 )
 
-// QuorumEffect is the result of a Quorum input.
+// QuorumEffect describes what happens to the active controller after a voter goes down or comes
+// back.
 type QuorumEffect struct {
-	Change QuorumChange
-	Voter  kafka.BrokerID // set for QuorumElecting and QuorumResumed
-	At     sim.Time       // set for QuorumElecting
+	Change   QuorumChange
+	LeaderID kafka.BrokerID // the new or resumed leader; set for QuorumElecting and QuorumResumed
+	ActiveAt sim.Time       // when the new leader becomes active; set for QuorumElecting
 }
 
 // A voter is one controller of the quorum, as seen by the other controllers.
@@ -100,12 +102,12 @@ type voter struct {
 // true of the voters that fetched most recently, and those are the ones that win. The zero value is
 // not usable.
 type Quorum struct {
-	config        QuorumConfig
-	voters        []voter
-	leader        int      // index of the leader, even if it is unreachable or lacks a majority; -1 if none
-	resignAt      sim.Time // when an isolated leader resigns; Never while it has a majority
-	pendingLeader int      // index of the voter that will become active; -1 if no election is pending
-	electAt       sim.Time
+	config             QuorumConfig
+	voters             []voter
+	leaderIndex        int      // index of the leader, even if it is unreachable or lacks a majority; -1 if none
+	resignAt           sim.Time // when an isolated leader resigns; Never while it has a majority
+	pendingLeaderIndex int      // index of the voter that will become active; -1 if no election is pending
+	electionEndsAt     sim.Time
 }
 
 // NewQuorum returns a healthy quorum with the first voter active. Voters are
@@ -115,40 +117,40 @@ func NewQuorum(config QuorumConfig, voters []kafka.BrokerID) *Quorum {
 	if len(voters) == 0 || len(voters) > MaxVoters {
 		panic(fmt.Sprintf("controller: a quorum of %d voters", len(voters)))
 	}
-	q := &Quorum{config: config, voters: make([]voter, len(voters)), resignAt: sim.Never, pendingLeader: -1}
+	q := &Quorum{config: config, voters: make([]voter, len(voters)), resignAt: sim.Never, pendingLeaderIndex: -1}
 	for i, id := range voters {
 		q.voters[i] = voter{id: id, up: true}
 	}
 	return q
 }
 
-// Active returns the active controller, which is a leader that can commit records. It returns false
+// ActiveController returns the active controller, which is a leader that can commit records. It returns false
 // if there is none.
-func (q *Quorum) Active() (kafka.BrokerID, bool) {
-	if q.leader < 0 || q.resignAt != sim.Never || !q.voters[q.leader].up {
+func (q *Quorum) ActiveController() (kafka.BrokerID, bool) {
+	if q.leaderIndex < 0 || q.resignAt != sim.Never || !q.voters[q.leaderIndex].up {
 		return kafka.NoBroker, false
 	}
-	return q.voters[q.leader].id, true
+	return q.voters[q.leaderIndex].id, true
 }
 
-// VoterDown removes a voter from the quorum at time now.
+// OnVoterDown removes a voter from the quorum at time now.
 //
 // If the voter is the active controller and a majority remains, its successor is active at
 //
-//	max(now, t) + ActivationMin + ActivationSpread × Activation
+//	max(now, t) + MinActivationDelay + MaxActivationJitter × ActivationJitterFraction
 //
 // where t is the time at which a majority of voters have gone FetchTimeout without a successful
-// fetch. Each voter stops rejecting pre-votes when its timer expires, so the last of them collects
-// enough grants (FollowerState.canGrantVote, ProspectiveState). All voters' fetches wait at the
-// leader and are completed by one record, written FetchInterval × FetchAge before now, which each
-// voter sees up to FetchSkew later. With three voters, t is the later of two timers, 1.5 to 2.0 s
-// after now.
+// fetch. Each voter stops rejecting pre-votes when its timer expires, so the last voter of that
+// majority collects enough grants (FollowerState.canGrantVote, ProspectiveState). All voters'
+// fetches wait at the leader and are completed by one record, written FetchInterval ×
+// FetchAgeFraction before now. Each voter sees that record up to MaxFetchTimerSkew later. With
+// three voters, t is the later of two timers, 1.5 to 2.0 s after now.
 //
 // The vote splits if every live voter is needed for a majority and the last two timers are less
 // than PreVoteLatency apart. Both voters then send a pre-vote before receiving the other's, both
-// grant it, and both become candidates in the same epoch with only their own vote. Neither wins
-// until the first of two timers, uniform between one and two times ElectionTimeout, triggers a new
-// request, which the other candidate grants (CandidateState.canGrantVote,
+// grant it, and both become candidates in the same epoch with only their own vote. Each candidate
+// sets a timer, uniform between one and two times ElectionTimeout. The first timer to expire
+// triggers a new request, which the other candidate grants (CandidateState.canGrantVote,
 // KafkaRaftClient.pollCandidate, QuorumState.randomElectionTimeoutMs). This adds 1.33 s on average
 // to a third of the failovers of three voters, for an overall mean of 2.3 s.
 //
@@ -157,26 +159,26 @@ func (q *Quorum) Active() (kafka.BrokerID, bool) {
 //
 // A leader left without a majority can no longer commit, and resigns 1.5 × FetchTimeout after it
 // last heard from a majority (LeaderState.CHECK_QUORUM_TIMEOUT_FACTOR).
-func (q *Quorum) VoterDown(now sim.Time, id kafka.BrokerID, cause VoterDownCause, draws *QuorumDraws) QuorumEffect {
+func (q *Quorum) OnVoterDown(now sim.Time, id kafka.BrokerID, cause VoterDownCause, draws *QuorumRandomDraws) QuorumEffect {
 	i := q.voterIndex(id)
 	if !q.voters[i].up {
 		return QuorumEffect{Change: QuorumUnchanged}
 	}
-	_, hadLeader := q.Active()
-	hadLeader = hadLeader || q.pendingLeader >= 0
+	_, hadLeader := q.ActiveController()
+	hadLeader = hadLeader || q.pendingLeaderIndex >= 0
 	q.voters[i].up = false
-	if i == q.leader || !q.hasMajority() && q.resignAt == sim.Never {
-		q.resignAt = now.Add(q.config.FetchTimeout*3/2 - q.fetchAge(draws))
+	if i == q.leaderIndex || !q.hasMajority() && q.resignAt == sim.Never {
+		q.resignAt = now.Add(q.config.FetchTimeout*3/2 - q.timeSinceLastFetch(draws))
 	}
-	if i == q.leader {
+	if i == q.leaderIndex {
 		if cause != VoterUnreachable {
-			q.leader = -1
+			q.leaderIndex = -1
 		}
 		for j := range q.voters {
 			q.voters[j].grantsPreVoteAt = now
 			if cause != VoterStopped {
-				skew := time.Duration(draws.Skew[j] * float64(q.config.FetchSkew))
-				q.voters[j].grantsPreVoteAt = now.Add(q.config.FetchTimeout - q.fetchAge(draws) + skew)
+				skew := time.Duration(draws.SkewFractionByVoter[j] * float64(q.config.MaxFetchTimerSkew))
+				q.voters[j].grantsPreVoteAt = now.Add(q.config.FetchTimeout - q.timeSinceLastFetch(draws) + skew)
 			}
 		}
 		if q.hasMajority() {
@@ -185,51 +187,52 @@ func (q *Quorum) VoterDown(now sim.Time, id kafka.BrokerID, cause VoterDownCause
 	}
 	switch {
 	case !q.hasMajority() && hadLeader:
-		q.pendingLeader = -1
+		q.pendingLeaderIndex = -1
 		return QuorumEffect{Change: QuorumLost}
-	case q.pendingLeader >= 0:
+	case q.pendingLeaderIndex >= 0:
 		return q.scheduleElection(now, true, draws)
 	default:
 		return QuorumEffect{Change: QuorumUnchanged}
 	}
 }
 
-// VoterUp returns a voter to the quorum at time now. Pre-votes prevent it from disrupting a leader
-// that the other voters can reach. A leader stays leader if it was unreachable and returns before a
-// pre-vote is won, or if it regains its majority before resigning. Otherwise, if the voter
+// OnVoterUp returns a voter to the quorum at time now. Pre-votes prevent it from disrupting a
+// leader that the other voters can reach. A leader stays leader if it was unreachable and returns
+// before a pre-vote is won, or if it regains its majority before resigning. Otherwise, if the voter
 // completes a majority, an election ends at
 //
-//	now + max(0, Phase × (FetchTimeout + a) − a) + ActivationMin + ActivationSpread × Activation, a = 1.5 × ElectionTimeout
+//	now + wait + MinActivationDelay + MaxActivationJitter × ActivationJitterFraction
+//	wait = max(0, PreVoteCycleFraction × (FetchTimeout + a) − a), a = 1.5 × ElectionTimeout
 //
 // This is because a voter without a majority alternates between requesting pre-votes for an
 // election timeout (a on average) and waiting FetchTimeout for its old leader
 // (KafkaRaftClient.prospectiveTransitionAfterElectionLoss), and a returning voter grants pre-votes
 // immediately. A quorum of one leads as soon as it has started. These rules are derived from
 // Kafka's source code.
-func (q *Quorum) VoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumDraws) QuorumEffect {
+func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomDraws) QuorumEffect {
 	i := q.voterIndex(id)
 	if q.voters[i].up {
 		return QuorumEffect{Change: QuorumUnchanged}
 	}
 	hadMajority := q.hasMajority()
 	q.voters[i].up = true
-	inTime := q.leader >= 0 && q.voters[q.leader].up && now < q.resignAt &&
-		(q.pendingLeader < 0 || now < q.voters[q.pendingLeader].grantsPreVoteAt)
+	inTime := q.leaderIndex >= 0 && q.voters[q.leaderIndex].up && now < q.resignAt &&
+		(q.pendingLeaderIndex < 0 || now < q.voters[q.pendingLeaderIndex].grantsPreVoteAt)
 	switch {
-	case hadMajority && i != q.leader || !q.hasMajority():
+	case hadMajority && i != q.leaderIndex || !q.hasMajority():
 		return QuorumEffect{Change: QuorumUnchanged}
 	case inTime:
-		q.resignAt, q.pendingLeader = sim.Never, -1
-		return QuorumEffect{Change: QuorumResumed, Voter: q.voters[q.leader].id}
-	case q.pendingLeader >= 0: // an unreachable leader returned too late
-		q.leader = -1
+		q.resignAt, q.pendingLeaderIndex = sim.Never, -1
+		return QuorumEffect{Change: QuorumResumed, LeaderID: q.voters[q.leaderIndex].id}
+	case q.pendingLeaderIndex >= 0: // an unreachable leader returned too late
+		q.leaderIndex = -1
 		return QuorumEffect{Change: QuorumUnchanged}
 	}
-	q.leader = -1
+	q.leaderIndex = -1
 	wait := time.Duration(0)
 	if len(q.voters) > 1 {
 		preVotePhase := q.config.ElectionTimeout * 3 / 2
-		wait = max(0, time.Duration(draws.Phase*float64(q.config.FetchTimeout+preVotePhase))-preVotePhase)
+		wait = max(0, time.Duration(draws.PreVoteCycleFraction*float64(q.config.FetchTimeout+preVotePhase))-preVotePhase)
 	}
 	for j := range q.voters {
 		q.voters[j].grantsPreVoteAt = now.Add(wait)
@@ -237,27 +240,27 @@ func (q *Quorum) VoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumDraws) Qu
 	return q.scheduleElection(now, false, draws)
 }
 
-// fetchAge returns how long ago the voters' last fetches were answered.
-func (q *Quorum) fetchAge(draws *QuorumDraws) time.Duration {
-	return time.Duration(draws.FetchAge * float64(q.config.FetchInterval))
+// timeSinceLastFetch returns how long ago the voters' last fetches were answered.
+func (q *Quorum) timeSinceLastFetch(draws *QuorumRandomDraws) time.Duration {
+	return time.Duration(draws.FetchAgeFraction * float64(q.config.FetchInterval))
 }
 
-// CompleteElection must be called at the time At of a QuorumElecting effect. It returns the new
-// active controller, for which the caller must call Controller.Activate. It returns false if
+// CompleteElection must be called at the ActiveAt time of a QuorumElecting effect. It returns the
+// new active controller, for which the caller must call Controller.Activate. It returns false if
 // another change superseded the election.
 func (q *Quorum) CompleteElection(now sim.Time) (kafka.BrokerID, bool) {
-	if q.pendingLeader < 0 || q.electAt != now {
+	if q.pendingLeaderIndex < 0 || q.electionEndsAt != now {
 		return kafka.NoBroker, false
 	}
-	q.leader, q.pendingLeader, q.resignAt = q.pendingLeader, -1, sim.Never
-	return q.voters[q.leader].id, true
+	q.leaderIndex, q.pendingLeaderIndex, q.resignAt = q.pendingLeaderIndex, -1, sim.Never
+	return q.voters[q.leaderIndex].id, true
 }
 
 // scheduleElection finds the first voter whose pre-vote wins: with the live voters ordered by the
 // time they start granting pre-votes, it is the one that completes a majority. If that voter's
 // election is already scheduled, nothing changes. If timersPending is true, fetch timers that have
 // yet to expire decide the order, and the last two voters may split the vote.
-func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *QuorumDraws) QuorumEffect {
+func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *QuorumRandomDraws) QuorumEffect {
 	order := make([]int, 0, MaxVoters)
 	for i := range q.voters {
 		if q.voters[i].up {
@@ -269,21 +272,21 @@ func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *Quoru
 	})
 	last := len(q.voters) / 2
 	winner := order[last]
-	if winner == q.pendingLeader {
+	if winner == q.pendingLeaderIndex {
 		return QuorumEffect{Change: QuorumUnchanged} // the voter that went down was not needed for the majority
 	}
 	preVoteAt, retry := max(now, q.voters[winner].grantsPreVoteAt), time.Duration(0)
 	if timersPending && preVoteAt > now && last > 0 && len(order) == last+1 && preVoteAt.Sub(q.voters[order[last-1]].grantsPreVoteAt) < q.config.PreVoteLatency {
-		first := draws.Retry[0]
-		if draws.Retry[1] < first {
-			winner, first = order[last-1], draws.Retry[1]
+		first := draws.SplitVoteTimeoutFractions[0]
+		if draws.SplitVoteTimeoutFractions[1] < first {
+			winner, first = order[last-1], draws.SplitVoteTimeoutFractions[1]
 		}
 		retry = q.config.ElectionTimeout + time.Duration(first*float64(q.config.ElectionTimeout))
 	}
-	q.pendingLeader = winner
-	spread := time.Duration(draws.Activation * float64(q.config.ActivationSpread))
-	q.electAt = preVoteAt.Add(retry + q.config.ActivationMin + spread)
-	return QuorumEffect{Change: QuorumElecting, Voter: q.voters[q.pendingLeader].id, At: q.electAt}
+	q.pendingLeaderIndex = winner
+	spread := time.Duration(draws.ActivationJitterFraction * float64(q.config.MaxActivationJitter))
+	q.electionEndsAt = preVoteAt.Add(retry + q.config.MinActivationDelay + spread)
+	return QuorumEffect{Change: QuorumElecting, LeaderID: q.voters[q.pendingLeaderIndex].id, ActiveAt: q.electionEndsAt}
 }
 
 // hasMajority reports whether more than half of the voters are up.

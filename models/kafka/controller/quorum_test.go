@@ -42,9 +42,9 @@ func TestQuorumScripts(t *testing.T) {
 				if d.HasArg("stopped") {
 					cause = VoterStopped
 				}
-				return formatQuorumEffect(q.VoterDown(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), cause, drawsArg(t, d)))
+				return formatQuorumEffect(q.OnVoterDown(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), cause, parseRandomDrawArgs(t, d)))
 			case "up":
-				return formatQuorumEffect(q.VoterUp(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), drawsArg(t, d)))
+				return formatQuorumEffect(q.OnVoterUp(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), parseRandomDrawArgs(t, d)))
 			case "elected":
 				id, ok := q.CompleteElection(now)
 				if !ok {
@@ -60,7 +60,7 @@ func TestQuorumScripts(t *testing.T) {
 }
 
 func formatActiveController(q *Quorum) string {
-	if id, ok := q.Active(); ok {
+	if id, ok := q.ActiveController(); ok {
 		return fmt.Sprintf("active: %d\n", id)
 	}
 	return "active: none\n"
@@ -71,20 +71,20 @@ func formatQuorumEffect(effect QuorumEffect) string {
 	case QuorumUnchanged:
 		return "as before\n"
 	case QuorumElecting:
-		return fmt.Sprintf("electing %d, active at %s\n", effect.Voter, effect.At.Sub(0))
+		return fmt.Sprintf("electing %d, active at %s\n", effect.LeaderID, effect.ActiveAt.Sub(0))
 	case QuorumLost:
 		return "no quorum\n"
 	case QuorumResumed:
-		return fmt.Sprintf("%d goes on\n", effect.Voter)
+		return fmt.Sprintf("%d goes on\n", effect.LeaderID)
 	}
 	return "?\n"
 }
 
-func drawsArg(t *testing.T, d *datadriven.TestData) *QuorumDraws {
+func parseRandomDrawArgs(t *testing.T, d *datadriven.TestData) *QuorumRandomDraws {
 	t.Helper()
-	draws := &QuorumDraws{FetchAge: 0.5, Retry: [2]float64{0.5, 0.5}, Phase: 0.5, Activation: 0.5}
-	for i := range draws.Skew {
-		draws.Skew[i] = 0.25 * float64(i)
+	draws := &QuorumRandomDraws{FetchAgeFraction: 0.5, SplitVoteTimeoutFractions: [2]float64{0.5, 0.5}, PreVoteCycleFraction: 0.5, ActivationJitterFraction: 0.5}
+	for i := range draws.SkewFractionByVoter {
+		draws.SkewFractionByVoter[i] = 0.25 * float64(i)
 	}
 	number := func(text string) float64 {
 		value, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
@@ -96,19 +96,19 @@ func drawsArg(t *testing.T, d *datadriven.TestData) *QuorumDraws {
 	for _, arg := range d.CmdArgs {
 		switch arg.Key {
 		case "age":
-			draws.FetchAge = number(arg.Vals[0])
+			draws.FetchAgeFraction = number(arg.Vals[0])
 		case "skews":
 			for i, value := range arg.Vals {
-				draws.Skew[i] = number(value)
+				draws.SkewFractionByVoter[i] = number(value)
 			}
 		case "retries":
 			for i, value := range arg.Vals {
-				draws.Retry[i] = number(value)
+				draws.SplitVoteTimeoutFractions[i] = number(value)
 			}
 		case "phase":
-			draws.Phase = number(arg.Vals[0])
+			draws.PreVoteCycleFraction = number(arg.Vals[0])
 		case "work":
-			draws.Activation = number(arg.Vals[0])
+			draws.ActivationJitterFraction = number(arg.Vals[0])
 		}
 	}
 	return draws
@@ -124,27 +124,27 @@ func TestThreeVoterFailoverTimeDistribution(t *testing.T) {
 	split, sum := 0, time.Duration(0)
 	for range n {
 		q := NewQuorum(DefaultQuorumConfig(), []kafka.BrokerID{101, 102, 103})
-		draws := &QuorumDraws{FetchAge: stream.Float64(), Activation: stream.Float64(), Retry: [2]float64{stream.Float64(), stream.Float64()}}
-		for i := range draws.Skew {
-			draws.Skew[i] = stream.Float64()
+		draws := &QuorumRandomDraws{FetchAgeFraction: stream.Float64(), ActivationJitterFraction: stream.Float64(), SplitVoteTimeoutFractions: [2]float64{stream.Float64(), stream.Float64()}}
+		for i := range draws.SkewFractionByVoter {
+			draws.SkewFractionByVoter[i] = stream.Float64()
 		}
-		effect := q.VoterDown(0, 101, VoterCrashed, draws)
-		took := effect.At.Sub(0)
-		apart := time.Duration(math.Abs(draws.Skew[1]-draws.Skew[2]) * float64(20*time.Millisecond))
+		effect := q.OnVoterDown(0, 101, VoterCrashed, draws)
+		took := effect.ActiveAt.Sub(0)
+		apart := time.Duration(math.Abs(draws.SkewFractionByVoter[1]-draws.SkewFractionByVoter[2]) * float64(20*time.Millisecond))
 		retry := time.Duration(0)
 		if apart < 4*time.Millisecond {
 			split++
 			retry = time.Second
 			later, earlier := kafka.BrokerID(102), kafka.BrokerID(103)
-			if draws.Skew[1] < draws.Skew[2] {
+			if draws.SkewFractionByVoter[1] < draws.SkewFractionByVoter[2] {
 				later, earlier = earlier, later
 			}
 			want := later
-			if draws.Retry[1] < draws.Retry[0] {
+			if draws.SplitVoteTimeoutFractions[1] < draws.SplitVoteTimeoutFractions[0] {
 				want = earlier
 			}
-			if effect.Voter != want {
-				t.Fatalf("%d wins with timers %v, not %d", effect.Voter, draws.Retry, want)
+			if effect.LeaderID != want {
+				t.Fatalf("%d wins with timers %v, not %d", effect.LeaderID, draws.SplitVoteTimeoutFractions, want)
 			}
 		}
 		if low := 1550*time.Millisecond + retry; took < low || took > low+620*time.Millisecond+retry {
@@ -152,8 +152,8 @@ func TestThreeVoterFailoverTimeDistribution(t *testing.T) {
 		}
 		sum += took
 	}
-	// The tolerances are three standard errors: √(0.36 × 0.64 / n) for the share, and a standard
-	// deviation of 0.7 s for the mean.
+	// The tolerances are three standard errors. For the fraction of split votes, the standard error
+	// is √(0.36 × 0.64 / n). For the mean failover time, it is 0.7 s / √n.
 	if share := float64(split) / n; math.Abs(share-0.36) > 0.005 {
 		t.Errorf("%.3f of the elections are split", share)
 	}

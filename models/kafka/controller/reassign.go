@@ -13,7 +13,7 @@ import (
 // partition has both the old and the new replicas until the new ones are in sync. The record that
 // adds them to the ISR also removes the old replicas; if one of those was the leader, the first
 // replica in the new order takes over. Reassign panics if p is already being reassigned.
-func (c *Controller) Reassign(p kafka.PartitionID, to []kafka.BrokerID, out []kafka.Change) []kafka.Change {
+func (c *Controller) Reassign(p kafka.PartitionID, to []kafka.BrokerID, out []kafka.MetadataChange) []kafka.MetadataChange {
 	old := c.partitions[p]
 	if old.IsReassigning() {
 		panic(fmt.Sprintf("controller: partition %d is reassigned twice", p))
@@ -24,19 +24,19 @@ func (c *Controller) Reassign(p kafka.PartitionID, to []kafka.BrokerID, out []ka
 		i := kafka.ReplicaIndex(slices.Index(c.assignments[p], b))
 		order, target = append(order, i), target.With(i)
 	}
-	begun := old
-	begun.Adding, begun.Absent = old.Absent&target, old.Absent&^target
-	begun.Removing = kafka.AllReplicas(len(c.assignments[p])) &^ old.Absent &^ target
+	reassigning := old
+	reassigning.AddingReplicas, reassigning.AbsentReplicas = old.AbsentReplicas&target, old.AbsentReplicas&^target
+	reassigning.RemovingReplicas = kafka.AllReplicas(len(c.assignments[p])) &^ old.AbsentReplicas &^ target
 	if c.replicaOrders == nil {
 		c.replicaOrders = make([][]kafka.ReplicaIndex, len(c.partitions))
 	}
-	c.replicaOrders[p], c.partitions[p] = order, begun
+	c.replicaOrders[p], c.partitions[p] = order, reassigning
 	change := c.newPartitionChange(p, electOnline, noOverrides())
 	next, kind := c.applyChange(p, &change)
 	next.PartitionEpoch = old.PartitionEpoch + 1
 	c.storePartition(p, next)
-	c.imbalanced.set(p, next.Leader != c.PreferredReplica(p))
-	return c.appendRecord(kafka.Change{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
+	c.imbalancedPartitions.setMembership(p, next.Leader != c.PreferredReplica(p))
+	return c.appendMetadataRecord(kafka.MetadataChange{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
 }
 
 // PreferredReplica returns the preferred leader of p.
@@ -64,28 +64,28 @@ func (c *Controller) applyChange(p kafka.PartitionID, change *partitionChange) (
 	if !old.IsReassigning() || !c.canCompleteReassignment(p, change.targetISR) {
 		return change.apply(old)
 	}
-	done := old
-	done.Absent, done.Adding, done.Removing = old.Absent|old.Removing, 0, 0
-	done.ISR, done.ELR = old.ISR&^old.Removing, old.ELR&^old.Removing
-	change.targetISR, change.acceptableLeaders = change.targetISR&^old.Removing, change.acceptableLeaders&^old.Removing
-	change.minISR = scenario.EffectiveMinISR(c.settings[p].minInsyncReplicas, len(c.assignments[p])-done.Absent.Len())
-	next, kind := change.apply(done)
+	completed := old
+	completed.AbsentReplicas, completed.AddingReplicas, completed.RemovingReplicas = old.AbsentReplicas|old.RemovingReplicas, 0, 0
+	completed.ISR, completed.ELR = old.ISR&^old.RemovingReplicas, old.ELR&^old.RemovingReplicas
+	change.targetISR, change.acceptableLeaders = change.targetISR&^old.RemovingReplicas, change.acceptableLeaders&^old.RemovingReplicas
+	change.minISR = scenario.EffectiveMinISR(c.settingsByPartition[p].minInsyncReplicas, len(c.assignments[p])-completed.AbsentReplicas.Len())
+	next, kind := change.apply(completed)
 	next.PartitionEpoch = old.PartitionEpoch + 1
-	if old.Removing != 0 {
+	if old.RemovingReplicas != 0 {
 		next.LeaderEpoch = old.LeaderEpoch + 1
 	}
 	return next, kind
 }
 
 // canCompleteReassignment reports whether isr completes the reassignment of p
-// (PartitionReassignmentReplicas.maybeCompleteReassignment). The ISR must contain all target
-// replicas; since Kafka 4.3 only the added ones, unless the replication factor shrinks
-// (KAFKA-19975).
+// (PartitionReassignmentReplicas.maybeCompleteReassignment). Before Kafka 4.3, the ISR must contain
+// all target replicas. Since 4.3 it needs only the added replicas, unless the replication factor
+// shrinks (KAFKA-19975).
 func (c *Controller) canCompleteReassignment(p kafka.PartitionID, isr kafka.ReplicaSet) bool {
 	s := &c.partitions[p]
-	needed := kafka.AllReplicas(len(c.assignments[p])) &^ s.Absent &^ s.Removing
-	if c.config.Version >= scenario.V43 && s.Adding.Len() >= s.Removing.Len() {
-		needed = s.Adding
+	needed := kafka.AllReplicas(len(c.assignments[p])) &^ s.AbsentReplicas &^ s.RemovingReplicas
+	if c.config.Version >= scenario.V43 && s.AddingReplicas.Len() >= s.RemovingReplicas.Len() {
+		needed = s.AddingReplicas
 	}
 	return needed&^isr == 0
 }

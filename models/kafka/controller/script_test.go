@@ -33,9 +33,9 @@ func TestControllerScripts(t *testing.T) {
 
 // controllerScript holds the state of one test script.
 type controllerScript struct {
-	controller   *Controller
-	now          sim.Time
-	incarnations int32 // number of broker processes registered so far
+	controller       *Controller
+	now              sim.Time
+	incarnationCount int32 // number of broker processes registered so far
 }
 
 func (s *controllerScript) run(t *testing.T, d *datadriven.TestData) string {
@@ -52,9 +52,9 @@ func (s *controllerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "partitions":
 		return s.formatPartitions()
 	case "check":
-		return s.fenceAllStale()
+		return s.fenceAllStaleBrokers()
 	case "heartbeat":
-		return s.heartbeat(t, d)
+		return s.sendHeartbeats(t, d)
 	case "register":
 		return s.register(t, d)
 	case "alter":
@@ -67,16 +67,16 @@ func (s *controllerScript) run(t *testing.T, d *datadriven.TestData) string {
 // runAdminCommand runs the script commands that are neither broker requests nor state queries.
 func (s *controllerScript) runAdminCommand(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
-	var out []kafka.Change
+	var out []kafka.MetadataChange
 	before := s.controller.MetadataOffset()
 	switch d.Cmd {
 	case "activate":
 		s.controller.Activate(s.now)
 		return "ok\n"
 	case "preferred":
-		_, out = s.controller.ElectPreferred(nil)
+		_, out = s.controller.ElectPreferredLeaders(nil)
 	case "unclean":
-		_, out = s.controller.ElectUnclean(nil)
+		_, out = s.controller.ElectUncleanLeaders(nil)
 	case "assign-directory":
 		b := kafka.BrokerID(kafkatest.NumberArg(t, d, "broker", 0))
 		var ok bool
@@ -97,7 +97,7 @@ func (s *controllerScript) runAdminCommand(t *testing.T, d *datadriven.TestData)
 // order, optionally with "min=2" and "unclean".
 func (s *controllerScript) createCluster(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
-	config := Config{SessionTimeout: 9 * time.Second, ELR: d.HasArg("elr"), Version: scenario.V43}
+	config := Config{SessionTimeout: 9 * time.Second, ELREnabled: d.HasArg("elr"), Version: scenario.V43}
 	if d.HasArg("v40") {
 		config.Version = scenario.V40
 	}
@@ -123,8 +123,8 @@ func (s *controllerScript) createCluster(t *testing.T, d *datadriven.TestData) {
 	s.controller, s.now = New(config, kafkatest.NumberArg(t, d, "brokers", 3), partitions), 0
 }
 
-// heartbeat sends one heartbeat for each listed broker.
-func (s *controllerScript) heartbeat(t *testing.T, d *datadriven.TestData) string {
+// sendHeartbeats sends one heartbeat for each listed broker.
+func (s *controllerScript) sendHeartbeats(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	var text strings.Builder
 	for _, b := range kafkatest.BrokersArg(t, d, "broker") {
@@ -147,14 +147,14 @@ func (s *controllerScript) register(t *testing.T, d *datadriven.TestData) string
 	t.Helper()
 	b := kafka.BrokerID(kafkatest.NumberArg(t, d, "broker", 0))
 	if !d.HasArg("again") {
-		s.incarnations++
+		s.incarnationCount++
 	}
 	request := RegisterRequest{
-		Broker:         b,
-		Incarnation:    s.incarnations,
-		CleanShutdown:  d.HasArg("clean"),
-		PreviousEpoch:  kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "previous", int(s.controller.Broker(b).Epoch))),
-		EmptyDirectory: d.HasArg("empty-directory"),
+		Broker:               b,
+		Incarnation:          s.incarnationCount,
+		CleanShutdown:        d.HasArg("clean"),
+		PreviousEpoch:        kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "previous", int(s.controller.Broker(b).Epoch))),
+		HasEmptyLogDirectory: d.HasArg("empty-directory"),
 	}
 	result, out := s.controller.Register(s.now, request, nil)
 	switch {
@@ -169,22 +169,22 @@ func (s *controllerScript) register(t *testing.T, d *datadriven.TestData) string
 func (s *controllerScript) alterPartition(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	b, p := kafka.BrokerID(kafkatest.NumberArg(t, d, "broker", 0)), kafka.PartitionID(kafkatest.NumberArg(t, d, "partition", 0))
-	request := AlterRequest{Broker: b, Partition: p, Recovering: d.HasArg("recovering")}
+	request := AlterPartitionRequest{Broker: b, Partition: p, Recovering: d.HasArg("recovering")}
 	request.BrokerEpoch = kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "broker-epoch", int(s.controller.Broker(b).Epoch)))
 	if int(p) < len(s.controller.partitions) {
 		state := s.controller.Partition(p)
 		request.LeaderEpoch = kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "leader-epoch", int(state.LeaderEpoch)))
 		request.PartitionEpoch = kafka.PartitionEpoch(kafkatest.NumberArg(t, d, "partition-epoch", int(state.PartitionEpoch)))
-		request.MemberEpochs = make([]kafka.BrokerEpoch, len(s.controller.assignments[p]))
+		request.ISRBrokerEpochs = make([]kafka.BrokerEpoch, len(s.controller.assignments[p]))
 		for i, member := range s.controller.assignments[p] {
-			request.MemberEpochs[i] = kafka.NoBrokerEpoch
+			request.ISRBrokerEpochs[i] = kafka.NoBrokerEpoch
 			for _, b := range kafkatest.BrokersArg(t, d, "isr") {
 				if b == member {
 					request.NewISR = request.NewISR.With(kafka.ReplicaIndex(i))
 				}
 			}
 			if d.HasArg("member-epochs") {
-				request.MemberEpochs[i] = kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "member-epochs", 0))
+				request.ISRBrokerEpochs[i] = kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "member-epochs", 0))
 			}
 		}
 		if d.HasArg("stranger") {
@@ -195,11 +195,11 @@ func (s *controllerScript) alterPartition(t *testing.T, d *datadriven.TestData) 
 	return result.Error.String() + "\n" + s.formatChanges(out)
 }
 
-// fenceAllStale calls FenceStale until it fences no more brokers.
-func (s *controllerScript) fenceAllStale() string {
+// fenceAllStaleBrokers calls FenceOneStaleBroker until it fences no more brokers.
+func (s *controllerScript) fenceAllStaleBrokers() string {
 	var text strings.Builder
 	for {
-		b, out := s.controller.FenceStale(s.now, nil)
+		b, out := s.controller.FenceOneStaleBroker(s.now, nil)
 		if b == kafka.NoBroker {
 			return text.String() + "none stale\n"
 		}
@@ -207,7 +207,7 @@ func (s *controllerScript) fenceAllStale() string {
 	}
 }
 
-func (s *controllerScript) formatChanges(out []kafka.Change) string {
+func (s *controllerScript) formatChanges(out []kafka.MetadataChange) string {
 	var text strings.Builder
 	for _, change := range out {
 		switch change.Kind {

@@ -11,35 +11,35 @@ import (
 // caller must:
 //   - Number the group's partitions from 0, topic by topic in name order, which is the order in
 //     which Kafka assigns them. All members subscribe to all topics of the group.
-//   - Pass the members in Roster order.
+//   - Pass the static members first and then the dynamic members, each sorted by key.
 //   - Under the cooperative protocol, send the result of AssignSticky unchanged. A partition that
-//     must move is NoOwner until its owner, finding it missing from its assignment, has revoked it
-//     and the group rebalances again.
+//     must move is NoOwner until its old owner has revoked it and the group rebalances again.
 //
-// Racks are not modelled, because kafka.md has no rack-aware consumer.
+// Rack-aware assignment is not modelled, and docs/kafka.md does not cover it.
 
-// An Owner is an index into the list of members passed to an assignor.
-type Owner int32
+// An OwnerIndex identifies the member that owns a partition. It is an index into the list of
+// members passed to an assignor.
+type OwnerIndex int32
 
 // NoOwner marks an unassigned partition.
-const NoOwner Owner = -1
+const NoOwner OwnerIndex = -1
 
-// TopicPartitions is the number of partitions of one topic, 1 or more.
-type TopicPartitions int32
+// PartitionCount is the number of partitions of one topic, 1 or more.
+type PartitionCount int32
 
 // A MemberSubscription describes a member to the group leader's assignor.
 type MemberSubscription struct {
-	Key        MemberKey
-	Static     bool
-	Owned      []int32    // partitions that the member claims to own, in ascending order
-	Generation Generation // generation in which the member was assigned Owned
+	Key             MemberKey
+	IsStatic        bool
+	OwnedPartitions []int32    // partitions that the member claims to own, in ascending order
+	Generation      Generation // generation in which the member was assigned OwnedPartitions
 }
 
 // compareMembers orders members as Kafka's assignors do: static members first, by instance id, then
 // dynamic members by member id (AbstractPartitionAssignor.MemberInfo).
 func compareMembers(a, b MemberSubscription) int {
-	if a.Static != b.Static {
-		if a.Static {
+	if a.IsStatic != b.IsStatic {
+		if a.IsStatic {
 			return -1
 		}
 		return 1
@@ -47,35 +47,35 @@ func compareMembers(a, b MemberSubscription) int {
 	return a.Key.compare(b.Key)
 }
 
-// Assign computes the assignment of a generation from its roster. It panics if the assignor is
-// unknown.
-func Assign(assignor scenario.Assignor, protocol scenario.Protocol, roster *Roster, topics []TopicPartitions) *Plan {
-	plan := Plan{Members: make([]MemberKey, len(roster.Members))}
+// Assign runs the given assignor on the members of a generation and returns the partition
+// assignment. It panics if the assignor is unknown.
+func Assign(assignor scenario.Assignor, protocol scenario.Protocol, roster *GroupMemberList, topics []PartitionCount) *GroupAssignment {
+	plan := GroupAssignment{Members: make([]MemberKey, len(roster.Members))}
 	for i, m := range roster.Members {
 		plan.Members[i] = m.Key
 	}
 	switch assignor {
 	case scenario.RangeAssignor:
-		plan.Owners = AssignRange(roster.Members, topics)
+		plan.OwnerByPartition = AssignRange(roster.Members, topics)
 	case scenario.RoundRobinAssignor:
-		plan.Owners = AssignRoundRobin(roster.Members, topics)
+		plan.OwnerByPartition = AssignRoundRobin(roster.Members, topics)
 	case scenario.StickyAssignor:
 		if protocol == scenario.ConsumerProtocol {
-			plan.Owners = AssignUniform(roster.Members, topics)
+			plan.OwnerByPartition = AssignUniform(roster.Members, topics)
 			break
 		}
-		plan.Owners = AssignSticky(roster.Members, topics, protocol == scenario.Cooperative)
+		plan.OwnerByPartition = AssignSticky(roster.Members, topics, protocol == scenario.Cooperative)
 	default:
 		panic(fmt.Sprintf("groups: no partition assignor %d", assignor))
 	}
-	return plan.withMemberIndex()
+	return plan.withPartitionsByMember()
 }
 
 // AssignRange assigns each topic's partitions to the members in consecutive ranges. With P
 // partitions and C members, each member gets P/C partitions, and the first P mod C members get one
 // more, for every topic (clients/.../RangeAssignor.java assignRanges). The result is indexed by
 // partition.
-func AssignRange(members []MemberSubscription, topics []TopicPartitions) []Owner {
+func AssignRange(members []MemberSubscription, topics []PartitionCount) []OwnerIndex {
 	owners := newUnassignedOwners(topics)
 	if len(members) == 0 {
 		return owners
@@ -85,12 +85,12 @@ func AssignRange(members []MemberSubscription, topics []TopicPartitions) []Owner
 		quota, extra := int(topic)/len(members), int(topic)%len(members)
 		next := first
 		for m := range members {
-			run := quota
+			rangeSize := quota
 			if m < extra {
-				run++
+				rangeSize++
 			}
-			for range run {
-				owners[next] = Owner(m)
+			for range rangeSize {
+				owners[next] = OwnerIndex(m)
 				next++
 			}
 		}
@@ -102,18 +102,18 @@ func AssignRange(members []MemberSubscription, topics []TopicPartitions) []Owner
 // AssignRoundRobin assigns the partitions of all topics to the members round-robin
 // (clients/.../RoundRobinAssignor.java assign; kgo group_balancer.go roundRobinBalancer). The
 // result is indexed by partition.
-func AssignRoundRobin(members []MemberSubscription, topics []TopicPartitions) []Owner {
+func AssignRoundRobin(members []MemberSubscription, topics []PartitionCount) []OwnerIndex {
 	owners := newUnassignedOwners(topics)
 	for p := range owners {
 		if len(members) > 0 {
-			owners[p] = Owner(p % len(members))
+			owners[p] = OwnerIndex(p % len(members))
 		}
 	}
 	return owners
 }
 
 // newUnassignedOwners returns an owner table in which every partition of topics is NoOwner.
-func newUnassignedOwners(topics []TopicPartitions) []Owner {
+func newUnassignedOwners(topics []PartitionCount) []OwnerIndex {
 	total := 0
 	for _, topic := range topics {
 		if topic < 1 {
@@ -121,5 +121,5 @@ func newUnassignedOwners(topics []TopicPartitions) []Owner {
 		}
 		total += int(topic)
 	}
-	return slices.Repeat([]Owner{NoOwner}, total)
+	return slices.Repeat([]OwnerIndex{NoOwner}, total)
 }

@@ -11,69 +11,70 @@ import "slices"
 // subscribe to the same topics, and adjustAssignment in CooperativeStickyAssignor.java for
 // withholding. kgo reaches the same balance and stickiness with a different algorithm
 // (pkg/kgo/internal/sticky).
-func AssignSticky(members []MemberSubscription, topics []TopicPartitions, cooperative bool) []Owner {
-	s := stickyAssignment{members: members, owners: newUnassignedOwners(topics)}
+func AssignSticky(members []MemberSubscription, topics []PartitionCount, cooperative bool) []OwnerIndex {
+	s := stickyAssignment{members: members, ownerByPartition: newUnassignedOwners(topics)}
 	if len(members) == 0 {
-		return s.owners
+		return s.ownerByPartition
 	}
-	total := len(s.owners)
-	s.minQuota, s.expectedAtMaxQuota = total/len(members), total%len(members)
+	total := len(s.ownerByPartition)
+	s.minQuota, s.expectedMembersAtMaxQuota = total/len(members), total%len(members)
 	s.maxQuota = s.minQuota
-	if s.expectedAtMaxQuota > 0 {
+	if s.expectedMembersAtMaxQuota > 0 {
 		s.maxQuota++
 	}
-	s.counts = make([]int, len(members))
-	s.resolveClaims()
+	s.partitionCountByMember = make([]int, len(members))
+	s.resolvePreviousOwners()
 	s.keepOwnedPartitions(topics)
 	s.assignRemaining(cooperative)
-	return s.owners
+	return s.ownerByPartition
 }
 
 type stickyAssignment struct {
-	members        []MemberSubscription
-	owners         []Owner // resulting owner of each partition
-	previousOwners []Owner // by partition: the member entitled to keep it
-	contested      []bool  // by partition: claimed by several members of one generation, so none keeps it
-	revokedFrom    []Owner // by partition: the member that must revoke it
-	counts         []int   // number of partitions assigned to each member so far
+	members                   []MemberSubscription
+	ownerByPartition          []OwnerIndex // resulting owner of each partition
+	previousOwners            []OwnerIndex // by partition: the member entitled to keep it
+	hasMultipleClaimants      []bool       // by partition: claimed by several members of one generation, so none keeps it
+	revokingMemberByPartition []OwnerIndex // by partition: the member that must revoke it
+	partitionCountByMember    []int        // number of partitions assigned to each member so far
 
-	minQuota, maxQuota                    int
-	expectedAtMaxQuota, currentAtMaxQuota int // allowed and actual number of members at maxQuota, if it exceeds minQuota
+	minQuota, maxQuota                                  int
+	expectedMembersAtMaxQuota, currentMembersAtMaxQuota int // allowed and actual number of members at maxQuota, if it exceeds minQuota
 
-	belowMinQuota []Owner // members below minQuota, in order
-	atMinQuota    []Owner // members at minQuota that may get one more, in order
+	membersBelowMinQuota []OwnerIndex // members below minQuota, in order
+	membersAtMinQuota    []OwnerIndex // members with minQuota partitions that may get one more partition, in order
 }
 
-// resolveClaims determines the previous owner of each partition: the claimant with the highest
+// resolvePreviousOwners determines the previous owner of each partition: the claimant with the highest
 // generation, or none if several claim it in the same generation (KAFKA-12984).
-func (s *stickyAssignment) resolveClaims() {
-	s.previousOwners = slices.Repeat([]Owner{NoOwner}, len(s.owners))
-	s.contested = make([]bool, len(s.owners))
-	claimant := slices.Repeat([]Owner{NoOwner}, len(s.owners))
+func (s *stickyAssignment) resolvePreviousOwners() {
+	s.previousOwners = slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
+	s.hasMultipleClaimants = make([]bool, len(s.ownerByPartition))
+	claimant := slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
 	for i, m := range s.members {
-		for _, p := range m.Owned {
+		for _, p := range m.OwnedPartitions {
 			other := claimant[p]
 			switch {
 			case other == NoOwner || m.Generation > s.members[other].Generation:
-				s.previousOwners[p], claimant[p] = Owner(i), Owner(i)
+				s.previousOwners[p], claimant[p] = OwnerIndex(i), OwnerIndex(i)
 			case m.Generation == s.members[other].Generation:
-				s.previousOwners[p], claimant[p] = NoOwner, Owner(i)
-				s.contested[p] = true
+				s.previousOwners[p], claimant[p] = NoOwner, OwnerIndex(i)
+				s.hasMultipleClaimants[p] = true
 			}
 		}
 	}
-	for p, contested := range s.contested {
+	for p, contested := range s.hasMultipleClaimants {
 		if contested {
 			s.previousOwners[p] = NoOwner
 		}
 	}
 }
 
-// validClaims returns the partitions that member i claims and is entitled to keep, in ascending
-// order. Usually that is all of its claims.
-func (s *stickyAssignment) validClaims(i int) []int32 {
-	owned := s.members[i].Owned
-	isOwnedByOther := func(p int32) bool { return s.previousOwners[p] != Owner(i) }
+// retainablePartitions returns the partitions that member i reports as owned and that no other
+// member has an equal or newer claim to, in ascending order. Usually these are all the partitions
+// that it reports.
+func (s *stickyAssignment) retainablePartitions(i int) []int32 {
+	owned := s.members[i].OwnedPartitions
+	isOwnedByOther := func(p int32) bool { return s.previousOwners[p] != OwnerIndex(i) }
 	if !slices.ContainsFunc(owned, isOwnedByOther) {
 		return owned
 	}
@@ -81,7 +82,7 @@ func (s *stickyAssignment) validClaims(i int) []int32 {
 }
 
 // indexesWithinTopic maps each group-wide partition number to its index within its topic.
-func indexesWithinTopic(topics []TopicPartitions) []int32 {
+func indexesWithinTopic(topics []PartitionCount) []int32 {
 	var index []int32
 	for _, topic := range topics {
 		for p := range int32(topic) {
@@ -93,24 +94,24 @@ func indexesWithinTopic(topics []TopicPartitions) []int32 {
 
 // keepOwnedPartitions lets each member keep its previous partitions, up to its quota. Kafka
 // iterates over a hash map here, so member order is one of its possible orders.
-func (s *stickyAssignment) keepOwnedPartitions(topics []TopicPartitions) {
+func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
 	var index []int32 // built lazily, since few members exceed their quota
-	s.revokedFrom = slices.Repeat([]Owner{NoOwner}, len(s.owners))
+	s.revokingMemberByPartition = slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
 	for i := range s.members {
-		member, owned := Owner(i), s.validClaims(i)
+		member, owned := OwnerIndex(i), s.retainablePartitions(i)
 		quota := s.minQuota
 		switch {
 		case len(owned) < s.minQuota:
 			quota = len(owned)
-			s.belowMinQuota = append(s.belowMinQuota, member)
-		case len(owned) >= s.maxQuota && s.currentAtMaxQuota < s.expectedAtMaxQuota:
+			s.membersBelowMinQuota = append(s.membersBelowMinQuota, member)
+		case len(owned) >= s.maxQuota && s.currentMembersAtMaxQuota < s.expectedMembersAtMaxQuota:
 			quota = s.maxQuota
-			s.currentAtMaxQuota++
-			if s.currentAtMaxQuota == s.expectedAtMaxQuota {
-				s.atMinQuota = s.atMinQuota[:0]
+			s.currentMembersAtMaxQuota++
+			if s.currentMembersAtMaxQuota == s.expectedMembersAtMaxQuota {
+				s.membersAtMinQuota = s.membersAtMinQuota[:0]
 			}
-		case s.currentAtMaxQuota < s.expectedAtMaxQuota:
-			s.atMinQuota = append(s.atMinQuota, member)
+		case s.currentMembersAtMaxQuota < s.expectedMembersAtMaxQuota:
+			s.membersAtMinQuota = append(s.membersAtMinQuota, member)
 		}
 		if quota < len(owned) { // keep the lowest partition indexes, breaking ties by topic
 			if index == nil {
@@ -120,11 +121,11 @@ func (s *stickyAssignment) keepOwnedPartitions(topics []TopicPartitions) {
 			slices.SortStableFunc(owned, func(a, b int32) int { return int(index[a] - index[b]) })
 		}
 		for _, p := range owned[:quota] {
-			s.owners[p] = member
+			s.ownerByPartition[p] = member
 		}
-		s.counts[i] = quota
+		s.partitionCountByMember[i] = quota
 		for _, p := range owned[quota:] {
-			s.revokedFrom[p] = member
+			s.revokingMemberByPartition[p] = member
 		}
 	}
 }
@@ -133,30 +134,30 @@ func (s *stickyAssignment) keepOwnedPartitions(topics []TopicPartitions) {
 // minQuota, then to the members that may take one more.
 func (s *stickyAssignment) assignRemaining(cooperative bool) {
 	turn := 0
-	for p := range s.owners {
-		if s.owners[p] != NoOwner {
+	for p := range s.ownerByPartition {
+		if s.ownerByPartition[p] != NoOwner {
 			continue
 		}
-		var member Owner
-		if len(s.belowMinQuota) > 0 {
-			turn %= len(s.belowMinQuota)
-			member = s.belowMinQuota[turn]
+		var member OwnerIndex
+		if len(s.membersBelowMinQuota) > 0 {
+			turn %= len(s.membersBelowMinQuota)
+			member = s.membersBelowMinQuota[turn]
 		} else {
-			member, s.atMinQuota = s.atMinQuota[0], s.atMinQuota[1:]
+			member, s.membersAtMinQuota = s.membersAtMinQuota[0], s.membersAtMinQuota[1:]
 		}
-		s.counts[member]++
-		if len(s.belowMinQuota) > 0 {
-			if s.counts[member] == s.minQuota {
-				s.belowMinQuota = slices.Delete(s.belowMinQuota, turn, turn+1)
-				s.atMinQuota = append(s.atMinQuota, member)
+		s.partitionCountByMember[member]++
+		if len(s.membersBelowMinQuota) > 0 {
+			if s.partitionCountByMember[member] == s.minQuota {
+				s.membersBelowMinQuota = slices.Delete(s.membersBelowMinQuota, turn, turn+1)
+				s.membersAtMinQuota = append(s.membersAtMinQuota, member)
 			} else {
 				turn++
 			}
 		}
-		moves := s.revokedFrom[p] != NoOwner && s.revokedFrom[p] != member || s.contested[p]
+		moves := s.revokingMemberByPartition[p] != NoOwner && s.revokingMemberByPartition[p] != member || s.hasMultipleClaimants[p]
 		if cooperative && moves {
 			continue
 		}
-		s.owners[p] = member
+		s.ownerByPartition[p] = member
 	}
 }

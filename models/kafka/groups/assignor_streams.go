@@ -15,53 +15,54 @@ import (
 
 // A TaskReplica is an instance's local copy of a task's state.
 type TaskReplica struct {
-	Instance int
-	Lag      int64 // changelog records that the replica has yet to restore
+	InstanceIndex int
+	ChangelogLag  int64 // changelog records that the replica has yet to restore
 }
 
-// A Placement lists the instances that run a task.
-type Placement struct {
-	Active   int
-	Standbys []int // instances with a standby or warm-up replica
+// A TaskPlacement lists the instances that run a task.
+type TaskPlacement struct {
+	ActiveInstance   int
+	StandbyInstances []int // instances with a standby or warm-up replica
 }
 
-func (p *Placement) hasInstance(instance int) bool {
-	return p.Active == instance || slices.Contains(p.Standbys, instance)
+func (p *TaskPlacement) hasInstance(instance int) bool {
+	return p.ActiveInstance == instance || slices.Contains(p.StandbyInstances, instance)
 }
 
 // StreamsGroup is the input from which the leader of a Kafka Streams group places tasks.
 type StreamsGroup struct {
-	Config    scenario.StreamsConfig
-	Instances [][]Owner       // the threads of each instance, as positions in the roster; none is empty
-	Replicas  [][]TaskReplica // by task, in the order of instances
-	EmptyLag  int64           // the lag of an instance that has no replica of a task
+	Config               scenario.StreamsConfig
+	ThreadsByInstance    [][]OwnerIndex  // each instance's threads, as indexes into the member list; at least one each
+	ReplicasByTask       [][]TaskReplica // state replicas of each task, ordered by instance
+	LagWithoutLocalState int64           // the lag of an instance that has no replica of a task
 }
 
-// PlaceTasks assigns tasks to instances, starting from a balanced placement. A task whose intended
-// instance has not caught up stays on one that has, and a limited number of such tasks get a
-// warm-up replica. The probe result reports whether the placement is provisional, so that a probing
-// rebalance must follow.
-func (s *StreamsGroup) PlaceTasks() (tasks []Placement, probe bool) {
-	p := taskPlacer{StreamsGroup: s, tasks: make([]Placement, len(s.Replicas)), load: make([]int, len(s.Instances)), warmupsLeft: s.Config.MaxWarmups}
-	p.balance()
+// PlaceTasks assigns Kafka Streams tasks to instances, starting from a balanced placement. If a
+// task's intended instance has not restored the task's state, the task runs on a more up-to-date
+// instance. A limited number of such tasks get a warm-up replica on the intended instance. The
+// probe result reports whether the placement is provisional, so that a probing rebalance must
+// follow.
+func (s *StreamsGroup) PlaceTasks() (tasks []TaskPlacement, probe bool) {
+	p := taskPlacer{StreamsGroup: s, tasks: make([]TaskPlacement, len(s.ReplicasByTask)), taskCountByInstance: make([]int, len(s.ThreadsByInstance)), warmupsLeft: s.Config.MaxWarmups}
+	p.assignBalanced()
 	// Tasks with the fewest caught-up instances get the warm-up replicas first.
 	order := make([]int, len(p.tasks))
 	for t := range order {
 		order[t] = t
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(p.countCaughtUp(a), p.countCaughtUp(b)) })
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(p.countCaughtUpReplicas(a), p.countCaughtUpReplicas(b)) })
 	warming := make([]int, len(p.tasks))
 	for _, t := range order {
 		warming[t] = p.deferActiveMove(t)
 	}
 	for _, t := range order {
-		for _, instance := range slices.Clone(p.tasks[t].Standbys) {
+		for _, instance := range slices.Clone(p.tasks[t].StandbyInstances) {
 			if instance != warming[t] {
 				p.deferStandbyMove(t, instance)
 			}
 		}
 	}
-	return p.tasks, p.needsProbing
+	return p.tasks, p.needsProbingRebalance
 }
 
 // noInstance is returned when no suitable instance exists.
@@ -70,32 +71,32 @@ const noInstance = -1
 // taskPlacer holds a placement under construction.
 type taskPlacer struct {
 	*StreamsGroup
-	tasks        []Placement
-	load         []int // active and standby tasks, by instance
-	warmupsLeft  int   // warm-up replicas that may still be assigned
-	needsProbing bool
+	tasks                 []TaskPlacement
+	taskCountByInstance   []int // active and standby tasks, by instance
+	warmupsLeft           int   // warm-up replicas that may still be assigned
+	needsProbingRebalance bool
 }
 
-// balance assigns the active tasks to the instances round-robin, regardless of where they ran
+// assignBalanced assigns the active tasks to the instances round-robin, regardless of where they ran
 // before, and puts each standby on the least loaded instance that does not have the task.
-func (p *taskPlacer) balance() {
+func (p *taskPlacer) assignBalanced() {
 	var turns []int // round-robin order; each instance appears once per thread
 	for round, more := 0, true; more; round++ {
 		more = false
-		for i, threads := range p.Instances {
+		for i, threads := range p.ThreadsByInstance {
 			if round < len(threads) {
 				turns, more = append(turns, i), true
 			}
 		}
 	}
 	for t := range p.tasks {
-		p.tasks[t].Active = turns[t%len(turns)]
-		p.load[p.tasks[t].Active]++
+		p.tasks[t].ActiveInstance = turns[t%len(turns)]
+		p.taskCountByInstance[p.tasks[t].ActiveInstance]++
 	}
 	for t := range p.tasks {
-		for range min(p.Config.Standbys, len(p.Instances)-1) {
+		for range min(p.Config.Standbys, len(p.ThreadsByInstance)-1) {
 			best := noInstance
-			for i := range p.Instances {
+			for i := range p.ThreadsByInstance {
 				if p.isLessLoaded(i, best) && !p.tasks[t].hasInstance(i) {
 					best = i
 				}
@@ -108,45 +109,46 @@ func (p *taskPlacer) balance() {
 // isLessLoaded reports whether instance a has fewer tasks per thread than b, which may be
 // noInstance.
 func (p *taskPlacer) isLessLoaded(a, b int) bool {
-	return b == noInstance || p.load[a]*len(p.Instances[b]) < p.load[b]*len(p.Instances[a])
+	return b == noInstance || p.taskCountByInstance[a]*len(p.ThreadsByInstance[b]) < p.taskCountByInstance[b]*len(p.ThreadsByInstance[a])
 }
 
 func (p *taskPlacer) addStandby(task, instance int) {
-	p.tasks[task].Standbys = append(p.tasks[task].Standbys, instance)
-	p.load[instance]++
+	p.tasks[task].StandbyInstances = append(p.tasks[task].StandbyInstances, instance)
+	p.taskCountByInstance[instance]++
 }
 
-// countCaughtUp counts the replicas of a task that are within acceptable.recovery.lag.
-func (p *taskPlacer) countCaughtUp(task int) (n int) {
-	for _, r := range p.Replicas[task] {
-		if r.Lag <= p.Config.AcceptableLag {
+// countCaughtUpReplicas counts the replicas of a task that are within acceptable.recovery.lag.
+func (p *taskPlacer) countCaughtUpReplicas(task int) (n int) {
+	for _, r := range p.ReplicasByTask[task] {
+		if r.ChangelogLag <= p.Config.AcceptableLag {
 			n++
 		}
 	}
 	return n
 }
 
-// findSubstitute returns an eligible instance that is better prepared for a task than the intended
-// one: the least loaded one that has caught up, or else the one with the smallest lag. It returns
-// noInstance if the intended instance has caught up or no other is ahead of it.
-func (p *taskPlacer) findSubstitute(task, intended int, eligible func(TaskReplica) bool) int {
-	minLag := p.EmptyLag
-	if i := slices.IndexFunc(p.Replicas[task], func(r TaskReplica) bool { return r.Instance == intended }); i >= 0 {
-		minLag = p.Replicas[task][i].Lag
+// findMoreCaughtUpInstance returns an eligible instance whose copy of the task's state is more up
+// to date than the intended instance's. It prefers the least loaded instance that has caught up,
+// and otherwise takes the instance with the smallest lag. It returns noInstance if the intended
+// instance has caught up or no other instance is ahead of it.
+func (p *taskPlacer) findMoreCaughtUpInstance(task, intended int, eligible func(TaskReplica) bool) int {
+	minLag := p.LagWithoutLocalState
+	if i := slices.IndexFunc(p.ReplicasByTask[task], func(r TaskReplica) bool { return r.InstanceIndex == intended }); i >= 0 {
+		minLag = p.ReplicasByTask[task][i].ChangelogLag
 	}
 	if minLag <= p.Config.AcceptableLag {
 		return noInstance
 	}
 	ready, nearest := noInstance, noInstance
-	for _, r := range p.Replicas[task] {
+	for _, r := range p.ReplicasByTask[task] {
 		switch {
 		case !eligible(r):
-		case r.Lag <= p.Config.AcceptableLag:
-			if p.isLessLoaded(r.Instance, ready) {
-				ready = r.Instance
+		case r.ChangelogLag <= p.Config.AcceptableLag:
+			if p.isLessLoaded(r.InstanceIndex, ready) {
+				ready = r.InstanceIndex
 			}
-		case r.Lag < minLag:
-			nearest, minLag = r.Instance, r.Lag
+		case r.ChangelogLag < minLag:
+			nearest, minLag = r.InstanceIndex, r.ChangelogLag
 		}
 	}
 	if ready != noInstance {
@@ -155,28 +157,28 @@ func (p *taskPlacer) findSubstitute(task, intended int, eligible func(TaskReplic
 	return nearest
 }
 
-// deferActiveMove keeps an active task on a better prepared instance than its intended one,
-// preferring a caught-up standby. It returns the instance that got a warm-up replica, or
-// noInstance.
+// deferActiveMove moves an active task off its intended instance if that instance has not caught up
+// and another has more up-to-date state. It prefers a caught-up standby. It returns the instance
+// that got a warm-up replica, or noInstance.
 func (p *taskPlacer) deferActiveMove(task int) int {
 	x := &p.tasks[task]
-	intended := x.Active
-	source := p.findSubstitute(task, intended, func(r TaskReplica) bool {
-		return r.Lag <= p.Config.AcceptableLag && slices.Contains(x.Standbys, r.Instance)
+	intended := x.ActiveInstance
+	source := p.findMoreCaughtUpInstance(task, intended, func(r TaskReplica) bool {
+		return r.ChangelogLag <= p.Config.AcceptableLag && slices.Contains(x.StandbyInstances, r.InstanceIndex)
 	})
 	if source == noInstance {
-		source = p.findSubstitute(task, intended, func(TaskReplica) bool { return true })
+		source = p.findMoreCaughtUpInstance(task, intended, func(TaskReplica) bool { return true })
 	}
 	if source == noInstance {
 		return noInstance
 	}
-	x.Active, p.needsProbing = source, true
-	if i := slices.Index(x.Standbys, source); i >= 0 { // active and standby swap roles, which needs no warm-up replica
-		x.Standbys[i] = intended
+	x.ActiveInstance, p.needsProbingRebalance = source, true
+	if i := slices.Index(x.StandbyInstances, source); i >= 0 { // active and standby swap roles, which needs no warm-up replica
+		x.StandbyInstances[i] = intended
 		return noInstance
 	}
-	p.load[source]++
-	p.load[intended]--
+	p.taskCountByInstance[source]++
+	p.taskCountByInstance[intended]--
 	if p.warmupsLeft == 0 {
 		return noInstance
 	}
@@ -185,40 +187,41 @@ func (p *taskPlacer) deferActiveMove(task int) int {
 	return intended
 }
 
-// deferStandbyMove keeps a standby task on a better prepared instance than its intended one. The
-// intended instance gets a warm-up replica if the limit allows.
+// deferStandbyMove places a standby task on an instance with more up-to-date state if the intended
+// instance has not caught up. The intended instance gets a warm-up replica if the warm-up limit
+// allows.
 func (p *taskPlacer) deferStandbyMove(task, intended int) {
 	x := &p.tasks[task]
-	source := p.findSubstitute(task, intended, func(r TaskReplica) bool { return !x.hasInstance(r.Instance) })
+	source := p.findMoreCaughtUpInstance(task, intended, func(r TaskReplica) bool { return !x.hasInstance(r.InstanceIndex) })
 	if source == noInstance {
 		return
 	}
-	p.needsProbing = true
+	p.needsProbingRebalance = true
 	p.addStandby(task, source)
 	if p.warmupsLeft > 0 {
 		p.warmupsLeft--
 		return
 	}
-	x.Standbys = slices.DeleteFunc(x.Standbys, func(i int) bool { return i == intended })
-	p.load[intended]--
+	x.StandbyInstances = slices.DeleteFunc(x.StandbyInstances, func(i int) bool { return i == intended })
+	p.taskCountByInstance[intended]--
 }
 
 // AssignToThreads spreads the active tasks of each instance evenly over its threads, keeping tasks
 // on their current thread where possible. In the cooperative protocol, a task that must move has no
 // owner until the current owner has revoked it and the group rebalances again
 // (StreamsPartitionAssignor.java).
-func (s *StreamsGroup) AssignToThreads(roster *Roster, tasks []Placement, cooperative bool) *Plan {
-	plan := Plan{Members: make([]MemberKey, len(roster.Members)), Owners: slices.Repeat([]Owner{NoOwner}, len(tasks))}
+func (s *StreamsGroup) AssignToThreads(roster *GroupMemberList, tasks []TaskPlacement, cooperative bool) *GroupAssignment {
+	plan := GroupAssignment{Members: make([]MemberKey, len(roster.Members)), OwnerByPartition: slices.Repeat([]OwnerIndex{NoOwner}, len(tasks))}
 	for i, m := range roster.Members {
 		plan.Members[i] = m.Key
 	}
 	current := currentOwners(roster, len(tasks))
-	active := make([][]int, len(s.Instances))
+	active := make([][]int, len(s.ThreadsByInstance))
 	for t := range tasks {
-		active[tasks[t].Active] = append(active[tasks[t].Active], t)
+		active[tasks[t].ActiveInstance] = append(active[tasks[t].ActiveInstance], t)
 	}
 	counts := make([]int, len(roster.Members))
-	for i, threads := range s.Instances {
+	for i, threads := range s.ThreadsByInstance {
 		quota, extra := len(active[i])/len(threads), len(active[i])%len(threads)
 		var rest []int
 		for _, t := range active[i] {
@@ -230,27 +233,27 @@ func (s *StreamsGroup) AssignToThreads(roster *Roster, tasks []Placement, cooper
 			if counts[owner] == quota {
 				extra--
 			}
-			plan.Owners[t] = owner
+			plan.OwnerByPartition[t] = owner
 			counts[owner]++
 		}
 		for _, t := range rest {
-			owner := slices.MinFunc(threads, func(a, b Owner) int { return cmp.Compare(counts[a], counts[b]) })
+			owner := slices.MinFunc(threads, func(a, b OwnerIndex) int { return cmp.Compare(counts[a], counts[b]) })
 			if counts[owner]++; !cooperative || current[t] == NoOwner || current[t] == owner {
-				plan.Owners[t] = owner
+				plan.OwnerByPartition[t] = owner
 			}
 		}
 	}
-	return plan.withMemberIndex()
+	return plan.withPartitionsByMember()
 }
 
 // currentOwners returns the member that claims each task. If there are several claims, the highest
 // generation wins.
-func currentOwners(roster *Roster, tasks int) []Owner {
-	owners := slices.Repeat([]Owner{NoOwner}, tasks)
+func currentOwners(roster *GroupMemberList, tasks int) []OwnerIndex {
+	owners := slices.Repeat([]OwnerIndex{NoOwner}, tasks)
 	for i, m := range roster.Members {
-		for _, t := range m.Owned {
+		for _, t := range m.OwnedPartitions {
 			if other := owners[t]; other == NoOwner || roster.Members[other].Generation < m.Generation {
-				owners[t] = Owner(i)
+				owners[t] = OwnerIndex(i)
 			}
 		}
 	}

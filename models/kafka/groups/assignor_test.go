@@ -23,9 +23,9 @@ func TestAssignorScripts(t *testing.T) {
 		t.Helper()
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
-			var topics []groups.TopicPartitions
+			var topics []groups.PartitionCount
 			for _, n := range kafkatest.NumbersArg(t, d, "topics") {
-				topics = append(topics, groups.TopicPartitions(n))
+				topics = append(topics, groups.PartitionCount(n))
 			}
 			members := parseSubscriptions(t, d.Input)
 			switch d.Cmd {
@@ -59,19 +59,19 @@ func parseSubscriptions(t *testing.T, input string) []groups.MemberSubscription 
 			if _, err := fmt.Sscanf(field, "%d", &n); err != nil {
 				t.Fatalf("%q: %v", field, err)
 			}
-			m.Owned = append(m.Owned, n)
+			m.OwnedPartitions = append(m.OwnedPartitions, n)
 		}
 		members = append(members, m)
 	}
 	return members
 }
 
-func formatAssignment(members []groups.MemberSubscription, owners []groups.Owner) string {
+func formatAssignment(members []groups.MemberSubscription, owners []groups.OwnerIndex) string {
 	var text strings.Builder
 	for i := range members {
 		fmt.Fprintf(&text, "m%d:", i)
 		for p, owner := range owners {
-			if owner == groups.Owner(i) {
+			if owner == groups.OwnerIndex(i) {
 				fmt.Fprintf(&text, " %d", p)
 			}
 		}
@@ -87,10 +87,10 @@ func formatAssignment(members []groups.MemberSubscription, owners []groups.Owner
 
 // For each topic, the first P mod C members get ceil(P/C) consecutive partitions and the others get
 // floor(P/C) (kafka.md C.4).
-func TestRangeAssignorGivesConsecutiveEvenShares(t *testing.T) {
+func TestRangeAssignorAssignsEvenConsecutiveRanges(t *testing.T) {
 	for partitions := 1; partitions <= 12; partitions++ {
 		for count := 1; count <= 7; count++ {
-			topics := []groups.TopicPartitions{3, groups.TopicPartitions(partitions)}
+			topics := []groups.PartitionCount{3, groups.PartitionCount(partitions)}
 			owners := groups.AssignRange(make([]groups.MemberSubscription, count), topics)
 			if !slices.IsSorted(owners[3:]) {
 				t.Fatalf("%d partitions, %d members: runs are not in order: %v", partitions, count, owners)
@@ -100,7 +100,7 @@ func TestRangeAssignorGivesConsecutiveEvenShares(t *testing.T) {
 				if m < partitions%count {
 					share++
 				}
-				if got := countByOwner(owners[3:])[groups.Owner(m)]; got != share {
+				if got := countByOwner(owners[3:])[groups.OwnerIndex(m)]; got != share {
 					t.Errorf("%d partitions, %d members: member %d has %d, want %d", partitions, count, m, got, share)
 				}
 			}
@@ -108,8 +108,8 @@ func TestRangeAssignorGivesConsecutiveEvenShares(t *testing.T) {
 	}
 }
 
-func countByOwner(owners []groups.Owner) map[groups.Owner]int {
-	counts := map[groups.Owner]int{}
+func countByOwner(owners []groups.OwnerIndex) map[groups.OwnerIndex]int {
+	counts := map[groups.OwnerIndex]int{}
 	for _, owner := range owners {
 		counts[owner]++
 	}
@@ -125,7 +125,7 @@ func randomSubscriptions(r *rand.Rand, n int) []groups.MemberSubscription {
 	}
 	for p := range n {
 		if m := r.IntN(len(members) + 2); m < len(members) {
-			members[m].Owned = append(members[m].Owned, int32(p))
+			members[m].OwnedPartitions = append(members[m].OwnedPartitions, int32(p))
 		}
 	}
 	return members
@@ -139,7 +139,7 @@ func maxRetainedPartitions(members []groups.MemberSubscription, partitions int) 
 		owner[p] = -1
 	}
 	for i, m := range members {
-		for _, p := range m.Owned {
+		for _, p := range m.OwnedPartitions {
 			owner[p] = i
 		}
 	}
@@ -175,11 +175,11 @@ func TestStickyAssignorMovesFewestPartitions(t *testing.T) {
 	for range 300 {
 		partitions := 1 + r.IntN(7)
 		members := randomSubscriptions(r, partitions)
-		owners := groups.AssignSticky(members, []groups.TopicPartitions{groups.TopicPartitions(partitions)}, false)
+		owners := groups.AssignSticky(members, []groups.PartitionCount{groups.PartitionCount(partitions)}, false)
 		kept := 0
 		for i, m := range members {
-			for _, p := range m.Owned {
-				if owners[p] == groups.Owner(i) {
+			for _, p := range m.OwnedPartitions {
+				if owners[p] == groups.OwnerIndex(i) {
 					kept++
 				}
 			}
@@ -193,13 +193,13 @@ func TestStickyAssignorMovesFewestPartitions(t *testing.T) {
 // Every partition has one owner, and partition counts differ by at most one. The cooperative
 // variant withholds exactly the partitions that move, and the next round assigns them without
 // further moves.
-func TestStickyAssignorBalancesAndWithholdsMoves(t *testing.T) {
+func TestStickyAssignorBalancesAndWithholdsMovingPartitions(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for range 2000 {
-		topics := make([]groups.TopicPartitions, 1+r.IntN(4))
+		topics := make([]groups.PartitionCount, 1+r.IntN(4))
 		partitions := 0
 		for i := range topics {
-			topics[i] = groups.TopicPartitions(1 + r.IntN(9))
+			topics[i] = groups.PartitionCount(1 + r.IntN(9))
 			partitions += int(topics[i])
 		}
 		members := randomSubscriptions(r, partitions)
@@ -216,10 +216,10 @@ func TestStickyAssignorBalancesAndWithholdsMoves(t *testing.T) {
 		}
 		next := slices.Clone(members)
 		for i := range next {
-			next[i].Owned = nil
+			next[i].OwnedPartitions = nil
 			for p, owner := range first {
-				if owner == groups.Owner(i) {
-					next[i].Owned = append(next[i].Owned, int32(p))
+				if owner == groups.OwnerIndex(i) {
+					next[i].OwnedPartitions = append(next[i].OwnedPartitions, int32(p))
 				}
 			}
 		}
@@ -233,22 +233,22 @@ func TestStickyAssignorBalancesAndWithholdsMoves(t *testing.T) {
 	}
 }
 
-func checkBalanced(t *testing.T, members []groups.MemberSubscription, owners []groups.Owner) {
+func checkBalanced(t *testing.T, members []groups.MemberSubscription, owners []groups.OwnerIndex) {
 	t.Helper()
 	counts := countByOwner(owners)
 	least, most := len(owners), 0
 	for i := range members {
-		least, most = min(least, counts[groups.Owner(i)]), max(most, counts[groups.Owner(i)])
+		least, most = min(least, counts[groups.OwnerIndex(i)]), max(most, counts[groups.OwnerIndex(i)])
 	}
 	if counts[groups.NoOwner] > 0 || most-least > 1 {
 		t.Fatalf("%v is assigned %v: from %d to %d, %d to nobody", members, owners, least, most, counts[groups.NoOwner])
 	}
 }
 
-func ownerOf(members []groups.MemberSubscription, p int32) groups.Owner {
+func ownerOf(members []groups.MemberSubscription, p int32) groups.OwnerIndex {
 	for i, m := range members {
-		if slices.Contains(m.Owned, p) {
-			return groups.Owner(i)
+		if slices.Contains(m.OwnedPartitions, p) {
+			return groups.OwnerIndex(i)
 		}
 	}
 	return groups.NoOwner
@@ -259,28 +259,28 @@ func ownerOf(members []groups.MemberSubscription, p int32) groups.Owner {
 func TestUniformAssignorIsBalancedAndSticky(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	for range 2000 {
-		topics := []groups.TopicPartitions{groups.TopicPartitions(1 + r.IntN(9)), groups.TopicPartitions(1 + r.IntN(9))}
+		topics := []groups.PartitionCount{groups.PartitionCount(1 + r.IntN(9)), groups.PartitionCount(1 + r.IntN(9))}
 		partitions := int(topics[0] + topics[1])
 		members := randomSubscriptions(r, partitions)
 		owners := groups.AssignUniform(members, topics)
 		checkBalanced(t, members, owners)
 		for i, m := range members {
 			kept := 0
-			for _, p := range m.Owned {
-				if owners[p] == groups.Owner(i) {
+			for _, p := range m.OwnedPartitions {
+				if owners[p] == groups.OwnerIndex(i) {
 					kept++
 				}
 			}
-			if least := min(len(m.Owned), partitions/len(members)); kept < least {
+			if least := min(len(m.OwnedPartitions), partitions/len(members)); kept < least {
 				t.Fatalf("member %d of %v keeps %d of its partitions, %d are no more than its share", i, members, kept, least)
 			}
 		}
 		next := slices.Clone(members)
 		for i := range next {
-			next[i].Owned = nil
+			next[i].OwnedPartitions = nil
 			for p, owner := range owners {
-				if owner == groups.Owner(i) {
-					next[i].Owned = append(next[i].Owned, int32(p))
+				if owner == groups.OwnerIndex(i) {
+					next[i].OwnedPartitions = append(next[i].OwnedPartitions, int32(p))
 				}
 			}
 		}
@@ -290,25 +290,25 @@ func TestUniformAssignorIsBalancedAndSticky(t *testing.T) {
 	}
 }
 
-// If a topic other than the last one has partitions that do not exist yet, the plan still uses
-// group-wide numbers for the existing partitions.
+// The leader's metadata has only two of the first topic's four partitions. The assignment must skip
+// the missing two, and keep the group-wide numbers 4 and 5 for the second topic's partitions.
 func TestLeaderAssignsOnlyKnownPartitions(t *testing.T) {
 	m := groups.NewMember(groups.MemberConfig{
-		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor, Topics: []groups.TopicPartitions{4, 2},
+		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor, PartitionCounts: []groups.PartitionCount{4, 2},
 		SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second, MaxPollInterval: time.Minute, RebalanceTimeout: time.Minute,
 		RequestTimeout: time.Second, RetryBackoff: time.Second, RetryBackoffMax: time.Second,
 	})
-	m.OnTopicMetadata(0, []groups.TopicPartitions{2, 2}, nil)
+	m.OnTopicMetadata(0, []groups.PartitionCount{2, 2}, nil)
 	m.Start(0, nil)
 	m.OnPoll(0, nil)
-	join := m.OnCoordinator(0, nil)[0].Request
+	join := m.OnCoordinatorFound(0, nil)[0].Request
 	key := groups.MemberKey{Incarnation: 1}
 	for _, e := range m.OnResponse(0, groups.GroupResponse{
 		Kind: groups.JoinGroup, Sequence: join.Sequence, Key: key, Leader: key, Generation: 1,
-		Roster: &groups.Roster{Members: []groups.MemberSubscription{{Key: key}}},
+		MemberList: &groups.GroupMemberList{Members: []groups.MemberSubscription{{Key: key}}},
 	}, nil) {
-		if e.Kind == groups.SendToCoordinator && !slices.Equal(e.Request.Plan.Owned(key), []int32{0, 1, 4, 5}) {
-			t.Errorf("the member gets %v", e.Request.Plan.Owned(key))
+		if e.Kind == groups.SendToCoordinator && !slices.Equal(e.Request.GroupAssignment.PartitionsOf(key), []int32{0, 1, 4, 5}) {
+			t.Errorf("the member gets %v", e.Request.GroupAssignment.PartitionsOf(key))
 		}
 	}
 }

@@ -6,38 +6,38 @@ package groups
 // indexed by partition (group-coordinator/.../assignor/UniformHomogeneousAssignmentBuilder.java).
 // Kafka iterates over hash maps of members and topics, so the order used here is one of its
 // possible orders.
-func AssignUniform(members []MemberSubscription, topics []TopicPartitions) []Owner {
+func AssignUniform(members []MemberSubscription, topics []PartitionCount) []OwnerIndex {
 	owners := newUnassignedOwners(topics)
 	if len(members) == 0 {
 		return owners
 	}
 	free := unownedPartitions(members, len(owners))
-	minQuota, extraSlots := len(owners)/len(members), len(owners)%len(members) // extraSlots members get one more partition
+	minQuota, extraPartitions := len(owners)/len(members), len(owners)%len(members) // extraPartitions members get minQuota+1
 	remainingQuota := make([]int, len(members))
 	for i := range members {
-		quota, getsExtra := minQuota, extraSlots > 0
+		quota, getsExtra := minQuota, extraPartitions > 0
 		if getsExtra {
 			quota++
 		}
-		for _, p := range members[i].Owned {
+		for _, p := range members[i].OwnedPartitions {
 			if quota == 0 {
 				free = append(free, p)
 				continue
 			}
-			owners[p] = Owner(i)
+			owners[p] = OwnerIndex(i)
 			quota--
 		}
-		if quota > 0 && getsExtra && len(members)-i > extraSlots { // save the extra slot for a later member that may already own that many
+		if quota > 0 && getsExtra && len(members)-i > extraPartitions { // leave the extra partition for a later member that may already own minQuota+1
 			quota, getsExtra = quota-1, false
 		}
 		if getsExtra {
-			extraSlots--
+			extraPartitions--
 		}
 		remainingQuota[i] = quota
 	}
 	for i, quota := range remainingQuota {
 		for range min(quota, len(free)) {
-			owners[free[0]] = Owner(i)
+			owners[free[0]] = OwnerIndex(i)
 			free = free[1:]
 		}
 	}
@@ -48,7 +48,7 @@ func AssignUniform(members []MemberSubscription, topics []TopicPartitions) []Own
 func unownedPartitions(members []MemberSubscription, partitions int) []int32 {
 	owned := make([]bool, partitions)
 	for i := range members {
-		for _, p := range members[i].Owned {
+		for _, p := range members[i].OwnedPartitions {
 			owned[p] = true
 		}
 	}

@@ -15,18 +15,18 @@ func (m *Member) IsInLockstepWith(other *Member) bool {
 
 // IsInPoll reports whether the member's application is waiting in poll. It is always true for kgo,
 // whose group loop does not depend on poll.
-func (m *Member) IsInPoll() bool { return m.cfg.isKgo() || m.polling }
+func (m *Member) IsInPoll() bool { return m.cfg.isFranzGo() || m.polling }
 
-// CloneAs returns a copy of m with the given key and last assignment. The caller must call OnWake
+// CloneWithKey returns a copy of m with the given key and last assignment. The caller must call OnWake
 // on the copy, which has no wake-up scheduled yet.
-func (m *Member) CloneAs(key MemberKey, assigned []int32) Member {
+func (m *Member) CloneWithKey(key MemberKey, assigned []int32) Member {
 	t := *m
-	t.cfg.Member, t.key, t.heldResponse.Key = key.Member, key, key
+	t.cfg.Member, t.key, t.unreadJoinResponse.Key = key.Member, key, key
 	t.wakeAt = sim.Never
-	t.isLeader, t.syncPlan, t.heldResponse.Roster = false, nil, nil
+	t.isLeader, t.syncGroupAssignment, t.unreadJoinResponse.MemberList = false, nil, nil
 	t.previousAssignment = assigned
-	if len(t.owned) > 0 {
-		t.owned = assigned
+	if len(t.ownedPartitions) > 0 {
+		t.ownedPartitions = assigned
 	}
 	return t
 }
@@ -34,57 +34,58 @@ func (m *Member) CloneAs(key MemberKey, assigned []int32) Member {
 // CloneMember adds a member with the given key and assignment, in the same state as the member
 // source.
 func (g *Group) CloneMember(source, key MemberKey, assigned []int32) {
-	if i := g.findPending(source); i >= 0 {
-		g.pendingMembers = append(g.pendingMembers, pendingMember{key: key, session: groupDeadline{due: g.pendingMembers[i].session.due, wakeAt: sim.Never}})
+	if i := g.findPendingMember(source); i >= 0 {
+		g.pendingMembers = append(g.pendingMembers, pendingMember{key: key, sessionDeadline: groupDeadline{expiresAt: g.pendingMembers[i].sessionDeadline.expiresAt, wakeAt: sim.Never}})
 	}
 	i := g.findMember(source)
 	if i < 0 {
 		return
 	}
 	t := g.members[i]
-	t.key, t.session.wakeAt = key, sim.Never
-	t.subscription = t.subscription.cloneWith(assigned)
+	t.key, t.sessionDeadline.wakeAt = key, sim.Never
+	t.subscription = t.subscription.cloneWithAssignment(assigned)
 	g.insertMember(t)
 }
 
-// cloneWith returns the subscription that a clone with the given assignment would have sent in the
+// cloneWithAssignment returns the subscription that a clone with the given assignment would have sent in the
 // same JoinGroup.
-func (s *Subscription) cloneWith(assigned []int32) *Subscription {
+func (s *Subscription) cloneWithAssignment(assigned []int32) *Subscription {
 	t := *s
-	if len(t.Owned) > 0 {
-		t.Owned = assigned
+	if len(t.OwnedPartitions) > 0 {
+		t.OwnedPartitions = assigned
 	}
 	return &t
 }
 
-// RemoveSilently removes a member without triggering a rebalance, because a representative is
-// simulated in its place.
-func (g *Group) RemoveSilently(key MemberKey) {
+// RemoveWithoutRebalance removes a member without triggering a rebalance. It is used when another
+// member that behaves identically is simulated on its behalf.
+func (g *Group) RemoveWithoutRebalance(key MemberKey) {
 	if i := g.findMember(key); i >= 0 {
 		g.removeMember(i)
 	}
 }
 
-// CloneFor returns the same request as sent by the clone with the given key and assignment.
+// CloneFor returns a copy of the request as it would be sent by a cloned member with the given key
+// and assigned partitions.
 func (r GroupRequest) CloneFor(key MemberKey, assigned []int32) GroupRequest {
-	r.Key, r.Plan = key, nil
+	r.Key, r.GroupAssignment = key, nil
 	if r.Subscription != nil {
-		r.Subscription = r.Subscription.cloneWith(assigned)
+		r.Subscription = r.Subscription.cloneWithAssignment(assigned)
 	}
 	return r
 }
 
-// CloneFor returns the same response addressed to the clone with the given key.
+// CloneFor returns a copy of the response, addressed to the cloned member with the given key.
 func (r GroupResponse) CloneFor(key MemberKey) GroupResponse {
-	r.Key, r.Roster = key, nil
+	r.Key, r.MemberList = key, nil
 	return r
 }
 
-// OwnedAt returns the partitions of the plan's member i, in ascending order. The caller must not
-// modify the slice.
-func (p *Plan) OwnedAt(i int) []int32 {
+// PartitionsOfMemberAt returns the partitions assigned to Members[i], in ascending order. The
+// caller must not modify the slice.
+func (p *GroupAssignment) PartitionsOfMemberAt(i int) []int32 {
 	if p.partitionsByMember == nil {
-		return p.Owned(p.Members[i])
+		return p.PartitionsOf(p.Members[i])
 	}
 	return p.partitionsByMember[i]
 }

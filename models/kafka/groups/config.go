@@ -4,10 +4,10 @@ import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
 // NewGroupConfig returns the coordinator's configuration for a scenario's group. Releases before
 // 4.3 have no minimum interval between assignments (KIP-1263).
-func NewGroupConfig(g *scenario.Group, cluster *scenario.Cluster, topics []TopicPartitions) GroupConfig {
+func NewGroupConfig(g *scenario.Group, cluster *scenario.Cluster, topics []PartitionCount) GroupConfig {
 	c := GroupConfig{
 		InitialRebalanceDelay: cluster.Config.GroupInitialRebalance, AssignmentInterval: cluster.Config.ConsumerAssignment,
-		Protocol: g.Protocol, Assignor: g.Config.Assignor, Topics: topics,
+		Protocol: g.Protocol, Assignor: g.Config.Assignor, PartitionCounts: topics,
 	}
 	if cluster.Version < scenario.V43 {
 		c.AssignmentInterval = 0
@@ -17,11 +17,11 @@ func NewGroupConfig(g *scenario.Group, cluster *scenario.Cluster, topics []Topic
 
 // NewMemberConfig returns the configuration of a member of a scenario's group. Members are numbered
 // from 0.
-func NewMemberConfig(g *scenario.Group, member int, topics []TopicPartitions) MemberConfig {
+func NewMemberConfig(g *scenario.Group, member int, topics []PartitionCount) MemberConfig {
 	c := &g.Config
 	return MemberConfig{
 		Member: MemberID(member), Client: g.Client, Protocol: g.Protocol, Assignor: c.Assignor,
-		Static: c.StaticMembership, StaysOnClose: c.StaysOnClose, Topics: topics, SessionTimeout: c.SessionTimeout,
+		IsStatic: c.StaticMembership, StaysInGroupOnClose: c.StaysOnClose, PartitionCounts: topics, SessionTimeout: c.SessionTimeout,
 		HeartbeatInterval: c.HeartbeatInterval, MaxPollInterval: c.MaxPollInterval,
 		RebalanceTimeout: c.RebalanceTimeout, RequestTimeout: c.RequestTimeout,
 		RetryBackoff: c.RetryBackoff, RetryBackoffMax: c.RetryBackoffMax,

@@ -16,61 +16,61 @@ import (
 // All members subscribe to the same topics and use the assignor in the group's config. Regular
 // expression subscriptions, racks and group.consumer.max.size are not modelled.
 type consumerGroup struct {
-	consumerState
-	owners          []MemberKey       // by partition: the owner, which stays until it acknowledges a revocation
-	reconciledCount int               // number of members that have reached the target assignment
-	knownPartitions []TopicPartitions // partitions per topic in the coordinator's metadata; nil means all
-	metadataChanged bool              // the next heartbeat must bump the group epoch
+	consumerGroupState
+	ownerByPartition      []MemberKey      // a member stays the owner until it acknowledges the revocation
+	reconciledMemberCount int              // number of members that have reached the target assignment
+	knownPartitionCounts  []PartitionCount // partitions per topic in the coordinator's metadata; nil means all
+	metadataChanged       bool             // the next heartbeat must bump the group epoch
 
-	stored         consumerState    // committed state that a new coordinator will load
-	pendingRecords []consumerRecord // records being written to the offsets topic, oldest first
-	committedCount int              // committed prefix of pendingRecords; the slice is reused once all are committed
+	committedState       consumerGroupState    // committed state that a new coordinator will load
+	pendingRecords       []consumerGroupRecord // records being written to the offsets topic, oldest first
+	committedRecordCount int                   // number of leading pendingRecords that are committed; reset once all are
 }
 
-// A consumerState is the part of a consumer-protocol group that is stored in the offsets topic.
-type consumerState struct {
-	epoch       Generation // group epoch; bumped when members join or leave and when partitions are added
-	targetEpoch Generation // group epoch for which target was computed
-	target      *Plan
-	assignedAt  sim.Time         // when target was computed; Never if there is none
-	members     []consumerMember // sorted by key
+// A consumerGroupState is the part of a consumer-protocol group that is stored in the offsets topic.
+type consumerGroupState struct {
+	groupEpoch            Generation // group epoch; bumped when members join or leave and when partitions are added
+	targetAssignmentEpoch Generation // group epoch for which the target assignment was computed
+	targetAssignment      *GroupAssignment
+	targetComputedAt      sim.Time              // when the target assignment was computed; Never if there is none
+	members               []consumerGroupMember // sorted by key
 }
 
-// A consumerMember is the coordinator's state for one member (ConsumerGroupMember.java).
-type consumerMember struct {
-	key              MemberKey
-	static           bool
-	leftTemporarily  bool // static member that closed its client; it stays in the group until its session expires
-	awaitsUnreleased bool // waiting for partitions that other members still own (UNRELEASED_PARTITIONS)
-	epoch            Generation
-	previousEpoch    Generation    // member epoch before the current one
-	subscription     *Subscription // subscription sent when the member joined
-	assigned         []int32       // sorted; never modified in place
-	revoking         []int32       // partitions to revoke (UNREVOKED_PARTITIONS); sorted, never modified in place
-	session          groupDeadline
-	revocation       groupDeadline
+// A consumerGroupMember is the coordinator's state for one member (ConsumerGroupMember.java).
+type consumerGroupMember struct {
+	key                         MemberKey
+	isStatic                    bool
+	leftTemporarily             bool // static member that closed its client; it stays in the group until its session expires
+	hasUnreleasedPartitions     bool // waiting for partitions that other members still own (UNRELEASED_PARTITIONS)
+	epoch                       Generation
+	previousEpoch               Generation    // member epoch before the current one
+	subscription                *Subscription // subscription sent when the member joined
+	assignedPartitions          []int32       // partitions assigned to the member; sorted, never modified in place
+	partitionsPendingRevocation []int32       // partitions to revoke (UNREVOKED_PARTITIONS); sorted, never modified in place
+	sessionDeadline             groupDeadline
+	rebalanceDeadline           groupDeadline
 }
 
 func newConsumerGroup(cfg *GroupConfig) consumerGroup {
-	c := consumerGroup{consumerState: consumerState{assignedAt: sim.Never}}
+	c := consumerGroup{consumerGroupState: consumerGroupState{targetComputedAt: sim.Never}}
 	if cfg.Protocol == scenario.ConsumerProtocol {
-		c.owners = newOwnerTable(cfg.Topics)
+		c.ownerByPartition = newOwnerTable(cfg.PartitionCounts)
 	}
-	c.stored = c.consumerState
+	c.committedState = c.consumerGroupState
 	return c
 }
 
-func newOwnerTable(topics []TopicPartitions) []MemberKey {
+func newOwnerTable(topics []PartitionCount) []MemberKey {
 	return slices.Repeat([]MemberKey{NoMember()}, len(newUnassignedOwners(topics)))
 }
 
 // isReconciledTo reports whether the member has reached its target assignment for epoch
 // (ModernGroupMember.isReconciledTo). A static member that left temporarily counts as reconciled.
-func (m *consumerMember) isReconciledTo(epoch Generation) bool {
-	return m.epoch == epoch && !m.awaitsUnreleased && len(m.revoking) == 0 || m.leftTemporarily
+func (m *consumerGroupMember) isReconciledTo(epoch Generation) bool {
+	return m.epoch == epoch && !m.hasUnreleasedPartitions && len(m.partitionsPendingRevocation) == 0 || m.leftTemporarily
 }
 
-func (s *consumerState) find(key MemberKey) int {
+func (s *consumerGroupState) memberIndex(key MemberKey) int {
 	if i := int(key.Member); i >= 0 && i < len(s.members) && s.members[i].key == key {
 		return i // fast path: if no member is missing, the member number is the index
 	}
@@ -81,15 +81,15 @@ func (s *consumerState) find(key MemberKey) int {
 	return i
 }
 
-// findStatic returns the index of the member for the given instance, or -1.
-func (s *consumerState) findStatic(instance MemberID) int {
-	return slices.IndexFunc(s.members, func(m consumerMember) bool { return m.key.Member == instance })
+// staticMemberIndex returns the index of the member for the given instance, or -1.
+func (s *consumerGroupState) staticMemberIndex(instance MemberID) int {
+	return slices.IndexFunc(s.members, func(m consumerGroupMember) bool { return m.key.Member == instance })
 }
 
-func compareMemberToKey(m consumerMember, key MemberKey) int { return m.key.compare(key) }
+func compareMemberToKey(m consumerGroupMember, key MemberKey) int { return m.key.compare(key) }
 
 // putMember inserts or replaces a member, keeping the list sorted, and returns its index.
-func (s *consumerState) putMember(m consumerMember) int {
+func (s *consumerGroupState) putMember(m consumerGroupMember) int {
 	i, found := slices.BinarySearchFunc(s.members, m.key, compareMemberToKey)
 	if found {
 		s.members[i] = m
@@ -103,23 +103,23 @@ func (c *consumerGroup) state() GroupState {
 	switch {
 	case len(c.members) == 0:
 		return GroupEmpty
-	case c.epoch > c.targetEpoch:
+	case c.groupEpoch > c.targetAssignmentEpoch:
 		return GroupAssigning
-	case c.reconciledCount < len(c.members):
+	case c.reconciledMemberCount < len(c.members):
 		return GroupReconciling
 	}
 	return GroupStable
 }
 
-// OnTopicMetadata sets the number of partitions of each topic in the coordinator's metadata; these
-// are always the lowest-numbered partitions. The next heartbeat from any member triggers a new
-// assignment. The caller must not modify known afterwards. In the classic protocol the members
-// detect new partitions themselves.
-func (g *Group) OnTopicMetadata(known []TopicPartitions) {
-	g.consumer.knownPartitions, g.consumer.metadataChanged = known, true
+// OnTopicMetadata sets the number of partitions of each topic in the coordinator's metadata. A
+// count of n means that the topic's partitions 0 to n-1 exist. The next heartbeat from any member
+// triggers a new assignment. The caller must not modify known afterwards. In the classic protocol
+// the members detect new partitions themselves.
+func (g *Group) OnTopicMetadata(known []PartitionCount) {
+	g.consumerProtocol.knownPartitionCounts, g.consumerProtocol.metadataChanged = known, true
 }
 
-func (g *Group) onConsumerRequest(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
+func (g *Group) onConsumerProtocolRequest(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
 	switch {
 	case r.Kind == LeaveGroup:
 		out = g.onConsumerLeave(r, out)
@@ -137,7 +137,7 @@ func (g *Group) onConsumerRequest(now sim.Time, r GroupRequest, out []GroupEffec
 // updateState recomputes the state of a consumer-protocol group
 // (ConsumerGroup.maybeUpdateGroupState).
 func (g *Group) updateState() {
-	c := &g.consumer
+	c := &g.consumerProtocol
 	state := c.state()
 	if state != g.state {
 		g.transitionTo(state)
@@ -147,22 +147,22 @@ func (g *Group) updateState() {
 // onConsumerHeartbeat handles a ConsumerGroupHeartbeat request
 // (GroupMetadataManager.consumerGroupHeartbeat).
 func (g *Group) onConsumerHeartbeat(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
-	c := &g.consumer
+	c := &g.consumerProtocol
 	i, joined, err := c.getOrAddMember(r)
 	if err != NoGroupError {
 		return append(out, newResponse(r, err))
 	}
 	m := &c.members[i]
-	before := m.assigned
+	before := m.assignedPartitions
 	changed, out := g.updateMemberAssignment(now, i, r.Subscription, out)
 	response := newResponse(r, NoGroupError)
 	response.Response.Generation = m.epoch
-	if r.Subscription != nil || !slices.Equal(before, m.assigned) {
-		response.Response.Assignment = &Assignment{m.assigned}
+	if r.Subscription != nil || !slices.Equal(before, m.assignedPartitions) {
+		response.Response.Assignment = &Assignment{m.assignedPartitions}
 	}
 	if joined || changed {
-		out = g.storeConsumerRecord(consumerRecord{member: *m}, out)
-		response.Version = g.lastVersion
+		out = g.storeConsumerGroupRecord(consumerGroupRecord{member: *m}, out)
+		response.RecordVersion = g.lastRecordVersion
 	}
 	return append(out, response)
 }
@@ -170,32 +170,32 @@ func (g *Group) onConsumerHeartbeat(now sim.Time, r GroupRequest, out []GroupEff
 // updateMemberAssignment recomputes the target assignment if it is due, reconciles member i towards
 // it and renews the member's session. It reports whether any state changed and must be stored.
 func (g *Group) updateMemberAssignment(now sim.Time, i int, reported *Subscription, out []GroupEffect) (changed bool, _ []GroupEffect) {
-	c := &g.consumer
+	c := &g.consumerProtocol
 	if c.metadataChanged {
 		c.metadataChanged, changed = false, true
-		c.epoch++
+		c.groupEpoch++
 	}
-	if c.epoch > c.targetEpoch && (c.assignedAt == sim.Never || now >= c.assignedAt.Add(g.cfg.AssignmentInterval)) {
+	if c.groupEpoch > c.targetAssignmentEpoch && (c.targetComputedAt == sim.Never || now >= c.targetComputedAt.Add(g.cfg.AssignmentInterval)) {
 		g.updateTargetAssignment(now)
 		changed = true
 	}
 	m := &c.members[i]
-	if !m.isReconciledTo(c.targetEpoch) && c.reconcile(m, reported) {
+	if !m.isReconciledTo(c.targetAssignmentEpoch) && c.reconcile(m, reported) {
 		changed = true
-		if m.isReconciledTo(c.targetEpoch) {
-			c.reconciledCount++
+		if m.isReconciledTo(c.targetAssignmentEpoch) {
+			c.reconciledMemberCount++
 		}
 		out = m.updateRevocationTimeout(now, out)
 	}
-	return changed, setSessionDeadline(&m.session, m.key, now.Add(m.subscription.SessionTimeout), out)
+	return changed, setSessionDeadline(&m.sessionDeadline, m.key, now.Add(m.subscription.SessionTimeout), out)
 }
 
 // getOrAddMember returns the index of the member that sent r, adding it to the group if it is new
 // (getOrMaybeSubscribeDynamicConsumerGroupMember, getOrMaybeSubscribeStaticConsumerGroupMember).
 func (c *consumerGroup) getOrAddMember(r GroupRequest) (i int, joined bool, err GroupError) {
-	i = c.find(r.Key)
-	if r.Static {
-		staticIndex := c.findStatic(r.Key.Member)
+	i = c.memberIndex(r.Key)
+	if r.IsStaticMember {
+		staticIndex := c.staticMemberIndex(r.Key.Member)
 		switch {
 		case staticIndex >= 0 && r.Generation == 0 && r.IsConsumerProtocol && !c.members[staticIndex].leftTemporarily && !c.members[staticIndex].usesClassicProtocol():
 			return 0, false, UnreleasedInstanceID
@@ -213,17 +213,17 @@ func (c *consumerGroup) getOrAddMember(r GroupRequest) (i int, joined bool, err 
 	case i >= 0:
 		return i, false, NoGroupError
 	}
-	c.epoch++
-	return c.putMember(consumerMember{
-		key: r.Key, static: r.Static, subscription: r.Subscription, session: noDeadline(), revocation: noDeadline(),
+	c.groupEpoch++
+	return c.putMember(consumerGroupMember{
+		key: r.Key, isStatic: r.IsStaticMember, subscription: r.Subscription, sessionDeadline: noDeadline(), rebalanceDeadline: noDeadline(),
 	}), true, NoGroupError
 }
 
 // validateEpoch checks the member epoch in r (throwIfConsumerGroupMemberEpochIsInvalid). The
 // previous epoch is accepted, in case the member missed a response, as long as the member owns only
 // partitions that are still assigned to it.
-func (m *consumerMember) validateEpoch(r GroupRequest) GroupError {
-	missedEpochBump := r.Generation == m.previousEpoch && r.Subscription != nil && len(difference(r.Subscription.Owned, m.assigned)) == 0
+func (m *consumerGroupMember) validateEpoch(r GroupRequest) GroupError {
+	missedEpochBump := r.Generation == m.previousEpoch && r.Subscription != nil && len(partitionDifference(r.Subscription.OwnedPartitions, m.assignedPartitions)) == 0
 	if r.Generation == m.epoch || r.Generation < m.epoch && missedEpochBump {
 		return NoGroupError
 	}
@@ -237,10 +237,10 @@ func (c *consumerGroup) replaceStaticMember(staticIndex int, r GroupRequest) int
 	former := m.key
 	c.removeMember(staticIndex)
 	m.key, m.leftTemporarily, m.epoch, m.previousEpoch = r.Key, false, 0, 0
-	m.subscription, m.session, m.revocation = r.Subscription, noDeadline(), noDeadline()
-	c.target = c.target.withMemberRenamed(former, m.key)
-	for _, p := range m.assigned {
-		c.owners[p] = m.key
+	m.subscription, m.sessionDeadline, m.rebalanceDeadline = r.Subscription, noDeadline(), noDeadline()
+	c.targetAssignment = c.targetAssignment.withMemberKeyReplaced(former, m.key)
+	for _, p := range m.assignedPartitions {
+		c.ownerByPartition[p] = m.key
 	}
 	return c.putMember(m)
 }
@@ -248,66 +248,66 @@ func (c *consumerGroup) replaceStaticMember(staticIndex int, r GroupRequest) int
 // removeMember removes member i and releases its partitions.
 func (c *consumerGroup) removeMember(i int) {
 	m := &c.members[i]
-	if m.isReconciledTo(c.targetEpoch) {
-		c.reconciledCount--
+	if m.isReconciledTo(c.targetAssignmentEpoch) {
+		c.reconciledMemberCount--
 	}
-	c.setOwner(NoMember(), m.assigned)
-	c.setOwner(NoMember(), m.revoking)
+	c.setOwner(NoMember(), m.assignedPartitions)
+	c.setOwner(NoMember(), m.partitionsPendingRevocation)
 	c.members = slices.Delete(c.members, i, i+1)
 }
 
 func (c *consumerGroup) setOwner(key MemberKey, partitions []int32) {
 	for _, p := range partitions {
-		c.owners[p] = key
+		c.ownerByPartition[p] = key
 	}
 }
 
 // onConsumerLeave handles a member leaving a consumer-protocol group (consumerGroupLeave). A static
 // member that closes its client keeps its assignment.
 func (g *Group) onConsumerLeave(r GroupRequest, out []GroupEffect) []GroupEffect {
-	c := &g.consumer
-	i := c.find(r.Key)
+	c := &g.consumerProtocol
+	i := c.memberIndex(r.Key)
 	if i < 0 {
 		return append(out, newResponse(r, UnknownMemberID))
 	}
-	if !r.Static {
+	if !r.IsStaticMember {
 		out = g.fenceMember(i, out)
 	} else {
 		m := &c.members[i]
-		if !m.isReconciledTo(c.targetEpoch) {
-			c.reconciledCount++
+		if !m.isReconciledTo(c.targetAssignmentEpoch) {
+			c.reconciledMemberCount++
 		}
-		c.setOwner(NoMember(), m.revoking)
-		m.leftTemporarily, m.revoking = true, nil
-		m.revocation.cancel()
-		out = g.storeConsumerRecord(consumerRecord{member: *m}, out)
+		c.setOwner(NoMember(), m.partitionsPendingRevocation)
+		m.leftTemporarily, m.partitionsPendingRevocation = true, nil
+		m.rebalanceDeadline.cancel()
+		out = g.storeConsumerGroupRecord(consumerGroupRecord{member: *m}, out)
 	}
 	response := newResponse(r, NoGroupError)
-	response.Version = g.lastVersion
+	response.RecordVersion = g.lastRecordVersion
 	return append(out, response)
 }
 
 // fenceMember removes member i and bumps the group epoch (consumerGroupFenceMember). Its partitions
 // are reassigned on the next heartbeat from another member.
 func (g *Group) fenceMember(i int, out []GroupEffect) []GroupEffect {
-	c := &g.consumer
-	record := consumerRecord{member: c.members[i], isTombstone: true}
+	c := &g.consumerProtocol
+	record := consumerGroupRecord{member: c.members[i], isTombstone: true}
 	c.removeMember(i)
-	c.epoch++
-	return g.storeConsumerRecord(record, out)
+	c.groupEpoch++
+	return g.storeConsumerGroupRecord(record, out)
 }
 
-// onConsumerTimer fences a member whose session timeout or revocation timeout has expired.
-func (g *Group) onConsumerTimer(now sim.Time, t GroupTimer, out []GroupEffect) []GroupEffect {
-	i := g.consumer.find(t.Key)
+// onConsumerProtocolTimer fences a member whose session timeout or revocation timeout has expired.
+func (g *Group) onConsumerProtocolTimer(now sim.Time, t GroupTimer, out []GroupEffect) []GroupEffect {
+	i := g.consumerProtocol.memberIndex(t.Key)
 	if i < 0 {
 		return out
 	}
-	deadline := &g.consumer.members[i].session
+	deadline := &g.consumerProtocol.members[i].sessionDeadline
 	if t.Kind == RevocationTimer {
-		deadline = &g.consumer.members[i].revocation
+		deadline = &g.consumerProtocol.members[i].rebalanceDeadline
 	}
-	reached, nextWake := deadline.fire(now, t.At)
+	reached, nextWake := deadline.onWakeUp(now, t.At)
 	if !reached {
 		return rescheduleTimer(t, nextWake, out)
 	}
@@ -320,7 +320,7 @@ func (g *Group) onConsumerTimer(now sim.Time, t GroupTimer, out []GroupEffect) [
 // member epoch is valid for partitions that the member has owned since that epoch (KIP-1251), and
 // clients never commit any others.
 func (c *consumerGroup) validateOffsetCommit(r GroupRequest) GroupError {
-	i := c.find(r.Key)
+	i := c.memberIndex(r.Key)
 	switch {
 	case r.Generation < 0 && len(c.members) == 0:
 		return NoGroupError
@@ -334,9 +334,9 @@ func (c *consumerGroup) validateOffsetCommit(r GroupRequest) GroupError {
 
 // updateRevocationTimeout starts the member's rebalance timeout if it has partitions to revoke, and
 // cancels the timeout otherwise.
-func (m *consumerMember) updateRevocationTimeout(now sim.Time, out []GroupEffect) []GroupEffect {
-	if len(m.revoking) == 0 {
-		m.revocation.cancel()
+func (m *consumerGroupMember) updateRevocationTimeout(now sim.Time, out []GroupEffect) []GroupEffect {
+	if len(m.partitionsPendingRevocation) == 0 {
+		m.rebalanceDeadline.cancel()
 		return out
 	}
 	return m.startRebalanceTimeout(now, out)
@@ -344,9 +344,9 @@ func (m *consumerMember) updateRevocationTimeout(now sim.Time, out []GroupEffect
 
 // startRebalanceTimeout starts the member's rebalance timeout, after which it is removed from the
 // group.
-func (m *consumerMember) startRebalanceTimeout(now sim.Time, out []GroupEffect) []GroupEffect {
+func (m *consumerGroupMember) startRebalanceTimeout(now sim.Time, out []GroupEffect) []GroupEffect {
 	at := now.Add(m.subscription.RebalanceTimeout)
-	if !m.revocation.set(at) {
+	if !m.rebalanceDeadline.set(at) {
 		return out
 	}
 	return append(out, newWakeEffect(RevocationTimer, m.key, at))

@@ -14,46 +14,46 @@ import (
 // The downgrade that happens when a group loses its last consumer-protocol member is not modelled.
 
 // usesClassicProtocol reports whether the member uses the classic protocol.
-func (m *consumerMember) usesClassicProtocol() bool {
+func (m *consumerGroupMember) usesClassicProtocol() bool {
 	return m.subscription.Protocol != scenario.ConsumerProtocol
 }
 
 // upgradeToConsumerProtocol converts a classic group to a consumer-protocol group
 // (GroupMetadataManager.convertToConsumerGroup, ConsumerGroup.fromClassicGroup).
 func (g *Group) upgradeToConsumerProtocol(now sim.Time, out []GroupEffect) []GroupEffect {
-	c := &g.consumer
-	c.consumerState = consumerState{epoch: g.generation, targetEpoch: g.generation, target: g.plan, assignedAt: sim.Never, members: c.members[:0]}
-	c.owners = newOwnerTable(g.cfg.Topics)
+	c := &g.consumerProtocol
+	c.consumerGroupState = consumerGroupState{groupEpoch: g.generation, targetAssignmentEpoch: g.generation, targetAssignment: g.assignment, targetComputedAt: sim.Never, members: c.members[:0]}
+	c.ownerByPartition = newOwnerTable(g.cfg.PartitionCounts)
 	c.metadataChanged = true // an upgrade always bumps the group epoch
 	for i := range g.members {
-		c.setOwner(g.members[i].key, g.plan.Owned(g.members[i].key))
+		c.setOwner(g.members[i].key, g.assignment.PartitionsOf(g.members[i].key))
 	}
-	g.lastVersion++
+	g.lastRecordVersion++
 	for i := range g.members {
 		out = g.failPendingJoin(i, RebalanceInProgress, out)
 		out = g.completePendingSync(i, RebalanceInProgress, out)
 		old := &g.members[i]
-		m := &c.members[c.putMember(consumerMember{
-			key: old.key, static: old.static, subscription: old.subscription, epoch: g.generation, previousEpoch: g.generation,
-			assigned: c.inheritPartitions(old), session: noDeadline(), revocation: noDeadline(),
+		m := &c.members[c.putMember(consumerGroupMember{
+			key: old.key, isStatic: old.isStatic, subscription: old.subscription, epoch: g.generation, previousEpoch: g.generation,
+			assignedPartitions: c.inheritClassicPartitions(old), sessionDeadline: noDeadline(), rebalanceDeadline: noDeadline(),
 		})]
-		out = setSessionDeadline(&m.session, m.key, now.Add(m.subscription.SessionTimeout), out)
-		c.pendingRecords = append(c.pendingRecords, c.withGroupState(g.lastVersion, consumerRecord{member: *m}))
+		out = setSessionDeadline(&m.sessionDeadline, m.key, now.Add(m.subscription.SessionTimeout), out)
+		c.pendingRecords = append(c.pendingRecords, c.withGroupState(g.lastRecordVersion, consumerGroupRecord{member: *m}))
 	}
-	c.recountReconciled()
+	c.recountReconciledMembers()
 	g.clearClassicState()
-	g.pendingWrites, g.leader, g.upgraded = g.pendingWrites[:0], NoMember(), true
-	return append(out, GroupEffect{Kind: GroupStore, Version: g.lastVersion, MemberCount: int32(len(c.members))})
+	g.pendingWrites, g.leader, g.upgradedToConsumerProtocol = g.pendingWrites[:0], NoMember(), true
+	return append(out, GroupEffect{Kind: StoreGroupRecord, RecordVersion: g.lastRecordVersion, MemberCount: int32(len(c.members))})
 }
 
-// inheritPartitions returns the partitions that a member owns when its group is upgraded. Kafka
+// inheritClassicPartitions returns the partitions that a member owns when its group is upgraded. Kafka
 // uses only the last assignment. Here a cooperative member also keeps the partitions it has yet to
 // revoke, so that no partition has two consumers.
-func (c *consumerGroup) inheritPartitions(old *groupMember) []int32 {
-	partitions := slices.Clone(c.target.Owned(old.key))
-	for _, p := range effectiveOwnership(old.subscription).Owned {
-		if c.owners[p] == NoMember() {
-			c.owners[p] = old.key
+func (c *consumerGroup) inheritClassicPartitions(old *classicGroupMember) []int32 {
+	partitions := slices.Clone(c.targetAssignment.PartitionsOf(old.key))
+	for _, p := range effectiveOwnership(old.subscription).OwnedPartitions {
+		if c.ownerByPartition[p] == NoMember() {
+			c.ownerByPartition[p] = old.key
 			partitions = append(partitions, p)
 		}
 	}
@@ -62,7 +62,8 @@ func (c *consumerGroup) inheritPartitions(old *groupMember) []int32 {
 }
 
 // effectiveOwnership returns a subscription listing the partitions that a joining classic member
-// really owns. An eager member owns none, whatever its assignor remembers.
+// really owns. An eager member revokes all partitions before it joins, so it owns none, even if its
+// subscription lists its previous assignment.
 func effectiveOwnership(s *Subscription) *Subscription {
 	if s.Protocol == scenario.Eager {
 		return &Subscription{}
@@ -73,16 +74,16 @@ func effectiveOwnership(s *Subscription) *Subscription {
 // onClassicJoin handles a JoinGroup sent to a consumer-protocol group
 // (classicGroupJoinToConsumerGroup). There is no join phase and no group leader.
 func (g *Group) onClassicJoin(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
-	c := &g.consumer
+	c := &g.consumerProtocol
 	if r.Key.Incarnation == NoIncarnation {
-		r.Key = g.newKey(r.Key.Member)
-		if !r.Static {
+		r.Key = g.newMemberKey(r.Key.Member)
+		if !r.IsStaticMember {
 			return append(out, newResponse(r, MemberIDRequired))
 		}
-	} else if r.Static && c.find(r.Key) < 0 {
+	} else if r.IsStaticMember && c.memberIndex(r.Key) < 0 {
 		return append(out, newResponse(r, c.unknownMemberError(r)))
 	}
-	i := c.find(r.Key)
+	i := c.memberIndex(r.Key)
 	if i < 0 {
 		r.Generation = 0
 		var err GroupError
@@ -94,16 +95,16 @@ func (g *Group) onClassicJoin(now sim.Time, r GroupRequest, out []GroupEffect) [
 	m := &c.members[i]
 	m.subscription = r.Subscription
 	out = m.startRebalanceTimeout(now, out) // deadline for the member's SyncGroup
-	out = g.storeConsumerRecord(consumerRecord{member: *m}, out)
+	out = g.storeConsumerGroupRecord(consumerGroupRecord{member: *m}, out)
 	response := newResponse(r, NoGroupError)
-	response.Response.Generation, response.Version = m.epoch, g.lastVersion
+	response.Response.Generation, response.RecordVersion = m.epoch, g.lastRecordVersion
 	return append(out, response)
 }
 
 // unknownMemberError returns the error for a classic member whose id is unknown
 // (validateConsumerGroupMember).
 func (c *consumerGroup) unknownMemberError(r GroupRequest) GroupError {
-	if r.Static && c.findStatic(r.Key.Member) >= 0 {
+	if r.IsStaticMember && c.staticMemberIndex(r.Key.Member) >= 0 {
 		return FencedInstanceID
 	}
 	return UnknownMemberID
@@ -113,8 +114,8 @@ func (c *consumerGroup) unknownMemberError(r GroupRequest) GroupError {
 // (classicGroupSyncToConsumerGroup, classicGroupHeartbeatToConsumerGroup). A member's generation is
 // its member epoch, and it must rejoin whenever its assignment can change.
 func (g *Group) onClassicRequest(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
-	c := &g.consumer
-	i := c.find(r.Key)
+	c := &g.consumerProtocol
+	i := c.memberIndex(r.Key)
 	if i < 0 {
 		return append(out, newResponse(r, c.unknownMemberError(r)))
 	}
@@ -122,17 +123,17 @@ func (g *Group) onClassicRequest(now sim.Time, r GroupRequest, out []GroupEffect
 	if r.Generation != m.epoch {
 		return append(out, newResponse(r, IllegalGeneration))
 	}
-	out = setSessionDeadline(&m.session, m.key, now.Add(m.subscription.SessionTimeout), out)
+	out = setSessionDeadline(&m.sessionDeadline, m.key, now.Add(m.subscription.SessionTimeout), out)
 	response := newResponse(r, NoGroupError)
 	switch {
-	case r.Kind == SyncGroup && (m.epoch == c.targetEpoch || len(m.revoking) > 0):
-		m.revocation.cancel()
-		response.Response.Plan = &Plan{Members: []MemberKey{m.key}, partitionsByMember: [][]int32{m.assigned}}
+	case r.Kind == SyncGroup && (m.epoch == c.targetAssignmentEpoch || len(m.partitionsPendingRevocation) > 0):
+		m.rebalanceDeadline.cancel()
+		response.Response.GroupAssignment = &GroupAssignment{Members: []MemberKey{m.key}, partitionsByMember: [][]int32{m.assignedPartitions}}
 	case r.Kind == SyncGroup:
 		response.Response.Error = RebalanceInProgress
-	case m.epoch < c.epoch || len(m.revoking) > 0 || m.awaitsUnreleased && c.areTargetPartitionsReleased(m):
+	case m.epoch < c.groupEpoch || len(m.partitionsPendingRevocation) > 0 || m.hasUnreleasedPartitions && c.areTargetPartitionsReleased(m):
 		response.Response.Error = RebalanceInProgress
-		if m.revocation.due == sim.Never {
+		if m.rebalanceDeadline.expiresAt == sim.Never {
 			out = m.startRebalanceTimeout(now, out) // deadline for the member's JoinGroup
 		}
 	}
@@ -141,6 +142,6 @@ func (g *Group) onClassicRequest(now sim.Time, r GroupRequest, out []GroupEffect
 
 // areTargetPartitionsReleased reports whether no other member still owns any of m's target
 // partitions (ConsumerGroup.waitingOnUnreleasedPartition).
-func (c *consumerGroup) areTargetPartitionsReleased(m *consumerMember) bool {
-	return !slices.ContainsFunc(c.target.Owned(m.key), func(p int32) bool { return c.owners[p] != NoMember() && c.owners[p] != m.key })
+func (c *consumerGroup) areTargetPartitionsReleased(m *consumerGroupMember) bool {
+	return !slices.ContainsFunc(c.targetAssignment.PartitionsOf(m.key), func(p int32) bool { return c.ownerByPartition[p] != NoMember() && c.ownerByPartition[p] != m.key })
 }

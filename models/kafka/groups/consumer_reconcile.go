@@ -11,31 +11,31 @@ import (
 // (GroupMetadataManager.maybeUpdateTargetAssignment, TargetAssignmentBuilder). Each new target
 // counts as a rebalance, even if it is replaced before all members have reached it.
 func (g *Group) updateTargetAssignment(now sim.Time) {
-	c := &g.consumer
-	c.target = g.cfg.computeTarget(&c.consumerState, c.knownPartitions)
-	c.targetEpoch, c.assignedAt = c.epoch, now
-	c.recountReconciled()
+	c := &g.consumerProtocol
+	c.targetAssignment = g.cfg.computeTargetAssignment(&c.consumerGroupState, c.knownPartitionCounts)
+	c.targetAssignmentEpoch, c.targetComputedAt = c.groupEpoch, now
+	c.recountReconciledMembers()
 	g.completedRebalances++
 }
 
-func (c *GroupConfig) computeTarget(s *consumerState, known []TopicPartitions) *Plan {
-	roster := &Roster{Members: make([]MemberSubscription, len(s.members))}
+func (c *GroupConfig) computeTargetAssignment(s *consumerGroupState, known []PartitionCount) *GroupAssignment {
+	roster := &GroupMemberList{Members: make([]MemberSubscription, len(s.members))}
 	for i := range s.members {
 		m := &s.members[i]
-		roster.Members[i] = MemberSubscription{Key: m.key, Static: m.static, Owned: s.target.Owned(m.key)}
+		roster.Members[i] = MemberSubscription{Key: m.key, IsStatic: m.isStatic, OwnedPartitions: s.targetAssignment.PartitionsOf(m.key)}
 	}
 	assignor := c.Assignor
-	if c.Protocol != scenario.ConsumerProtocol { // an upgraded group uses uniform, the first of group.consumer.assignors
+	if c.Protocol != scenario.ConsumerProtocol { // a group upgraded from classic uses uniform, the default in group.consumer.assignors
 		assignor = scenario.StickyAssignor
 	}
-	return assignmentSpec{assignor, scenario.ConsumerProtocol, c.Topics}.assignKnown(known, roster)
+	return assignmentSpec{assignor, scenario.ConsumerProtocol, c.PartitionCounts}.assignKnownPartitions(known, roster)
 }
 
-func (c *consumerGroup) recountReconciled() {
-	c.reconciledCount = 0
+func (c *consumerGroup) recountReconciledMembers() {
+	c.reconciledMemberCount = 0
 	for i := range c.members {
-		if c.members[i].isReconciledTo(c.targetEpoch) {
-			c.reconciledCount++
+		if c.members[i].isReconciledTo(c.targetAssignmentEpoch) {
+			c.reconciledMemberCount++
 		}
 	}
 }
@@ -43,36 +43,36 @@ func (c *consumerGroup) recountReconciled() {
 // reconcile moves m as close to its target assignment as other members' revocations allow
 // (CurrentAssignmentBuilder.build), and reports whether m changed. reported holds the partitions
 // that the member says it owns; nil means that they are unchanged.
-func (c *consumerGroup) reconcile(m *consumerMember, reported *Subscription) (changed bool) {
-	if len(m.revoking) > 0 && stillOwnsAny(reported, m.revoking) {
+func (c *consumerGroup) reconcile(m *consumerGroupMember, reported *Subscription) (changed bool) {
+	if len(m.partitionsPendingRevocation) > 0 && stillOwnsAny(reported, m.partitionsPendingRevocation) {
 		return false
 	}
-	target := c.target.Owned(m.key)
-	toRevoke := difference(m.assigned, target)
-	c.setOwner(NoMember(), m.revoking)
+	target := c.targetAssignment.PartitionsOf(m.key)
+	toRevoke := partitionDifference(m.assignedPartitions, target)
+	c.setOwner(NoMember(), m.partitionsPendingRevocation)
 	if len(toRevoke) > 0 && stillOwnsAny(reported, toRevoke) {
-		m.assigned, m.revoking, m.awaitsUnreleased = difference(m.assigned, toRevoke), toRevoke, false
+		m.assignedPartitions, m.partitionsPendingRevocation, m.hasUnreleasedPartitions = partitionDifference(m.assignedPartitions, toRevoke), toRevoke, false
 		m.previousEpoch = m.epoch
 		return true
 	}
 	c.setOwner(NoMember(), toRevoke)
 	assigned, unreleased := make([]int32, 0, len(target)), false
 	for _, p := range target {
-		if c.owners[p] == NoMember() || c.owners[p] == m.key {
+		if c.ownerByPartition[p] == NoMember() || c.ownerByPartition[p] == m.key {
 			assigned = append(assigned, p)
 		} else {
 			unreleased = true
 		}
 	}
 	c.setOwner(m.key, assigned)
-	changed = m.epoch != c.targetEpoch || m.awaitsUnreleased != unreleased || len(m.revoking) > 0 || !slices.Equal(m.assigned, assigned)
-	m.previousEpoch, m.epoch = m.epoch, c.targetEpoch
-	m.assigned, m.revoking, m.awaitsUnreleased = assigned, nil, unreleased
+	changed = m.epoch != c.targetAssignmentEpoch || m.hasUnreleasedPartitions != unreleased || len(m.partitionsPendingRevocation) > 0 || !slices.Equal(m.assignedPartitions, assigned)
+	m.previousEpoch, m.epoch = m.epoch, c.targetAssignmentEpoch
+	m.assignedPartitions, m.partitionsPendingRevocation, m.hasUnreleasedPartitions = assigned, nil, unreleased
 	return changed
 }
 
 // stillOwnsAny reports whether a member still owns any of the partitions according to its
 // heartbeat. A nil subscription means that nothing was revoked.
 func stillOwnsAny(reported *Subscription, partitions []int32) bool {
-	return reported == nil || len(difference(partitions, reported.Owned)) < len(partitions)
+	return reported == nil || len(partitionDifference(partitions, reported.OwnedPartitions)) < len(partitions)
 }

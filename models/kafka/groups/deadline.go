@@ -6,16 +6,16 @@ import "github.com/kafkasim/kafkasim/sim"
 // It keeps one wake-up scheduled and requests another only if the deadline moves earlier, so a
 // heartbeat can extend a session without emitting an effect.
 type groupDeadline struct {
-	due    sim.Time // Never if no deadline is set
-	wakeAt sim.Time // time of the valid scheduled wake-up; Never if none
+	expiresAt sim.Time // Never if no deadline is set
+	wakeAt    sim.Time // time of the scheduled wake-up; wake-ups at other times are stale; Never if none
 }
 
-func noDeadline() groupDeadline { return groupDeadline{due: sim.Never, wakeAt: sim.Never} }
+func noDeadline() groupDeadline { return groupDeadline{expiresAt: sim.Never, wakeAt: sim.Never} }
 
 // set moves the deadline to at and reports whether the caller must schedule a wake-up for that
 // time.
 func (d *groupDeadline) set(at sim.Time) bool {
-	d.due = at
+	d.expiresAt = at
 	if d.wakeAt <= at {
 		return false
 	}
@@ -24,19 +24,19 @@ func (d *groupDeadline) set(at sim.Time) bool {
 }
 
 // cancel clears the deadline. A wake-up that is already scheduled will do nothing.
-func (d *groupDeadline) cancel() { d.due = sim.Never }
+func (d *groupDeadline) cancel() { d.expiresAt = sim.Never }
 
-// fire handles the wake-up that was scheduled for time at. It reports whether the deadline has been
+// onWakeUp handles the wake-up that was scheduled for time at. It reports whether the deadline has been
 // reached and, if not, returns the time of the next wake-up to schedule, or Never.
-func (d *groupDeadline) fire(now, at sim.Time) (reached bool, nextWake sim.Time) {
+func (d *groupDeadline) onWakeUp(now, at sim.Time) (reached bool, nextWake sim.Time) {
 	if at != d.wakeAt {
 		return false, sim.Never
 	}
 	d.wakeAt = sim.Never
-	if d.due > now {
-		d.wakeAt = d.due
-		return false, d.due
+	if d.expiresAt > now {
+		d.wakeAt = d.expiresAt
+		return false, d.expiresAt
 	}
-	d.due = sim.Never
+	d.expiresAt = sim.Never
 	return true, sim.Never
 }

@@ -22,7 +22,7 @@ func TestGroupDeadlineMatchesNaiveTimer(t *testing.T) {
 			}
 			wakes = append(wakes[:i], wakes[i+1:]...)
 			i--
-			fired, nextWake := d.fire(now, now)
+			fired, nextWake := d.onWakeUp(now, now)
 			if fired {
 				if due != now {
 					t.Fatalf("reached at %d, due at %d", now, due)

@@ -1,11 +1,11 @@
 package groups
 
-// CurrentPlan returns the assignment of the current generation, or nil if there is none. In
+// CurrentAssignment returns the assignment of the current generation, or nil if there is none. In
 // GroupPreparingRebalance it returns the previous assignment, and in the consumer protocol the
 // target assignment.
-func (g *Group) CurrentPlan() *Plan {
+func (g *Group) CurrentAssignment() *GroupAssignment {
 	if g.usesConsumerProtocol() {
-		return g.consumer.target
+		return g.consumerProtocol.targetAssignment
 	}
-	return g.plan
+	return g.assignment
 }

@@ -16,52 +16,53 @@ import (
 //   - Call Load when a broker becomes the coordinator and has read the offsets partition; until
 //     then the group responds with NOT_COORDINATOR. If loading takes time, call BeginLoad when it
 //     starts.
-//   - Deliver each request with OnRequest, and each offset commit with OnCommit before its offsets
-//     are appended. Requests on one connection must be delivered in the order in which they were
-//     sent.
-//   - Process the effects of a call in order, before the next call. Send a GroupRespond on the
-//     connection of its request if that is still open; one with a Version must wait for that
-//     record. Schedule a GroupWake. Append the record of a GroupStore to the group's offsets
-//     partition with acks=all, and call OnStored when it is committed (a log commits in order), or
-//     with an error if it fails or exceeds offsets.commit.timeout.ms.
-//   - Call OnTimer at the time given by a GroupWake, or later if the broker was paused. Wake-ups
-//     never need to be cancelled: a stale one does nothing, and there is about one per member at
-//     most.
+//   - Deliver each request with OnRequest, and each offset commit with OnOffsetCommit before its
+//     offsets are appended. Requests on one connection must be delivered in the order in which they
+//     were sent.
+//   - Process the effects of a call in order, before the next call.
+//   - For SendGroupResponse, send the response on the connection of its request if that is still
+//     open. If the effect has a RecordVersion, first wait until that record is committed.
+//   - For StoreGroupRecord, append the record to the group's offsets partition with acks=all. Call
+//     OnStored when it is committed (a log commits in order), or with an error if it fails or
+//     exceeds offsets.commit.timeout.ms.
+//   - For ScheduleGroupTimer, call OnTimer at the given time, or later if the broker was paused.
+//     Timers never need to be cancelled: a stale timer does nothing, and there is at most about one
+//     per member.
 //   - Call Unload when the broker loses leadership of the offsets partition, or Crash when its
 //     process dies. The next coordinator loads the same Group, which retains only its stored state.
 //
 // All members subscribe to all of the group's topics. Administrative removal of members,
 // group.max.size, group deletion and multiple assignors in one group are not modelled.
 type Group struct {
-	cfg           GroupConfig
-	hosting       hostingState
-	state         GroupState
-	previousState GroupState
+	cfg              GroupConfig
+	coordinatorState coordinatorLoadState
+	state            GroupState
+	previousState    GroupState
 
-	generation     Generation
-	leader         MemberKey
-	members        []groupMember // sorted by key, without duplicates
-	pendingMembers []pendingMember
-	unjoinedHint   int   // index of the member that the last check found not to have joined
-	plan           *Plan // nil until the generation's leader has sent its assignment
+	generation              Generation
+	leader                  MemberKey
+	members                 []classicGroupMember // sorted by key, without duplicates
+	pendingMembers          []pendingMember
+	lastUnjoinedMemberIndex int              // a member that had not joined at the last check; haveAllJoined checks it first
+	assignment              *GroupAssignment // nil until the generation's leader has sent its assignment
 
 	lastIncarnation Incarnation
 
-	joinDeadline       groupDeadline // end of the join phase
-	syncDeadline       groupDeadline // end of the sync phase
-	initialDelay       time.Duration // length of the current step of an initial rebalance
-	initialRemaining   time.Duration // time by which the initial rebalance may still be extended
-	isInitialRebalance bool          // joinDeadline belongs to an initial rebalance
-	newMemberAdded     bool
+	joinDeadline              groupDeadline // end of the join phase
+	syncDeadline              groupDeadline // end of the sync phase
+	initialRebalanceDelay     time.Duration // current wait for more members in the first rebalance of an empty group
+	initialRebalanceRemaining time.Duration // time by which the initial rebalance may still be extended
+	isInitialRebalance        bool          // joinDeadline belongs to an initial rebalance
+	newMemberAdded            bool
 
-	stored        *groupSnapshot // committed state that a new coordinator will load
-	pendingWrites []pendingWrite // records being written to the offsets topic, oldest first
-	lastVersion   int32
+	committedSnapshot *groupSnapshot // committed state that a new coordinator will load
+	pendingWrites     []pendingWrite // records being written to the offsets topic, oldest first
+	lastRecordVersion int32
 
 	completedRebalances int
 
-	consumer consumerGroup // replaces members and the other classic state under the consumer protocol
-	upgraded bool          // converted from the classic protocol to the consumer protocol
+	consumerProtocol           consumerGroup // group state under the consumer protocol, used instead of the classic fields
+	upgradedToConsumerProtocol bool          // converted from the classic protocol to the consumer protocol
 }
 
 // GroupConfig holds the settings of a Group.
@@ -70,14 +71,14 @@ type GroupConfig struct {
 	InitialRebalanceDelay time.Duration
 	Protocol              scenario.Protocol // initial protocol; the fields below apply only to the consumer protocol
 	Assignor              scenario.Assignor
-	AssignmentInterval    time.Duration     // group.consumer.assignment.interval.ms, 0 or more
-	Topics                []TopicPartitions // partition counts, including partitions that are added later
+	AssignmentInterval    time.Duration    // group.consumer.assignment.interval.ms, 0 or more
+	PartitionCounts       []PartitionCount // partition counts, including partitions that are added later
 }
 
 // usesConsumerProtocol reports whether the group uses the consumer protocol, in which the
 // coordinator assigns the partitions.
 func (g *Group) usesConsumerProtocol() bool {
-	return g.upgraded || g.cfg.Protocol == scenario.ConsumerProtocol
+	return g.upgradedToConsumerProtocol || g.cfg.Protocol == scenario.ConsumerProtocol
 }
 
 // newMemberJoinTimeout is how long a new member may wait for the join phase to
@@ -122,13 +123,13 @@ func (s GroupState) String() string {
 	}
 }
 
-// hostingState records whether a broker is serving the group as its coordinator.
-type hostingState uint8
+// coordinatorLoadState records whether a broker is serving the group as its coordinator.
+type coordinatorLoadState uint8
 
 const (
-	notHosted hostingState = iota
-	loadingGroup
-	hosted
+	coordinatorUnloaded coordinatorLoadState = iota
+	coordinatorLoading
+	coordinatorActive
 )
 
 // NewGroup returns a group with no coordinator and no members.
@@ -137,14 +138,14 @@ func NewGroup(cfg GroupConfig) *Group {
 		panic(fmt.Sprintf("groups: initial rebalance delay of %v", cfg.InitialRebalanceDelay))
 	}
 	return &Group{
-		cfg:           cfg,
-		state:         GroupDead,
-		previousState: GroupDead,
-		generation:    0,
-		leader:        NoMember(),
-		joinDeadline:  noDeadline(),
-		syncDeadline:  noDeadline(),
-		consumer:      newConsumerGroup(&cfg),
+		cfg:              cfg,
+		state:            GroupDead,
+		previousState:    GroupDead,
+		generation:       0,
+		leader:           NoMember(),
+		joinDeadline:     noDeadline(),
+		syncDeadline:     noDeadline(),
+		consumerProtocol: newConsumerGroup(&cfg),
 	}
 }
 
@@ -153,23 +154,24 @@ type GroupEffectKind uint8
 
 // Kinds of GroupEffect. Each comment names the fields that the kind uses.
 const (
-	// GroupRespond sends Response. If Version is set, it waits until that record is committed.
-	GroupRespond GroupEffectKind = iota + 1
-	// GroupStore appends a record with MemberCount members to the group's offsets partition. The
-	// caller reports the result with OnStored and Version.
-	GroupStore
-	// GroupWake schedules a call to OnTimer with Timer at Timer.At.
-	GroupWake
+	// SendGroupResponse sends the effect's Response to a member. If RecordVersion is set, the
+	// response waits until the group record with that version is committed.
+	SendGroupResponse GroupEffectKind = iota + 1
+	// StoreGroupRecord appends a record with MemberCount members to the group's offsets partition.
+	// The caller reports the result by calling OnStored with the effect's RecordVersion.
+	StoreGroupRecord
+	// ScheduleGroupTimer schedules a call to OnTimer with Timer at Timer.At.
+	ScheduleGroupTimer
 )
 
 // A GroupEffect is an action that the caller must perform for the coordinator. Kind determines
 // which other fields are set.
 type GroupEffect struct {
-	Kind        GroupEffectKind
-	Version     int32
-	MemberCount int32
-	Timer       GroupTimer
-	Response    GroupResponse
+	Kind          GroupEffectKind
+	RecordVersion int32
+	MemberCount   int32
+	Timer         GroupTimer
+	Response      GroupResponse
 }
 
 // GroupTimerKind identifies one of the coordinator's timeouts.
@@ -177,10 +179,10 @@ type GroupTimerKind uint8
 
 // Timers of a group.
 const (
-	SessionTimer    GroupTimerKind = iota + 1 // session timeout of the member Key
+	SessionTimer    GroupTimerKind = iota + 1 // session timeout of the member named by GroupTimer.Key
 	JoinTimer                                 // end of the join phase
 	SyncTimer                                 // end of the sync phase
-	RevocationTimer                           // consumer protocol: revocation timeout of the member Key
+	RevocationTimer                           // consumer protocol: a member's deadline to revoke its partitions
 )
 
 // A GroupTimer identifies a scheduled wake-up of the coordinator.
@@ -197,7 +199,7 @@ func (g *Group) State() GroupState { return g.state }
 // consumer protocol it returns the group epoch.
 func (g *Group) Generation() Generation {
 	if g.usesConsumerProtocol() {
-		return g.consumer.epoch
+		return g.consumerProtocol.groupEpoch
 	}
 	return g.generation
 }
@@ -206,7 +208,7 @@ func (g *Group) Generation() Generation {
 func (g *Group) Leader() MemberKey { return g.leader }
 
 // MemberCount returns the number of members, including dead ones whose session has not expired.
-func (g *Group) MemberCount() int { return len(g.members) + len(g.consumer.members) }
+func (g *Group) MemberCount() int { return len(g.members) + len(g.consumerProtocol.members) }
 
 // HasMember reports whether the group has a member with this id. A matching generation number does
 // not imply membership: a generation is stored only with its assignment, so a coordinator that
@@ -214,7 +216,7 @@ func (g *Group) MemberCount() int { return len(g.members) + len(g.consumer.membe
 // completeClassicGroupJoin appends nothing for a group with members). Kafka distinguishes them by
 // member id (classic/ClassicGroup.java validateMember).
 func (g *Group) HasMember(key MemberKey) bool {
-	return g.findMember(key) >= 0 || g.consumer.find(key) >= 0
+	return g.findMember(key) >= 0 || g.consumerProtocol.memberIndex(key) >= 0
 }
 
 // RebalanceCount returns the number of completed rebalances: how often the group became stable
@@ -225,8 +227,8 @@ func (g *Group) RebalanceCount() int { return g.completedRebalances }
 // OnRequest handles any request other than an offset commit and appends the resulting effects to
 // out. It panics on an OffsetCommit, or on a JoinGroup without a subscription.
 func (g *Group) OnRequest(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
-	if g.hosting != hosted {
-		return append(out, newResponse(r, g.notServingError(r)))
+	if g.coordinatorState != coordinatorActive {
+		return append(out, newResponse(r, g.coordinatorUnavailableError(r)))
 	}
 	if r.IsConsumerProtocol && !g.usesConsumerProtocol() {
 		if r.Generation != 0 {
@@ -235,7 +237,7 @@ func (g *Group) OnRequest(now sim.Time, r GroupRequest, out []GroupEffect) []Gro
 		out = g.upgradeToConsumerProtocol(now, out)
 	}
 	if g.usesConsumerProtocol() {
-		return g.onConsumerRequest(now, r, out)
+		return g.onConsumerProtocolRequest(now, r, out)
 	}
 	switch r.Kind {
 	case JoinGroup:
@@ -256,11 +258,11 @@ func (g *Group) OnRequest(now sim.Time, r GroupRequest, out []GroupEffect) []Gro
 	}
 }
 
-// notServingError returns the error from a broker that is not serving the group. While the group is
+// coordinatorUnavailableError returns the error from a broker that is not serving the group. While the group is
 // loading, classic heartbeats succeed without validation (GroupCoordinatorService.java heartbeat).
-func (g *Group) notServingError(r GroupRequest) GroupError {
+func (g *Group) coordinatorUnavailableError(r GroupRequest) GroupError {
 	switch {
-	case g.hosting == notHosted:
+	case g.coordinatorState == coordinatorUnloaded:
 		return NotCoordinator
 	case r.Kind == GroupHeartbeat && !r.IsConsumerProtocol:
 		return NoGroupError
@@ -271,15 +273,15 @@ func (g *Group) notServingError(r GroupRequest) GroupError {
 
 // newResponse returns an effect that responds to r with only an error code.
 func newResponse(r GroupRequest, err GroupError) GroupEffect {
-	return GroupEffect{Kind: GroupRespond, Response: GroupResponse{
+	return GroupEffect{Kind: SendGroupResponse, Response: GroupResponse{
 		Kind: r.Kind, Error: err, Key: r.Key, Generation: NoGeneration, Leader: NoMember(), Sequence: r.Sequence,
 	}}
 }
 
 // validateMember checks the member id and instance id in r (ClassicGroup.validateMember).
 func (g *Group) validateMember(r GroupRequest) GroupError {
-	if r.Static {
-		i := g.findStatic(r.Key.Member)
+	if r.IsStaticMember {
+		i := g.findStaticMember(r.Key.Member)
 		if i < 0 {
 			return UnknownMemberID
 		}
@@ -321,15 +323,15 @@ func (g *Group) onHeartbeat(now sim.Time, r GroupRequest, out []GroupEffect) []G
 	return append(out, newResponse(r, err))
 }
 
-// OnCommit returns NoGroupError if an offset commit may be appended, or the error with which it is
+// OnOffsetCommit returns NoGroupError if an offset commit may be appended, or the error with which it is
 // rejected. An accepted commit renews the member's session (OffsetMetadataManager.java
 // validateOffsetCommit). A consumer outside the group may commit only while the group is empty.
-func (g *Group) OnCommit(now sim.Time, r GroupRequest, out []GroupEffect) (GroupError, []GroupEffect) {
-	if g.hosting != hosted {
-		return g.notServingError(r), out
+func (g *Group) OnOffsetCommit(now sim.Time, r GroupRequest, out []GroupEffect) (GroupError, []GroupEffect) {
+	if g.coordinatorState != coordinatorActive {
+		return g.coordinatorUnavailableError(r), out
 	}
 	if g.usesConsumerProtocol() {
-		return g.consumer.validateOffsetCommit(r), out
+		return g.consumerProtocol.validateOffsetCommit(r), out
 	}
 	if r.Generation < 0 && g.state == GroupEmpty {
 		return NoGroupError, out
@@ -345,8 +347,8 @@ func (g *Group) OnCommit(now sim.Time, r GroupRequest, out []GroupEffect) (Group
 
 // onLeave handles a LeaveGroup request.
 func (g *Group) onLeave(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
-	if i := g.findPending(r.Key); i >= 0 {
-		g.dropPending(i)
+	if i := g.findPendingMember(r.Key); i >= 0 {
+		g.removePendingMember(i)
 	} else {
 		if err := g.validateMember(r); err != NoGroupError {
 			return append(out, newResponse(r, err))

@@ -6,31 +6,32 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A groupMember is the coordinator's state for one member of a classic group
+// A classicGroupMember is the coordinator's state for one member of a classic group
 // (classic/ClassicGroupMember.java).
-type groupMember struct {
-	key          MemberKey
-	static       bool
-	isNew        bool // has not completed a join phase yet
-	awaitingJoin bool
-	awaitingSync bool
-	pendingSync  bool // has not yet sent a SyncGroup in this generation
-	joinSequence uint32
-	syncSequence uint32
-	subscription *Subscription
-	session      groupDeadline
+type classicGroupMember struct {
+	key             MemberKey
+	isStatic        bool
+	isNew           bool // has not completed a join phase yet
+	awaitingJoin    bool
+	awaitingSync    bool
+	pendingSync     bool // has not yet sent a SyncGroup in this generation
+	joinSequence    uint32
+	syncSequence    uint32
+	subscription    *Subscription
+	sessionDeadline groupDeadline
 }
 
-// hasSatisfiedHeartbeat reports whether the member survives a session timeout because the
-// coordinator is holding one of its requests, like the Kafka method of that name.
-func (m *groupMember) hasSatisfiedHeartbeat() bool {
+// hasSatisfiedHeartbeat reports whether the member is exempt from its session timeout. An
+// established member is exempt while it waits for a JoinGroup or SyncGroup response
+// (ClassicGroupMember.hasSatisfiedHeartbeat).
+func (m *classicGroupMember) hasSatisfiedHeartbeat() bool {
 	return !m.isNew && (m.awaitingJoin || m.awaitingSync)
 }
 
 // A pendingMember has been given a member id but has not yet rejoined with it.
 type pendingMember struct {
-	key     MemberKey
-	session groupDeadline
+	key             MemberKey
+	sessionDeadline groupDeadline
 }
 
 // findMember returns the index of the member with the given key, or -1.
@@ -52,43 +53,45 @@ func (g *Group) findMember(key MemberKey) int {
 	return low
 }
 
-// findStatic returns the index of the static member for the given instance, or -1.
-func (g *Group) findStatic(instance MemberID) int {
-	return slices.IndexFunc(g.members, func(m groupMember) bool { return m.static && m.key.Member == instance })
+// findStaticMember returns the index of the static member for the given instance, or -1.
+func (g *Group) findStaticMember(instance MemberID) int {
+	return slices.IndexFunc(g.members, func(m classicGroupMember) bool { return m.isStatic && m.key.Member == instance })
 }
 
-func (g *Group) findPending(key MemberKey) int {
+func (g *Group) findPendingMember(key MemberKey) int {
 	return slices.IndexFunc(g.pendingMembers, func(p pendingMember) bool { return p.key == key })
 }
 
-func (g *Group) dropPending(i int) { g.pendingMembers = slices.Delete(g.pendingMembers, i, i+1) }
+func (g *Group) removePendingMember(i int) {
+	g.pendingMembers = slices.Delete(g.pendingMembers, i, i+1)
+}
 
 // haveAllJoined reports whether every known member is waiting for the join phase to end.
 func (g *Group) haveAllJoined() bool {
 	if len(g.pendingMembers) > 0 {
 		return false
 	}
-	if g.unjoinedHint < len(g.members) && !g.members[g.unjoinedHint].awaitingJoin {
+	if g.lastUnjoinedMemberIndex < len(g.members) && !g.members[g.lastUnjoinedMemberIndex].awaitingJoin {
 		return false
 	}
 	for i := range g.members {
 		if !g.members[i].awaitingJoin {
-			g.unjoinedHint = i
+			g.lastUnjoinedMemberIndex = i
 			return false
 		}
 	}
 	return true
 }
 
-// newKey returns a member id that has never been used.
-func (g *Group) newKey(instance MemberID) MemberKey {
+// newMemberKey returns a member id that has never been used.
+func (g *Group) newMemberKey(instance MemberID) MemberKey {
 	g.lastIncarnation++
 	return MemberKey{Member: instance, Incarnation: g.lastIncarnation}
 }
 
 // insertMember adds a member in key order and returns its index.
-func (g *Group) insertMember(m groupMember) int {
-	i, _ := slices.BinarySearchFunc(g.members, m.key, func(m groupMember, key MemberKey) int { return m.key.compare(key) })
+func (g *Group) insertMember(m classicGroupMember) int {
+	i, _ := slices.BinarySearchFunc(g.members, m.key, func(m classicGroupMember, key MemberKey) int { return m.key.compare(key) })
 	g.members = slices.Insert(g.members, i, m)
 	if g.leader == NoMember() {
 		g.leader = m.key
@@ -136,7 +139,7 @@ func (g *Group) completePendingSync(i int, err GroupError, out []GroupEffect) []
 	m.awaitingSync = false
 	effect := newResponse(GroupRequest{Kind: SyncGroup, Key: m.key, Sequence: m.syncSequence}, err)
 	if err == NoGroupError {
-		effect.Response.Plan = g.plan
+		effect.Response.GroupAssignment = g.assignment
 	}
 	return append(out, effect)
 }
@@ -144,11 +147,11 @@ func (g *Group) completePendingSync(i int, err GroupError, out []GroupEffect) []
 // renewSession restarts the session timeout of member i.
 func (g *Group) renewSession(now sim.Time, i int, out []GroupEffect) []GroupEffect {
 	m := &g.members[i]
-	return setSessionDeadline(&m.session, m.key, now.Add(m.subscription.SessionTimeout), out)
+	return setSessionDeadline(&m.sessionDeadline, m.key, now.Add(m.subscription.SessionTimeout), out)
 }
 
-// setSessionDeadline moves a session's deadline and requests a wake-up unless one is already
-// scheduled by then.
+// setSessionDeadline moves a session's deadline to at. It requests a wake-up unless one is already
+// scheduled at or before that time.
 func setSessionDeadline(session *groupDeadline, key MemberKey, at sim.Time, out []GroupEffect) []GroupEffect {
 	if !session.set(at) {
 		return out
@@ -157,5 +160,5 @@ func setSessionDeadline(session *groupDeadline, key MemberKey, at sim.Time, out 
 }
 
 func newWakeEffect(kind GroupTimerKind, key MemberKey, at sim.Time) GroupEffect {
-	return GroupEffect{Kind: GroupWake, Timer: GroupTimer{Kind: kind, Key: key, At: at}}
+	return GroupEffect{Kind: ScheduleGroupTimer, Timer: GroupTimer{Kind: kind, Key: key, At: at}}
 }

@@ -10,11 +10,11 @@ func (g *Group) onJoin(now sim.Time, r GroupRequest, out []GroupEffect) []GroupE
 	if r.Key.Incarnation != NoIncarnation {
 		return g.onRejoin(now, r, out)
 	}
-	key := g.newKey(r.Key.Member)
-	if !r.Static {
+	key := g.newMemberKey(r.Key.Member)
+	if !r.IsStaticMember {
 		return g.requireMemberID(now, r, key, out)
 	}
-	if i := g.findStatic(key.Member); i >= 0 {
+	if i := g.findStaticMember(key.Member); i >= 0 {
 		return g.replaceStaticMember(now, r, i, key, out)
 	}
 	return g.addMember(now, r, key, noDeadline(), out)
@@ -23,9 +23,9 @@ func (g *Group) onJoin(now sim.Time, r GroupRequest, out []GroupEffect) []GroupE
 // requireMemberID responds to a new dynamic member with MEMBER_ID_REQUIRED and an id to retry with
 // (KIP-394), so that a lost response does not leave an orphaned member in the group.
 func (g *Group) requireMemberID(now sim.Time, r GroupRequest, key MemberKey, out []GroupEffect) []GroupEffect {
-	g.pendingMembers = append(g.pendingMembers, pendingMember{key: key, session: noDeadline()})
+	g.pendingMembers = append(g.pendingMembers, pendingMember{key: key, sessionDeadline: noDeadline()})
 	p := &g.pendingMembers[len(g.pendingMembers)-1]
-	out = setSessionDeadline(&p.session, key, now.Add(r.Subscription.SessionTimeout), out)
+	out = setSessionDeadline(&p.sessionDeadline, key, now.Add(r.Subscription.SessionTimeout), out)
 	effect := newResponse(r, MemberIDRequired)
 	effect.Response.Key = key
 	return append(out, effect)
@@ -33,9 +33,9 @@ func (g *Group) requireMemberID(now sim.Time, r GroupRequest, key MemberKey, out
 
 // onRejoin handles a JoinGroup that carries a member id (classicGroupJoinExistingMember).
 func (g *Group) onRejoin(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
-	if i := g.findPending(r.Key); i >= 0 {
-		session := g.pendingMembers[i].session
-		g.dropPending(i)
+	if i := g.findPendingMember(r.Key); i >= 0 {
+		session := g.pendingMembers[i].sessionDeadline
+		g.removePendingMember(i)
 		return g.addMember(now, r, r.Key, session, out)
 	}
 	if err := g.validateMember(r); err != NoGroupError {
@@ -68,11 +68,12 @@ func (g *Group) addMember(now sim.Time, r GroupRequest, key MemberKey, session g
 	if g.state == GroupPreparingRebalance && g.previousState == GroupEmpty {
 		g.newMemberAdded = true
 	}
-	i := g.insertMember(groupMember{key: key, static: r.Static, isNew: true, session: session})
+	i := g.insertMember(classicGroupMember{key: key, isStatic: r.IsStaticMember, isNew: true, sessionDeadline: session})
 	g.updateMember(i, r)
-	// The member's connection is muted while its request is held, so a crash would go unnoticed.
-	// Its regular session starts when the join phase ends.
-	out = setSessionDeadline(&g.members[i].session, key, now.Add(newMemberJoinTimeout), out)
+	// A new member cannot heartbeat while the coordinator holds its JoinGroup, so a separate
+	// timeout removes it in case it has crashed. Its regular session starts when the join phase
+	// ends.
+	out = setSessionDeadline(&g.members[i].sessionDeadline, key, now.Add(newMemberJoinTimeout), out)
 	return g.prepareRebalanceOrCompleteJoin(now, out)
 }
 
@@ -97,7 +98,7 @@ func (g *Group) replaceStaticMember(now sim.Time, r GroupRequest, i int, key Mem
 	g.updateMember(i, r)
 	switch g.state {
 	case GroupStable:
-		return g.storeSnapshot(pendingWrite{kind: storeStatic, key: key, previousMember: former}, out)
+		return g.storeSnapshot(pendingWrite{reason: writeForStaticRejoin, key: key, previousMember: former}, out)
 	case GroupCompletingRebalance:
 		// The leader may already be computing an assignment with the old member id.
 		return g.prepareRebalance(now, out)
@@ -114,7 +115,7 @@ func (g *Group) replaceStaticMember(now sim.Time, r GroupRequest, i int, key Mem
 func (g *Group) changeMemberKey(i int, key MemberKey) int {
 	m := g.members[i]
 	former := m.key
-	m.key, m.session = key, noDeadline()
+	m.key, m.sessionDeadline = key, noDeadline()
 	m.isNew, m.pendingSync = false, false
 	wasLeader := g.leader == former
 	g.removeMember(i)
@@ -122,7 +123,7 @@ func (g *Group) changeMemberKey(i int, key MemberKey) int {
 	if wasLeader {
 		g.leader = key
 	}
-	g.plan = g.plan.withMemberRenamed(former, key)
+	g.assignment = g.assignment.withMemberKeyReplaced(former, key)
 	return i
 }
 
@@ -133,7 +134,7 @@ func (g *Group) joinResponse(i int, sequence uint32) GroupEffect {
 	effect.Response.Generation = g.generation
 	effect.Response.Leader = g.leader
 	if g.leader == m.key {
-		effect.Response.Roster = g.newRoster()
+		effect.Response.MemberList = g.newMemberList()
 	}
 	return effect
 }

@@ -15,7 +15,7 @@ import (
 //   - Call Start when the process starts, Crash when it dies, and OnClose when the application
 //     closes the client. A paused process receives no input; deliver the backlog when it resumes.
 //   - Process the effects of a call in order, before the next call.
-//   - Call OnPoll when the application enters poll, and OnProcessing when poll returns records. A
+//   - Call OnPoll when the application enters poll, and OnProcessingStarted when poll returns records. A
 //     Java member joins, revokes and applies assignments only inside poll, and does so immediately
 //     if it is waiting there for records. kgo's group loop runs independently and ignores these
 //     calls.
@@ -38,55 +38,55 @@ type Member struct {
 	generation Generation
 	joinedAt   sim.Time // when the member last applied a generation's assignment
 
-	owned []int32 // partitions that the member may consume; never modified in place
+	ownedPartitions []int32 // partitions that the member may consume; never modified in place
 
-	knownPartitions    []TopicPartitions // partitions per topic in the client's metadata; nil means all of cfg.Topics
-	assignmentSnapshot []TopicPartitions // value of knownPartitions when the leader computed the assignment
+	knownPartitionCounts        []PartitionCount // partitions per topic in the client's metadata; nil means all partitions
+	partitionCountsAtAssignment []PartitionCount // partitions per topic when the leader computed the assignment
 
 	previousAssignment []int32 // last assignment, remembered by Java's sticky assignor
 	previousGeneration Generation
 
-	plan                 *Plan       // classic protocol: assignment received but not yet applied
-	target               *Assignment // consumer protocol: latest assignment received; nil if none since joining
-	hasPendingAssignment bool        // plan or target has been received but not yet applied
-	nextAssignment       []int32     // assignment to apply after the current revocation (classic protocol: kgo only)
-	initialAssignment    *Assignment // assignment at startup, set by Group.InitStable; nil if none
+	pendingGroupAssignment *GroupAssignment // classic protocol: assignment received but not yet applied
+	targetAssignment       *Assignment      // consumer protocol: latest assignment received; nil if none since joining
+	hasPendingAssignment   bool             // an assignment has been received but not yet applied
+	nextAssignment         []int32          // assignment to apply after the current revocation (classic protocol: kgo only)
+	initialAssignment      *Assignment      // assignment at startup, set by Group.InitAsStableGroup; nil if none
 
-	heldResponse    GroupResponse // Java: response that stays unread until the next poll
-	hasHeldResponse bool
+	unreadJoinResponse    GroupResponse // Java: JoinGroup response that stays unread until the next poll
+	hasUnreadJoinResponse bool
 
-	sequence           uint32 // sequence number of the last request
-	lastAbandonedSeq   uint32 // responses up to this sequence number are ignored
-	generationStartSeq uint32 // sequence number of the last request before this generation
-	joinSeq            uint32 // sequence number of the JoinGroup in flight, or 0
-	syncSeq            uint32 // sequence number of the SyncGroup in flight, or 0
-	heartbeatSeq       uint32 // sequence number of the last heartbeat in flight, or 0
-	needsResend        bool   // kgo: the JoinGroup or SyncGroup in flight must be sent again
-	syncPlan           *Plan  // assignment carried by the SyncGroup in flight
+	lastRequestSeq       uint32           // sequence number of the last request
+	lastAbandonedSeq     uint32           // responses up to this sequence number are ignored
+	generationStartSeq   uint32           // sequence number of the last request before this generation
+	inFlightJoinSeq      uint32           // sequence number of the JoinGroup in flight, or 0
+	inFlightSyncSeq      uint32           // sequence number of the SyncGroup in flight, or 0
+	inFlightHeartbeatSeq uint32           // sequence number of the last heartbeat in flight, or 0
+	needsResend          bool             // kgo: the JoinGroup or SyncGroup in flight must be sent again
+	syncGroupAssignment  *GroupAssignment // assignment carried by the SyncGroup in flight
 
-	hasCoordinator     bool // the coordinator is known and connected
-	findingCoordinator bool // a FindCoordinator lookup is in progress
-	polling            bool
-	rejoinNeeded       bool // the member must send a JoinGroup
-	needsJoinPrepare   bool // prepareJoin must run before the next JoinGroup
-	closing            bool
-	mustReportOwned    bool // consumer protocol: the next heartbeat lists the owned partitions
-	sessionFailed      bool // kgo: the session failed during a revocation
-	pendingRevocation  revocationKind
+	hasCoordinator            bool // the coordinator is known and connected
+	findingCoordinator        bool // a FindCoordinator lookup is in progress
+	polling                   bool
+	rejoinNeeded              bool // the member must send a JoinGroup
+	needsJoinPrepare          bool // prepareJoin must run before the next JoinGroup
+	closing                   bool
+	mustReportOwnedPartitions bool // consumer protocol: the next heartbeat lists the owned partitions
+	sessionFailed             bool // kgo: the session failed during a revocation
+	pendingRevocation         revocationKind
 
 	sessionFailures    int      // kgo: consecutive failed sessions
-	retries            int      // consecutive retries of a heartbeat (kgo: of any request)
-	sentAt             sim.Time // kgo: first send of the request in flight; consumer protocol: send of the last heartbeat
+	retryCount         int      // consecutive retries of a heartbeat (kgo: of any request)
+	requestSentAt      sim.Time // when the last heartbeat (consumer protocol) or first attempt of a request (kgo) was sent
 	retryAt            sim.Time // earliest time for the next JoinGroup or SyncGroup
 	nextHeartbeatAt    sim.Time
-	earlyHeartbeatAt   sim.Time // cooperative kgo: time of the session's one early heartbeat
+	earlyHeartbeatAt   sim.Time // cooperative kgo: when to send the first heartbeat after a rebalance
 	sessionDeadline    sim.Time // Java: the coordinator is considered lost if it has not responded by then
 	pollDeadline       sim.Time // Java: when max.poll.interval.ms expires
 	revocationDeadline sim.Time // when the current revocation times out
 	retryDeadline      sim.Time // kgo: when the client stops retrying a request
 	wakeAt             sim.Time // time of the scheduled wake-up
 	isLeader           bool
-	staleAssignment    bool // kgo: removed from the group but still holding its old partitions
+	hasStaleAssignment bool // kgo: removed from the group but still holding its old partitions
 }
 
 // revocationKind records why a revocation was started, which determines what OnRevoked does next.
@@ -102,26 +102,26 @@ const (
 
 // MemberConfig holds the settings of a Member. All durations must be positive.
 type MemberConfig struct {
-	Member            MemberID
-	Client            scenario.Client
-	Protocol          scenario.Protocol
-	Assignor          scenario.Assignor // Cooperative needs StickyAssignor
-	Static            bool              // group.instance.id is set
-	StaysOnClose      bool              // internal.leave.group.on.close: false
-	Topics            []TopicPartitions // partition counts, including partitions added later; must not be modified
-	SessionTimeout    time.Duration     // session.timeout.ms
-	HeartbeatInterval time.Duration     // heartbeat.interval.ms, below SessionTimeout
-	MaxPollInterval   time.Duration     // max.poll.interval.ms; Forever for kgo
-	RebalanceTimeout  time.Duration     // sent in JoinGroup
-	RequestTimeout    time.Duration     // request.timeout.ms; kgo RequestTimeoutOverhead
-	RetryBackoff      time.Duration     // retry.backoff.ms; kgo 250 ms
-	RetryBackoffMax   time.Duration     // retry.backoff.max.ms; kgo 5 s
-	// Assign, if not nil, replaces Assignor when the member leads a classic group.
-	Assign func(*Roster) *Plan
+	Member              MemberID
+	Client              scenario.Client
+	Protocol            scenario.Protocol
+	Assignor            scenario.Assignor // the cooperative protocol requires StickyAssignor
+	IsStatic            bool              // group.instance.id is set
+	StaysInGroupOnClose bool              // internal.leave.group.on.close: false
+	PartitionCounts     []PartitionCount  // partition counts, including partitions added later; must not be modified
+	SessionTimeout      time.Duration     // session.timeout.ms
+	HeartbeatInterval   time.Duration     // heartbeat.interval.ms, below SessionTimeout
+	MaxPollInterval     time.Duration     // max.poll.interval.ms; Forever for kgo
+	RebalanceTimeout    time.Duration     // sent in JoinGroup
+	RequestTimeout      time.Duration     // request.timeout.ms; kgo RequestTimeoutOverhead
+	RetryBackoff        time.Duration     // retry.backoff.ms; kgo 250 ms
+	RetryBackoffMax     time.Duration     // retry.backoff.max.ms; kgo 5 s
+	// CustomAssignor, if not nil, replaces Assignor when the member leads a classic group.
+	CustomAssignor func(*GroupMemberList) *GroupAssignment
 }
 
-// NewMember returns an instance whose process has not started. It panics on an
-// impossible configuration: specs are validated on load.
+// NewMember returns a group member whose process has not started. It panics on an invalid
+// configuration, which scenario validation should already have rejected.
 func NewMember(cfg MemberConfig) *Member {
 	switch {
 	case cfg.Client != scenario.Java && cfg.Client != scenario.FranzGo:
@@ -153,27 +153,28 @@ func (m *Member) Generation() Generation { return m.generation }
 // has.
 func (m *Member) JoinedAt() sim.Time { return m.joinedAt }
 
-// Owned returns the partitions that the member may consume, in ascending order. The slice is never
+// OwnedPartitions returns the partitions that the member may consume, in ascending order. The slice is never
 // modified afterwards.
-func (m *Member) Owned() []int32 { return m.owned }
+func (m *Member) OwnedPartitions() []int32 { return m.ownedPartitions }
 
-// HasStaleAssignment reports whether other members may own some of its partitions. When JoinGroup fails with
-// UNKNOWN_MEMBER_ID, a cooperative kgo member keeps its partitions until it has revoked them after the next SyncGroup
-// (consumer_group.go handleJoinResp; group_balancer.go AdjustCooperative).
-func (m *Member) HasStaleAssignment() bool { return m.staleAssignment }
+// HasStaleAssignment reports whether other members may own some of this member's partitions. When
+// JoinGroup fails with UNKNOWN_MEMBER_ID, a cooperative kgo member keeps its partitions until it
+// has revoked them after the next SyncGroup (consumer_group.go handleJoinResp; group_balancer.go
+// AdjustCooperative).
+func (m *Member) HasStaleAssignment() bool { return m.hasStaleAssignment }
 
 // IsIdle reports whether the member has its assignment and will only send heartbeats until
 // something else changes the group.
 func (m *Member) IsIdle() bool {
 	return m.state == MemberStable && m.hasCoordinator && !m.rejoinNeeded && !m.closing &&
-		m.pendingRevocation == noRevocation && m.joinSeq == 0 && m.syncSeq == 0 && !m.hasPendingAssignment && !m.mustReportOwned
+		m.pendingRevocation == noRevocation && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0 && !m.hasPendingAssignment && !m.mustReportOwnedPartitions
 }
 
 // IsLeader reports whether the member is the leader of its generation.
 func (m *Member) IsLeader() bool { return m.isLeader }
 
-// isKgo reports whether the client is franz-go (kgo) rather than Java.
-func (c *MemberConfig) isKgo() bool { return c.Client == scenario.FranzGo }
+// isFranzGo reports whether the client is franz-go (kgo) rather than Java.
+func (c *MemberConfig) isFranzGo() bool { return c.Client == scenario.FranzGo }
 
 func (c *MemberConfig) isCooperative() bool { return c.Protocol == scenario.Cooperative }
 
@@ -188,11 +189,11 @@ func (m *Member) isRunning() bool {
 // SyncGroup (client.go connTimeouter).
 func (m *Member) RequestTimeout(kind GroupRequestKind) time.Duration {
 	switch {
-	case kind == JoinGroup && m.cfg.isKgo():
+	case kind == JoinGroup && m.cfg.isFranzGo():
 		return m.cfg.RebalanceTimeout + m.cfg.RequestTimeout
 	case kind == JoinGroup:
 		return max(m.cfg.RequestTimeout, m.cfg.RebalanceTimeout+5*time.Second)
-	case kind == SyncGroup && m.cfg.isKgo():
+	case kind == SyncGroup && m.cfg.isFranzGo():
 		return m.cfg.RebalanceTimeout
 	default:
 		return m.cfg.RequestTimeout
@@ -203,21 +204,21 @@ func (m *Member) RequestTimeout(kind GroupRequestKind) time.Duration {
 // numbers continue, so that old responses are ignored.
 func (m *Member) Crash() {
 	*m = Member{
-		cfg:                m.cfg,
-		knownPartitions:    m.knownPartitions,
-		initialAssignment:  m.initialAssignment,
-		sequence:           m.sequence,
-		lastAbandonedSeq:   m.sequence,
-		key:                MemberKey{Member: m.cfg.Member},
-		generation:         NoGeneration,
-		previousGeneration: NoGeneration,
-		nextHeartbeatAt:    sim.Never,
-		earlyHeartbeatAt:   sim.Never,
-		sessionDeadline:    sim.Never,
-		pollDeadline:       sim.Never,
-		revocationDeadline: sim.Never,
-		retryDeadline:      sim.Never,
-		wakeAt:             sim.Never,
+		cfg:                  m.cfg,
+		knownPartitionCounts: m.knownPartitionCounts,
+		initialAssignment:    m.initialAssignment,
+		lastRequestSeq:       m.lastRequestSeq,
+		lastAbandonedSeq:     m.lastRequestSeq,
+		key:                  MemberKey{Member: m.cfg.Member},
+		generation:           NoGeneration,
+		previousGeneration:   NoGeneration,
+		nextHeartbeatAt:      sim.Never,
+		earlyHeartbeatAt:     sim.Never,
+		sessionDeadline:      sim.Never,
+		pollDeadline:         sim.Never,
+		revocationDeadline:   sim.Never,
+		retryDeadline:        sim.Never,
+		wakeAt:               sim.Never,
 	}
 }
 
@@ -233,5 +234,5 @@ func (m *Member) Start(now sim.Time, out []MemberEffect) []MemberEffect {
 		return m.startConsumerProtocol(now, out)
 	}
 	m.rejoinNeeded = true
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }

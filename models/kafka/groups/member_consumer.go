@@ -17,35 +17,35 @@ import (
 // usesConsumerProtocol reports whether the member uses the KIP-848 consumer protocol.
 func (c *MemberConfig) usesConsumerProtocol() bool { return c.Protocol == scenario.ConsumerProtocol }
 
-// nextKey returns the member id for the next incarnation. In the consumer protocol the client
+// nextMemberKey returns the member id for the next incarnation. In the consumer protocol the client
 // generates its own id.
-func (m *Member) nextKey() MemberKey {
-	return MemberKey{Member: m.cfg.Member, Incarnation: Incarnation(m.sequence + 1)}
+func (m *Member) nextMemberKey() MemberKey {
+	return MemberKey{Member: m.cfg.Member, Incarnation: Incarnation(m.lastRequestSeq + 1)}
 }
 
-// Migrate switches a stopped instance to the consumer protocol with the settings in cfg.
-func (m *Member) Migrate(cfg MemberConfig) {
+// MigrateToConsumerProtocol switches a stopped instance to the consumer protocol with the settings in cfg.
+func (m *Member) MigrateToConsumerProtocol(cfg MemberConfig) {
 	const idGap = 1_000_000 // keeps client-generated ids distinct from coordinator-assigned ids
 	if !m.cfg.usesConsumerProtocol() {
 		m.cfg = cfg
-		m.sequence += idGap
+		m.lastRequestSeq += idGap
 	}
 }
 
-// startConsumerProtocol starts the process, either as an established member (see Group.InitStable)
+// startConsumerProtocol starts the process, either as an established member (see Group.InitAsStableGroup)
 // or outside the group. A Java client outside the group joins on its first poll.
 func (m *Member) startConsumerProtocol(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.key = m.nextKey()
+	m.key = m.nextMemberKey()
 	if m.initialAssignment == nil {
-		m.rejoinNeeded = m.cfg.isKgo()
-		return m.advance(now, out)
+		m.rejoinNeeded = m.cfg.isFranzGo()
+		return m.runDueActions(now, out)
 	}
 	m.state, m.generation, m.rejoinNeeded = MemberStable, 1, false
-	m.target = m.initialAssignment
+	m.targetAssignment = m.initialAssignment
 	m.initialAssignment = nil
-	m.sentAt, m.nextHeartbeatAt = now, now.Add(m.cfg.HeartbeatInterval)
-	out = m.setOwned(m.target.Partitions, out)
-	return m.advance(now, out)
+	m.requestSentAt, m.nextHeartbeatAt = now, now.Add(m.cfg.HeartbeatInterval)
+	out = m.setOwnedPartitions(m.targetAssignment.Partitions, out)
+	return m.runDueActions(now, out)
 }
 
 // maybeReconcile starts applying a newly received assignment
@@ -59,24 +59,24 @@ func (m *Member) maybeReconcile(now sim.Time, out []MemberEffect) []MemberEffect
 		return out
 	}
 	m.hasPendingAssignment = false
-	m.nextAssignment = m.target.Partitions
-	toRevoke := difference(m.owned, m.nextAssignment)
+	m.nextAssignment = m.targetAssignment.Partitions
+	toRevoke := partitionDifference(m.ownedPartitions, m.nextAssignment)
 	switch {
 	case len(toRevoke) > 0:
 		m.state = MemberRejoining
 		return m.commitBeforeRevoke(now, revokeToReconcile, toRevoke, true, out)
-	case len(m.owned) > 0 && !m.cfg.isKgo():
+	case len(m.ownedPartitions) > 0 && !m.cfg.isFranzGo():
 		m.state = MemberRejoining
-		return m.commitBeforeRevoke(now, revokeToReconcile, m.owned, false, out)
+		return m.commitBeforeRevoke(now, revokeToReconcile, m.ownedPartitions, false, out)
 	}
 	return m.finishReconciliation(out)
 }
 
 // finishReconciliation applies the pending assignment, which the next heartbeat acknowledges.
 func (m *Member) finishReconciliation(out []MemberEffect) []MemberEffect {
-	out = m.setOwned(m.nextAssignment, out)
+	out = m.setOwnedPartitions(m.nextAssignment, out)
 	m.nextAssignment = nil
-	m.state, m.mustReportOwned = MemberStable, true
+	m.state, m.mustReportOwnedPartitions = MemberStable, true
 	return out
 }
 
@@ -84,7 +84,7 @@ func (m *Member) finishReconciliation(out []MemberEffect) []MemberEffect {
 // report the owned partitions, or because the interval has elapsed.
 func (m *Member) maybeSendConsumerHeartbeat(now sim.Time, out []MemberEffect) []MemberEffect {
 	isJoining := m.generation == NoGeneration
-	if !m.isRunning() || !m.hasCoordinator || m.heartbeatSeq != 0 || now < m.retryAt || isJoining && !m.rejoinNeeded || !isJoining && !m.mustReportOwned && m.nextHeartbeatAt > now {
+	if !m.isRunning() || !m.hasCoordinator || m.inFlightHeartbeatSeq != 0 || now < m.retryAt || isJoining && !m.rejoinNeeded || !isJoining && !m.mustReportOwnedPartitions && m.nextHeartbeatAt > now {
 		return out
 	}
 	request := m.newRequest(GroupHeartbeat)
@@ -92,27 +92,27 @@ func (m *Member) maybeSendConsumerHeartbeat(now sim.Time, out []MemberEffect) []
 		request.Generation = 0
 		m.state = MemberJoining
 	}
-	if isJoining || m.mustReportOwned {
+	if isJoining || m.mustReportOwnedPartitions {
 		request.Subscription = m.newSubscription()
 	}
-	m.mustReportOwned = false
-	m.heartbeatSeq, m.nextHeartbeatAt, m.sentAt = request.Sequence, sim.Never, now
+	m.mustReportOwnedPartitions = false
+	m.inFlightHeartbeatSeq, m.nextHeartbeatAt, m.requestSentAt = request.Sequence, sim.Never, now
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: request})
 }
 
 // onConsumerHeartbeatResponse handles the response to a ConsumerGroupHeartbeat.
 func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	if r.Sequence != m.heartbeatSeq {
+	if r.Sequence != m.inFlightHeartbeatSeq {
 		return out
 	}
-	m.heartbeatSeq = 0
+	m.inFlightHeartbeatSeq = 0
 	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
-	if !m.cfg.isKgo() && m.generation != NoGeneration {
-		m.nextHeartbeatAt = max(now, m.sentAt.Add(m.cfg.HeartbeatInterval))
+	if !m.cfg.isFranzGo() && m.generation != NoGeneration {
+		m.nextHeartbeatAt = max(now, m.requestSentAt.Add(m.cfg.HeartbeatInterval))
 	}
 	switch r.Error {
 	case NoGroupError:
-		m.retries = 0
+		m.retryCount = 0
 		if r.Generation <= 0 {
 			return out // a broker that was replaced as coordinator sends no member epoch
 		}
@@ -120,12 +120,12 @@ func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out 
 			m.state, m.rejoinNeeded = MemberStable, false
 		}
 		m.generation = r.Generation
-		if r.Assignment != nil && (m.target == nil || !slices.Equal(m.target.Partitions, r.Assignment.Partitions)) {
-			m.target, m.hasPendingAssignment = r.Assignment, true
+		if r.Assignment != nil && (m.targetAssignment == nil || !slices.Equal(m.targetAssignment.Partitions, r.Assignment.Partitions)) {
+			m.targetAssignment, m.hasPendingAssignment = r.Assignment, true
 		}
 	case NotCoordinator, CoordinatorNotAvailable:
-		m.hasCoordinator, m.mustReportOwned = false, true
-		if m.cfg.isKgo() {
+		m.hasCoordinator, m.mustReportOwnedPartitions = false, true
+		if m.cfg.isFranzGo() {
 			m.backOffHeartbeat(now)
 		}
 	case CoordinatorLoading, UnreleasedInstanceID:
@@ -144,9 +144,9 @@ func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out 
 // backOffHeartbeat delays the next heartbeat, which will list all owned partitions because the
 // previous heartbeat may not have arrived.
 func (m *Member) backOffHeartbeat(now sim.Time) {
-	m.retryAt = now.Add(m.cfg.backoff(m.retries))
-	m.retries++
-	m.nextHeartbeatAt, m.mustReportOwned = m.retryAt, true
+	m.retryAt = now.Add(m.cfg.backoff(m.retryCount))
+	m.retryCount++
+	m.nextHeartbeatAt, m.mustReportOwnedPartitions = m.retryAt, true
 }
 
 // transitionToFenced handles the loss of membership, like the Java method of that name: the member
@@ -159,8 +159,8 @@ func (m *Member) transitionToFenced(err GroupError, out []MemberEffect) []Member
 		return out
 	}
 	m.rejoinNeeded = true
-	if m.cfg.isKgo() && err == UnknownMemberID {
-		m.key = m.nextKey()
+	if m.cfg.isFranzGo() && err == UnknownMemberID {
+		m.key = m.nextMemberKey()
 	}
 	return out
 }
@@ -170,13 +170,13 @@ func (m *Member) resetMembership(out []MemberEffect) []MemberEffect {
 	out = m.losePartitions(out)
 	m.state, m.generation = MemberUnjoined, NoGeneration
 	m.pendingRevocation, m.revocationDeadline = noRevocation, sim.Never
-	m.target, m.nextAssignment = nil, nil
-	m.rejoinNeeded, m.hasPendingAssignment, m.mustReportOwned = false, false, false
-	m.heartbeatSeq, m.nextHeartbeatAt = 0, sim.Never
-	m.lastAbandonedSeq = m.sequence
+	m.targetAssignment, m.nextAssignment = nil, nil
+	m.rejoinNeeded, m.hasPendingAssignment, m.mustReportOwnedPartitions = false, false, false
+	m.inFlightHeartbeatSeq, m.nextHeartbeatAt = 0, sim.Never
+	m.lastAbandonedSeq = m.lastRequestSeq
 	return out
 }
 
 // SinceLastHeartbeat returns the time since the member last sent a heartbeat. It applies only to
 // the consumer protocol.
-func (m *Member) SinceLastHeartbeat(now sim.Time) time.Duration { return now.Sub(m.sentAt) }
+func (m *Member) SinceLastHeartbeat(now sim.Time) time.Duration { return now.Sub(m.requestSentAt) }

@@ -11,10 +11,11 @@ const (
 	// the client waits for the response.
 	SendToCoordinator MemberEffectKind = iota + 1
 	// FindCoordinator looks up the coordinator and connects to it, retrying as needed. The caller
-	// then calls OnCoordinator once.
+	// then calls OnCoordinatorFound once.
 	FindCoordinator
-	// CommitBeforeRevoke commits the positions of Partitions and, if Stop is set, stops delivering
-	// their records. The caller then calls OnRevoked. Heartbeats continue meanwhile.
+	// CommitBeforeRevoke commits the offsets of the effect's Partitions and, if StopDelivery is
+	// set, stops delivering their records. The caller then calls OnRevoked. Heartbeats continue
+	// meanwhile.
 	CommitBeforeRevoke
 	// RevokePartitions stops fetching from Partitions, which the member no longer owns.
 	RevokePartitions
@@ -24,7 +25,7 @@ const (
 	// AssignPartitions fetches the committed offsets of the newly assigned Partitions and starts
 	// consuming them.
 	AssignPartitions
-	// WakeMember schedules a call to OnWake at At.
+	// WakeMember schedules a call to Member.OnWake at the effect's WakeAt time.
 	WakeMember
 	// MemberFailed reports Error to the application. The client has left the group permanently.
 	MemberFailed
@@ -57,12 +58,12 @@ func (k MemberEffectKind) String() string {
 // A MemberEffect is an action that the caller must perform for a group member. Kind determines
 // which other fields are set. Partitions is sorted, non-empty and never modified afterwards.
 type MemberEffect struct {
-	Kind       MemberEffectKind
-	Stop       bool
-	Error      GroupError
-	At         sim.Time
-	Partitions []int32
-	Request    GroupRequest
+	Kind         MemberEffectKind
+	StopDelivery bool
+	Error        GroupError
+	WakeAt       sim.Time
+	Partitions   []int32
+	Request      GroupRequest
 }
 
 // MemberState is a state of a group member.

@@ -6,9 +6,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// cooperativeEarlyHeartbeatDelay is the delay before a cooperative kgo member sends the first
-// heartbeat of a session. Its peers may rejoin immediately, and it would otherwise notice only
-// after a full interval (consumer_group.go heartbeat).
+// cooperativeEarlyHeartbeatDelay is the delay before a cooperative franz-go (kgo) member sends its
+// first heartbeat after a rebalance. Other members may start a second rebalance immediately, and
+// without an early heartbeat this member would notice only after a full heartbeat interval
+// (consumer_group.go heartbeat).
 const cooperativeEarlyHeartbeatDelay = 500 * time.Millisecond
 
 // isHeartbeating reports whether the member sends heartbeats in its current state. Java's heartbeat
@@ -18,7 +19,7 @@ func (m *Member) isHeartbeating() bool {
 	case MemberStable, MemberRejoining:
 		return true
 	case MemberSyncing:
-		return !m.cfg.isKgo()
+		return !m.cfg.isFranzGo()
 	case MemberDown, MemberUnjoined, MemberJoining, MemberLeft, MemberFenced:
 	}
 	return false
@@ -28,8 +29,8 @@ func (m *Member) isHeartbeating() bool {
 // the same time, so their heartbeats stay in phase (kafka.md J.8).
 func (m *Member) startHeartbeats(now sim.Time) {
 	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
-	m.heartbeatSeq = 0
-	if m.cfg.isKgo() {
+	m.inFlightHeartbeatSeq = 0
+	if m.cfg.isFranzGo() {
 		m.earlyHeartbeatAt = sim.Never
 		if m.cfg.isCooperative() {
 			m.earlyHeartbeatAt = now.Add(cooperativeEarlyHeartbeatDelay)
@@ -53,19 +54,19 @@ func (m *Member) maybeSendHeartbeat(now sim.Time, out []MemberEffect) []MemberEf
 	}
 	m.earlyHeartbeatAt = sim.Never
 	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
-	if m.cfg.isKgo() {
+	if m.cfg.isFranzGo() {
 		m.nextHeartbeatAt = sim.Never
-		m.recordFirstSend(now)
+		m.recordFirstSendTime(now)
 	}
 	request := m.newRequest(GroupHeartbeat)
-	m.heartbeatSeq = request.Sequence
+	m.inFlightHeartbeatSeq = request.Sequence
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: request})
 }
 
 // checkHeartbeatTimeouts checks the session and poll timeouts, as the Java client's heartbeat
 // thread does (AbstractCoordinator.java HeartbeatThread.run).
 func (m *Member) checkHeartbeatTimeouts(now sim.Time, out []MemberEffect) []MemberEffect {
-	if m.cfg.isKgo() {
+	if m.cfg.isFranzGo() {
 		return out
 	}
 	switch {
@@ -85,9 +86,9 @@ func (m *Member) checkHeartbeatTimeouts(now sim.Time, out []MemberEffect) []Memb
 // onHeartbeatResponse handles a classic heartbeat response (Java's HeartbeatResponseHandler, kgo's
 // heartbeat loop).
 func (m *Member) onHeartbeatResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	if r.Sequence == m.heartbeatSeq {
-		m.heartbeatSeq = 0
-		if m.cfg.isKgo() {
+	if r.Sequence == m.inFlightHeartbeatSeq {
+		m.inFlightHeartbeatSeq = 0
+		if m.cfg.isFranzGo() {
 			m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
 		}
 	}
@@ -96,19 +97,19 @@ func (m *Member) onHeartbeatResponse(now sim.Time, r GroupResponse, out []Member
 	}
 	switch r.Error {
 	case NoGroupError:
-		m.recordCoordinatorResponse(now)
+		m.resetRetriesAndSessionDeadline(now)
 	case RebalanceInProgress:
-		m.recordCoordinatorResponse(now)
+		m.resetRetriesAndSessionDeadline(now)
 		if m.state != MemberSyncing {
 			m.rejoinNeeded = true
 		}
 	case NotCoordinator, CoordinatorNotAvailable, CoordinatorLoading:
-		m.heartbeatSeq = r.Sequence
+		m.inFlightHeartbeatSeq = r.Sequence
 		return m.markCoordinatorUnknown(now, out)
 	case FencedInstanceID:
 		return m.failFatally(r.Error, out)
 	case UnknownMemberID, IllegalGeneration, MemberIDRequired, InconsistentGroupProtocol, FencedMemberEpoch, StaleMemberEpoch, UnreleasedInstanceID:
-		if m.cfg.isKgo() {
+		if m.cfg.isFranzGo() {
 			return m.failSession(now, out)
 		}
 		m.resetGeneration(r.Error != IllegalGeneration)
@@ -116,12 +117,12 @@ func (m *Member) onHeartbeatResponse(now sim.Time, r GroupResponse, out []Member
 	return out
 }
 
-// recordCoordinatorResponse resets the retry state and Java's session deadline after the
+// resetRetriesAndSessionDeadline resets the retry state and Java's session deadline after the
 // coordinator responds.
-func (m *Member) recordCoordinatorResponse(now sim.Time) {
-	m.retries = 0
+func (m *Member) resetRetriesAndSessionDeadline(now sim.Time) {
+	m.retryCount = 0
 	m.retryDeadline = sim.Never
-	if !m.cfg.isKgo() {
+	if !m.cfg.isFranzGo() {
 		m.sessionDeadline = now.Add(m.cfg.SessionTimeout)
 	}
 }
@@ -132,25 +133,25 @@ func (m *Member) recordCoordinatorResponse(now sim.Time) {
 // retryTimeout).
 func (m *Member) markCoordinatorUnknown(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.hasCoordinator = false
-	m.lastAbandonedSeq = m.sequence
+	m.lastAbandonedSeq = m.lastRequestSeq
 	if m.cfg.usesConsumerProtocol() {
-		if m.heartbeatSeq != 0 {
-			m.heartbeatSeq = 0
+		if m.inFlightHeartbeatSeq != 0 {
+			m.inFlightHeartbeatSeq = 0
 			m.backOffHeartbeat(now)
 		}
 		return m.findCoordinator(out)
 	}
-	if m.heartbeatSeq != 0 {
-		m.heartbeatSeq = 0
-		delay := m.cfg.backoff(m.retries)
-		m.retries++
+	if m.inFlightHeartbeatSeq != 0 {
+		m.inFlightHeartbeatSeq = 0
+		delay := m.cfg.backoff(m.retryCount)
+		m.retryCount++
 		m.nextHeartbeatAt = now.Add(delay)
 		m.updateRetryDeadline(now, delay)
 	}
-	if m.joinSeq != 0 || m.syncSeq != 0 {
+	if m.inFlightJoinSeq != 0 || m.inFlightSyncSeq != 0 {
 		m.retryJoinOrSyncLater(now)
 	}
-	if m.cfg.isKgo() || m.polling || m.isHeartbeating() {
+	if m.cfg.isFranzGo() || m.polling || m.isHeartbeating() {
 		return m.findCoordinator(out)
 	}
 	return out
@@ -158,34 +159,34 @@ func (m *Member) markCoordinatorUnknown(now sim.Time, out []MemberEffect) []Memb
 
 // retryJoinOrSyncLater schedules a retry of the JoinGroup or SyncGroup in flight after a backoff.
 func (m *Member) retryJoinOrSyncLater(now sim.Time) {
-	if m.cfg.isKgo() {
-		delay := m.cfg.backoff(m.retries)
-		m.retries++
+	if m.cfg.isFranzGo() {
+		delay := m.cfg.backoff(m.retryCount)
+		m.retryCount++
 		m.retryAt = now.Add(delay)
 		m.needsResend = true
 		m.updateRetryDeadline(now, delay)
 		return
 	}
-	m.joinSeq, m.syncSeq = 0, 0
+	m.inFlightJoinSeq, m.inFlightSyncSeq = 0, 0
 	m.rejoinNeeded = true
 	m.retryAt = now.Add(m.cfg.RetryBackoff)
 }
 
-// recordFirstSend records when a request was first sent, because kgo stops retrying one session
+// recordFirstSendTime records when a request was first sent, because kgo stops retrying one session
 // timeout later (client.go retryTimeout).
-func (m *Member) recordFirstSend(now sim.Time) {
-	if m.retries == 0 {
-		m.sentAt = now
+func (m *Member) recordFirstSendTime(now sim.Time) {
+	if m.retryCount == 0 {
+		m.requestSentAt = now
 	}
 }
 
 // updateRetryDeadline sets the time at which kgo abandons a request. That time is now if a retry
 // after the given delay would be too late.
 func (m *Member) updateRetryDeadline(now sim.Time, delay time.Duration) {
-	if !m.cfg.isKgo() {
+	if !m.cfg.isFranzGo() {
 		return
 	}
-	m.retryDeadline = m.sentAt.Add(m.cfg.SessionTimeout)
+	m.retryDeadline = m.requestSentAt.Add(m.cfg.SessionTimeout)
 	if now.Add(delay) > m.retryDeadline {
 		m.retryDeadline = now
 	}
@@ -200,16 +201,16 @@ func (m *Member) findCoordinator(out []MemberEffect) []MemberEffect {
 	return append(out, MemberEffect{Kind: FindCoordinator})
 }
 
-// NextAttempt returns when a kgo member without a coordinator next has a request to send (a
+// NextRequestAttempt returns when a kgo member without a coordinator next has a request to send (a
 // heartbeat or a retry), and how often that request has failed. It returns sim.Never if there is
 // nothing to send.
-func (m *Member) NextAttempt() (at sim.Time, failures int) {
+func (m *Member) NextRequestAttempt() (at sim.Time, failures int) {
 	at = sim.Never
 	if m.isHeartbeating() {
 		at = min(m.nextHeartbeatAt, m.earlyHeartbeatAt)
 	}
-	if m.isRunning() && m.pendingRevocation == noRevocation && (m.needsResend || m.rejoinNeeded && m.joinSeq == 0 && m.syncSeq == 0) {
+	if m.isRunning() && m.pendingRevocation == noRevocation && (m.needsResend || m.rejoinNeeded && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0) {
 		at = min(at, m.retryAt)
 	}
-	return at, m.retries
+	return at, m.retryCount
 }

@@ -8,7 +8,7 @@ import (
 
 // OnPoll notifies the member that the application has entered poll.
 func (m *Member) OnPoll(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.isRunning() || m.cfg.isKgo() {
+	if !m.isRunning() || m.cfg.isFranzGo() {
 		return out
 	}
 	m.polling = true
@@ -17,17 +17,17 @@ func (m *Member) OnPoll(now sim.Time, out []MemberEffect) []MemberEffect {
 	if !m.hasCoordinator {
 		out = m.findCoordinator(out)
 	}
-	if m.hasHeldResponse {
-		m.hasHeldResponse = false
-		out = m.handleResponse(now, m.heldResponse, out)
+	if m.hasUnreadJoinResponse {
+		m.hasUnreadJoinResponse = false
+		out = m.handleResponse(now, m.unreadJoinResponse, out)
 	}
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
-// OnProcessing notifies the member that poll has returned records and the application is processing
+// OnProcessingStarted notifies the member that poll has returned records and the application is processing
 // them. A Java client that does not poll again within max.poll.interval.ms leaves the group.
-func (m *Member) OnProcessing(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.isRunning() || m.cfg.isKgo() {
+func (m *Member) OnProcessingStarted(now sim.Time, out []MemberEffect) []MemberEffect {
+	if !m.isRunning() || m.cfg.isFranzGo() {
 		return out
 	}
 	m.polling = false
@@ -35,17 +35,17 @@ func (m *Member) OnProcessing(now sim.Time, out []MemberEffect) []MemberEffect {
 	return m.scheduleWake(now, out)
 }
 
-// OnCoordinator notifies the member that the coordinator has been found and is connected.
-func (m *Member) OnCoordinator(now sim.Time, out []MemberEffect) []MemberEffect {
+// OnCoordinatorFound notifies the member that the coordinator has been found and is connected.
+func (m *Member) OnCoordinatorFound(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.findingCoordinator = false
 	if !m.isRunning() || m.hasCoordinator {
 		return out
 	}
 	m.hasCoordinator = true
-	if !m.cfg.isKgo() && !m.cfg.usesConsumerProtocol() {
+	if !m.cfg.isFranzGo() && !m.cfg.usesConsumerProtocol() {
 		m.sessionDeadline = now.Add(m.cfg.SessionTimeout)
 	}
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
 // OnDisconnect notifies the member that the connection to the coordinator broke or a request to it
@@ -55,7 +55,7 @@ func (m *Member) OnDisconnect(now sim.Time, out []MemberEffect) []MemberEffect {
 		return out
 	}
 	out = m.markCoordinatorUnknown(now, out)
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
 // OnRequestFailed notifies a kgo member that the client has abandoned a request after losing the
@@ -67,19 +67,20 @@ func (m *Member) OnRequestFailed(now sim.Time, out []MemberEffect) []MemberEffec
 	}
 	if m.cfg.usesConsumerProtocol() { // in the consumer protocol, the member keeps its partitions and retries
 		m.backOffHeartbeat(now)
-		return m.advance(now, out)
+		return m.runDueActions(now, out)
 	}
 	out = m.failSession(now, out)
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
-// OnRevoked notifies the member that a CommitBeforeRevoke is done.
+// OnRevoked notifies the member that the caller has finished the offset commit requested by a
+// CommitBeforeRevoke effect.
 func (m *Member) OnRevoked(now sim.Time, out []MemberEffect) []MemberEffect {
 	if !m.isRunning() || m.pendingRevocation == noRevocation {
 		return out
 	}
 	out = m.finishRevocation(now, out)
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
 // OnClose notifies the member that the application is closing the client, which ends in MemberLeft.
@@ -89,7 +90,7 @@ func (m *Member) OnClose(now sim.Time, out []MemberEffect) []MemberEffect {
 		return out
 	}
 	m.closing = true
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
 // EnforceRebalance makes a stable member of a classic group join again at its next poll
@@ -99,10 +100,11 @@ func (m *Member) EnforceRebalance(now sim.Time, out []MemberEffect) []MemberEffe
 		return out
 	}
 	m.rejoinNeeded = true
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
-// OnWake handles a wake-up.
+// OnWake handles the timer that a WakeMember effect scheduled. It acts on expired deadlines and
+// sends any request that is due.
 func (m *Member) OnWake(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.wakeAt <= now {
 		m.wakeAt = sim.Never
@@ -119,7 +121,7 @@ func (m *Member) OnWake(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.isHeartbeating() {
 		out = m.checkHeartbeatTimeouts(now, out)
 	}
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
 // OnResponse delivers a response from the coordinator.
@@ -127,14 +129,14 @@ func (m *Member) OnResponse(now sim.Time, r GroupResponse, out []MemberEffect) [
 	if !m.isRunning() || r.Sequence <= m.lastAbandonedSeq {
 		return out
 	}
-	if r.Kind == JoinGroup && !m.cfg.isKgo() && !m.polling {
+	if r.Kind == JoinGroup && !m.cfg.isFranzGo() && !m.polling {
 		// The heartbeat thread is disabled during a join, so the socket is not read until the
 		// application polls again.
-		m.heldResponse, m.hasHeldResponse = r, true
+		m.unreadJoinResponse, m.hasUnreadJoinResponse = r, true
 		return out
 	}
 	out = m.handleResponse(now, r, out)
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
 // CommitRequest returns a request carrying the member's identity for an offset commit. It returns
@@ -162,26 +164,27 @@ func (m *Member) OnCommitResponse(now sim.Time, sent GroupRequest, err GroupErro
 	case NotCoordinator, CoordinatorNotAvailable:
 		out = m.markCoordinatorUnknown(now, out)
 	case RebalanceInProgress:
-		m.rejoinNeeded = m.rejoinNeeded || !m.cfg.isKgo()
+		m.rejoinNeeded = m.rejoinNeeded || !m.cfg.isFranzGo()
 	case UnknownMemberID, IllegalGeneration:
 		current := sent.Generation == m.generation && sent.Key == m.key
-		if !m.cfg.isKgo() && !m.cfg.usesConsumerProtocol() && (current || m.state != MemberJoining) {
+		if !m.cfg.isFranzGo() && !m.cfg.usesConsumerProtocol() && (current || m.state != MemberJoining) {
 			m.resetGeneration(err != IllegalGeneration)
 		}
 	case NoGroupError, FencedInstanceID, MemberIDRequired, InconsistentGroupProtocol, CoordinatorLoading,
 		FencedMemberEpoch, StaleMemberEpoch, UnreleasedInstanceID:
 	}
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
-// advance performs all actions that are due now and schedules a wake-up for the next one.
-func (m *Member) advance(now sim.Time, out []MemberEffect) []MemberEffect {
+// runDueActions performs all actions that are due now and schedules a wake-up for the next one.
+func (m *Member) runDueActions(now sim.Time, out []MemberEffect) []MemberEffect {
 	out = m.advanceRebalance(now, out)
 	out = m.maybeSendHeartbeat(now, out)
 	return m.scheduleWake(now, out)
 }
 
-// scheduleWake requests a wake-up at the next deadline, unless one is already scheduled by then.
+// scheduleWake requests a wake-up at the member's next deadline, unless one is already scheduled at
+// or before that time.
 func (m *Member) scheduleWake(now sim.Time, out []MemberEffect) []MemberEffect {
 	if !m.isRunning() {
 		return out
@@ -191,7 +194,7 @@ func (m *Member) scheduleWake(now sim.Time, out []MemberEffect) []MemberEffect {
 		next = min(next, m.retryAt)
 	}
 	if m.isHeartbeating() {
-		if !m.cfg.isKgo() && !m.polling {
+		if !m.cfg.isFranzGo() && !m.polling {
 			next = min(next, m.pollDeadline)
 		}
 		if m.hasCoordinator {
@@ -202,7 +205,7 @@ func (m *Member) scheduleWake(now sim.Time, out []MemberEffect) []MemberEffect {
 		return out
 	}
 	m.wakeAt = next
-	return append(out, MemberEffect{Kind: WakeMember, At: next})
+	return append(out, MemberEffect{Kind: WakeMember, WakeAt: next})
 }
 
 // backoff returns the exponential backoff before retry n, counting from 0.

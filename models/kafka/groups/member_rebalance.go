@@ -14,14 +14,14 @@ const closeTimeout = 30 * time.Second
 
 // newRequest returns a request with the member's identity and the next sequence number.
 func (m *Member) newRequest(kind GroupRequestKind) GroupRequest {
-	m.sequence++
-	return GroupRequest{Kind: kind, Static: m.cfg.Static, IsConsumerProtocol: m.cfg.usesConsumerProtocol(), Key: m.key, Generation: m.generation, Sequence: m.sequence}
+	m.lastRequestSeq++
+	return GroupRequest{Kind: kind, IsStaticMember: m.cfg.IsStatic, IsConsumerProtocol: m.cfg.usesConsumerProtocol(), Key: m.key, Generation: m.generation, Sequence: m.lastRequestSeq}
 }
 
-// canRebalance reports whether the member can take a rebalance step now. No client can during a
-// revocation, and a Java client can only inside poll.
+// canRebalance reports whether the member can take the next step of a rebalance now. It cannot
+// while a revocation is in progress. A Java client also needs its application to be inside poll.
 func (m *Member) canRebalance() bool {
-	return m.isRunning() && m.pendingRevocation == noRevocation && (m.cfg.isKgo() || m.polling)
+	return m.isRunning() && m.pendingRevocation == noRevocation && (m.cfg.isFranzGo() || m.polling)
 }
 
 // advanceRebalance takes the next step of closing, rejoining or applying an assignment
@@ -43,7 +43,7 @@ func (m *Member) advanceRebalance(now sim.Time, out []MemberEffect) []MemberEffe
 	if m.hasUnassignedPartitions() {
 		m.rejoinNeeded = true
 	}
-	if !m.needsResend && (!m.rejoinNeeded || m.joinSeq != 0 || m.syncSeq != 0) {
+	if !m.needsResend && (!m.rejoinNeeded || m.inFlightJoinSeq != 0 || m.inFlightSyncSeq != 0) {
 		return out
 	}
 	if !m.hasCoordinator {
@@ -72,11 +72,11 @@ func (m *Member) prepareJoin(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.generation == NoGeneration {
 		return m.losePartitions(out)
 	}
-	if len(m.owned) == 0 {
+	if len(m.ownedPartitions) == 0 {
 		return out
 	}
 	m.state = MemberRejoining
-	return m.commitBeforeRevoke(now, revokeBeforeJoin, m.owned, !m.cfg.isCooperative(), out)
+	return m.commitBeforeRevoke(now, revokeBeforeJoin, m.ownedPartitions, !m.cfg.isCooperative(), out)
 }
 
 // commitBeforeRevoke requests an offset commit. The revocation continues in OnRevoked.
@@ -86,7 +86,7 @@ func (m *Member) commitBeforeRevoke(now sim.Time, kind revocationKind, partition
 	if kind == revokeToClose {
 		m.revocationDeadline = now.Add(closeTimeout)
 	}
-	return append(out, MemberEffect{Kind: CommitBeforeRevoke, Partitions: partitions, Stop: stop})
+	return append(out, MemberEffect{Kind: CommitBeforeRevoke, Partitions: partitions, StopDelivery: stop})
 }
 
 // finishRevocation completes the pending revocation after its commit.
@@ -103,14 +103,14 @@ func (m *Member) finishRevocation(now sim.Time, out []MemberEffect) []MemberEffe
 		}
 	case revokeAfterSync:
 		if !m.sessionFailed {
-			out = m.setOwned(m.nextAssignment, out)
+			out = m.setOwnedPartitions(m.nextAssignment, out)
 			m.rejoinNeeded = true
 		}
 		m.nextAssignment = nil
 	case revokeToReconcile:
 		out = m.finishReconciliation(out)
 	case revokeToClose:
-		return m.leave(out)
+		return m.leaveGroup(out)
 	case noRevocation:
 	}
 	if m.sessionFailed {
@@ -121,12 +121,12 @@ func (m *Member) finishRevocation(now sim.Time, out []MemberEffect) []MemberEffe
 }
 
 func (m *Member) sendJoin(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.recordFirstSend(now)
+	m.recordFirstSendTime(now)
 	m.state = MemberJoining
 	m.isLeader = false
 	request := m.newRequest(JoinGroup)
 	request.Subscription = m.newSubscription()
-	m.joinSeq = request.Sequence
+	m.inFlightJoinSeq = request.Sequence
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: request})
 }
 
@@ -138,29 +138,29 @@ func (m *Member) newSubscription() *Subscription {
 		Protocol:         m.cfg.Protocol,
 		SessionTimeout:   m.cfg.SessionTimeout,
 		RebalanceTimeout: m.cfg.RebalanceTimeout,
-		Owned:            m.owned,
+		OwnedPartitions:  m.ownedPartitions,
 		Generation:       m.generation,
 	}
-	if !m.cfg.isKgo() && m.cfg.Protocol == scenario.Eager && m.cfg.Assignor == scenario.StickyAssignor {
-		s.Owned, s.Generation = m.previousAssignment, m.previousGeneration
+	if !m.cfg.isFranzGo() && m.cfg.Protocol == scenario.Eager && m.cfg.Assignor == scenario.StickyAssignor {
+		s.OwnedPartitions, s.Generation = m.previousAssignment, m.previousGeneration
 	}
 	return s
 }
 
 // sendSync sends a SyncGroup, which carries the assignment if the member is the leader.
 func (m *Member) sendSync(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.recordFirstSend(now)
+	m.recordFirstSendTime(now)
 	m.state = MemberSyncing
 	request := m.newRequest(SyncGroup)
-	request.Plan = m.syncPlan
-	m.syncSeq = request.Sequence
+	request.GroupAssignment = m.syncGroupAssignment
+	m.inFlightSyncSeq = request.Sequence
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: request})
 }
 
 // resendJoinOrSync resends the request that was in flight when the connection broke.
 func (m *Member) resendJoinOrSync(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.needsResend = false
-	if m.joinSeq != 0 {
+	if m.inFlightJoinSeq != 0 {
 		return m.sendJoin(now, out)
 	}
 	return m.sendSync(now, out)
@@ -172,44 +172,44 @@ func (m *Member) resendJoinOrSync(now sim.Time, out []MemberEffect) []MemberEffe
 func (m *Member) onJoinComplete(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.hasPendingAssignment, m.joinedAt = false, now
 	m.needsJoinPrepare = true
-	m.retries, m.sessionFailures = 0, 0
-	assignment := m.plan.Owned(m.key)
-	m.plan = nil
+	m.retryCount, m.sessionFailures = 0, 0
+	assignment := m.pendingGroupAssignment.PartitionsOf(m.key)
+	m.pendingGroupAssignment = nil
 	m.previousAssignment, m.previousGeneration = assignment, m.generation
-	if m.cfg.isKgo() {
+	if m.cfg.isFranzGo() {
 		m.startHeartbeats(now)
 	}
-	revoked := difference(m.owned, assignment)
+	revoked := partitionDifference(m.ownedPartitions, assignment)
 	if len(revoked) == 0 {
-		return m.setOwned(assignment, out)
+		return m.setOwnedPartitions(assignment, out)
 	}
-	if m.cfg.isKgo() {
+	if m.cfg.isFranzGo() {
 		m.nextAssignment = assignment
 		return m.commitBeforeRevoke(now, revokeAfterSync, revoked, true, out)
 	}
 	m.rejoinNeeded = true
-	return m.setOwned(assignment, out)
+	return m.setOwnedPartitions(assignment, out)
 }
 
-// setOwned replaces the member's partitions and emits the revoke and assign effects.
-func (m *Member) setOwned(assignment []int32, out []MemberEffect) []MemberEffect {
-	m.staleAssignment = false
-	if slices.Equal(m.owned, assignment) { // fast path: most members keep their assignment in most rebalances
+// setOwnedPartitions replaces the member's partitions and emits the revoke and assign effects.
+func (m *Member) setOwnedPartitions(assignment []int32, out []MemberEffect) []MemberEffect {
+	m.hasStaleAssignment = false
+	if slices.Equal(m.ownedPartitions, assignment) { // fast path: most members keep their assignment in most rebalances
 		return out
 	}
-	if revoked := difference(m.owned, assignment); len(revoked) > 0 {
+	if revoked := partitionDifference(m.ownedPartitions, assignment); len(revoked) > 0 {
 		out = append(out, MemberEffect{Kind: RevokePartitions, Partitions: revoked})
 	}
-	added := difference(assignment, m.owned)
-	m.owned = assignment
+	added := partitionDifference(assignment, m.ownedPartitions)
+	m.ownedPartitions = assignment
 	if len(added) > 0 {
 		out = append(out, MemberEffect{Kind: AssignPartitions, Partitions: added})
 	}
 	return out
 }
 
-// difference returns the partitions in a that are not in b. Both must be sorted.
-func difference(a, b []int32) []int32 {
+// partitionDifference returns the partitions in a that are not in b. Both must be sorted.
+func partitionDifference(a, b []int32) []int32 {
 	var rest []int32
 	for _, p := range a {
 		if _, found := slices.BinarySearch(b, p); !found {
@@ -220,15 +220,15 @@ func difference(a, b []int32) []int32 {
 }
 
 func (m *Member) revokeAll(out []MemberEffect) []MemberEffect {
-	return m.setOwned(nil, out)
+	return m.setOwnedPartitions(nil, out)
 }
 
 // losePartitions drops all of the member's partitions without committing.
 func (m *Member) losePartitions(out []MemberEffect) []MemberEffect {
-	if len(m.owned) > 0 {
-		out = append(out, MemberEffect{Kind: LosePartitions, Partitions: m.owned})
+	if len(m.ownedPartitions) > 0 {
+		out = append(out, MemberEffect{Kind: LosePartitions, Partitions: m.ownedPartitions})
 	}
-	m.owned, m.staleAssignment = nil, false
+	m.ownedPartitions, m.hasStaleAssignment = nil, false
 	return out
 }
 
@@ -237,8 +237,8 @@ func (m *Member) canClose() bool {
 	if !m.closing || !m.isRunning() || m.pendingRevocation == revokeToClose {
 		return false
 	}
-	if m.cfg.isKgo() {
-		return m.pendingRevocation == noRevocation && m.joinSeq == 0 && m.syncSeq == 0 && !m.hasPendingAssignment
+	if m.cfg.isFranzGo() {
+		return m.pendingRevocation == noRevocation && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0 && !m.hasPendingAssignment
 	}
 	return true
 }
@@ -250,29 +250,30 @@ func (m *Member) beginClose(now sim.Time, out []MemberEffect) []MemberEffect {
 		return out
 	}
 	stable := m.state == MemberStable || m.state == MemberRejoining
-	if stable && m.generation != NoGeneration && len(m.owned) > 0 {
-		return m.commitBeforeRevoke(now, revokeToClose, m.owned, true, out)
+	if stable && m.generation != NoGeneration && len(m.ownedPartitions) > 0 {
+		return m.commitBeforeRevoke(now, revokeToClose, m.ownedPartitions, true, out)
 	}
-	return m.leave(out)
+	return m.leaveGroup(out)
 }
 
-// leave ends the membership. Static members and Kafka Streams members send no LeaveGroup, so they
+// leaveGroup ends the membership. Static members and Kafka Streams members send no LeaveGroup, so they
 // stay in the group until their session expires.
-func (m *Member) leave(out []MemberEffect) []MemberEffect {
+func (m *Member) leaveGroup(out []MemberEffect) []MemberEffect {
 	if m.generation == NoGeneration || m.state != MemberStable && m.state != MemberRejoining {
 		out = m.losePartitions(out)
 	} else {
 		out = m.revokeAll(out)
 	}
-	if !m.cfg.StaysOnClose {
+	if !m.cfg.StaysInGroupOnClose {
 		out = m.sendLeave(out)
 	}
 	m.state = MemberLeft
 	return out
 }
 
-// sendLeave sends a LeaveGroup if appropriate (Java's maybeLeaveGroup). In the consumer protocol, a
-// static member sends one that marks its absence as temporary.
+// sendLeave sends a LeaveGroup if the member is in the group and has a coordinator (Java's
+// maybeLeaveGroup). A static member sends none in the classic protocol. In the consumer protocol,
+// its request marks its absence as temporary.
 func (m *Member) sendLeave(out []MemberEffect) []MemberEffect {
 	if m.cfg.usesConsumerProtocol() {
 		if !m.hasCoordinator || m.generation == NoGeneration {
@@ -280,7 +281,7 @@ func (m *Member) sendLeave(out []MemberEffect) []MemberEffect {
 		}
 		return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.newRequest(LeaveGroup)})
 	}
-	if m.cfg.Static || !m.hasCoordinator || m.key.Incarnation == NoIncarnation || m.state == MemberUnjoined && !m.cfg.isKgo() {
+	if m.cfg.IsStatic || !m.hasCoordinator || m.key.Incarnation == NoIncarnation || m.state == MemberUnjoined && !m.cfg.isFranzGo() {
 		return out
 	}
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.newRequest(LeaveGroup)})

@@ -22,25 +22,25 @@ func (m *Member) handleResponse(now sim.Time, r GroupResponse, out []MemberEffec
 // onJoinResponse handles a JoinGroup response (Java's JoinGroupResponseHandler, kgo's
 // handleJoinResp).
 func (m *Member) onJoinResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	if r.Sequence != m.joinSeq {
+	if r.Sequence != m.inFlightJoinSeq {
 		return out
 	}
 	switch r.Error {
 	case NoGroupError:
-		m.joinSeq = 0
+		m.inFlightJoinSeq = 0
 		return m.enterGeneration(now, r, out)
 	case MemberIDRequired:
-		m.joinSeq = 0
+		m.inFlightJoinSeq = 0
 		m.key, m.generation = r.Key, NoGeneration
 	case UnknownMemberID:
-		m.joinSeq = 0
-		if m.cfg.isKgo() {
-			m.key.Incarnation, m.staleAssignment = NoIncarnation, len(m.owned) > 0
+		m.inFlightJoinSeq = 0
+		if m.cfg.isFranzGo() {
+			m.key.Incarnation, m.hasStaleAssignment = NoIncarnation, len(m.ownedPartitions) > 0
 		} else {
 			m.resetGeneration(true)
 		}
 	case RebalanceInProgress:
-		m.joinSeq = 0
+		m.inFlightJoinSeq = 0
 	case NotCoordinator, CoordinatorNotAvailable:
 		return m.markCoordinatorUnknown(now, out)
 	case CoordinatorLoading:
@@ -53,20 +53,20 @@ func (m *Member) onJoinResponse(now sim.Time, r GroupResponse, out []MemberEffec
 
 // enterGeneration starts the sync phase of a new generation. The leader computes the assignment.
 func (m *Member) enterGeneration(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	m.recordCoordinatorResponse(now)
+	m.resetRetriesAndSessionDeadline(now)
 	m.key, m.generation = r.Key, r.Generation
-	m.generationStartSeq = m.sequence
+	m.generationStartSeq = m.lastRequestSeq
 	m.isLeader = r.Leader == r.Key
-	m.syncPlan = nil
+	m.syncGroupAssignment = nil
 	switch {
-	case r.Roster == nil || r.SkipAssignment:
-	case m.cfg.Assign != nil:
-		m.syncPlan = m.cfg.Assign(r.Roster)
+	case r.MemberList == nil || r.SkipAssignment:
+	case m.cfg.CustomAssignor != nil:
+		m.syncGroupAssignment = m.cfg.CustomAssignor(r.MemberList)
 	default:
-		m.syncPlan = assignmentSpec{m.cfg.Assignor, m.cfg.Protocol, m.cfg.Topics}.assignKnown(m.knownPartitions, r.Roster)
+		m.syncGroupAssignment = assignmentSpec{m.cfg.Assignor, m.cfg.Protocol, m.cfg.PartitionCounts}.assignKnownPartitions(m.knownPartitionCounts, r.MemberList)
 	}
-	m.assignmentSnapshot = m.knownPartitions
-	if !m.cfg.isKgo() {
+	m.partitionCountsAtAssignment = m.knownPartitionCounts
+	if !m.cfg.isFranzGo() {
 		m.startHeartbeats(now)
 	}
 	return m.sendSync(now, out)
@@ -74,18 +74,18 @@ func (m *Member) enterGeneration(now sim.Time, r GroupResponse, out []MemberEffe
 
 // onSyncResponse handles a SyncGroup response (Java's SyncGroupResponseHandler, kgo's joinAndSync).
 func (m *Member) onSyncResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	if r.Sequence != m.syncSeq {
+	if r.Sequence != m.inFlightSyncSeq {
 		return out
 	}
 	switch r.Error {
 	case NoGroupError:
-		m.recordCoordinatorResponse(now)
-		m.syncSeq = 0
+		m.resetRetriesAndSessionDeadline(now)
+		m.inFlightSyncSeq = 0
 		m.state = MemberStable
 		m.rejoinNeeded = false
-		m.plan, m.hasPendingAssignment = r.Plan, true
+		m.pendingGroupAssignment, m.hasPendingAssignment = r.GroupAssignment, true
 	case RebalanceInProgress:
-		m.syncSeq = 0
+		m.inFlightSyncSeq = 0
 		m.rejoinNeeded = true
 	case NotCoordinator, CoordinatorNotAvailable:
 		return m.markCoordinatorUnknown(now, out)
@@ -94,8 +94,8 @@ func (m *Member) onSyncResponse(now sim.Time, r GroupResponse, out []MemberEffec
 		// that keeps polling rejoins.
 		m.retryJoinOrSyncLater(now)
 	case UnknownMemberID, IllegalGeneration:
-		m.syncSeq = 0
-		if m.cfg.isKgo() {
+		m.inFlightSyncSeq = 0
+		if m.cfg.isFranzGo() {
 			return m.failSession(now, out)
 		}
 		m.resetGeneration(r.Error != IllegalGeneration)
@@ -116,7 +116,7 @@ func (m *Member) resetGeneration(forgetID bool) {
 	}
 	m.rejoinNeeded, m.needsJoinPrepare = true, true
 	m.isLeader = false
-	m.clearInFlight()
+	m.clearInFlightRequests()
 }
 
 // failSession handles a non-retriable error as kgo does: the member loses all partitions and, after
@@ -135,20 +135,20 @@ func (m *Member) failSession(now sim.Time, out []MemberEffect) []MemberEffect {
 	}
 	out = m.losePartitions(out)
 	m.state = MemberUnjoined
-	m.retries = 0
+	m.retryCount = 0
 	m.retryAt = now.Add(m.cfg.backoff(m.sessionFailures))
 	m.sessionFailures++
 	m.rejoinNeeded, m.needsJoinPrepare = true, false
 	m.isLeader = false
-	m.clearInFlight()
+	m.clearInFlightRequests()
 	return out
 }
 
-// clearInFlight discards the requests and responses of the generation that ended.
-func (m *Member) clearInFlight() {
-	m.joinSeq, m.syncSeq, m.heartbeatSeq = 0, 0, 0
-	m.needsResend, m.hasHeldResponse, m.hasPendingAssignment = false, false, false
-	m.plan, m.syncPlan = nil, nil
+// clearInFlightRequests discards the requests and responses of the generation that ended.
+func (m *Member) clearInFlightRequests() {
+	m.inFlightJoinSeq, m.inFlightSyncSeq, m.inFlightHeartbeatSeq = 0, 0, 0
+	m.needsResend, m.hasUnreadJoinResponse, m.hasPendingAssignment = false, false, false
+	m.pendingGroupAssignment, m.syncGroupAssignment = nil, nil
 }
 
 // failFatally ends the membership permanently, for example because another process took the
@@ -157,6 +157,6 @@ func (m *Member) failFatally(err GroupError, out []MemberEffect) []MemberEffect 
 	out = m.losePartitions(out)
 	m.state = MemberFenced
 	m.pendingRevocation = noRevocation
-	m.clearInFlight()
+	m.clearInFlightRequests()
 	return append(out, MemberEffect{Kind: MemberFailed, Error: err})
 }

@@ -35,12 +35,12 @@ func TestMemberScripts(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			if d.Cmd == "new" {
-				s = memberScript{m: newScriptSim(t, d).members[0], sent: map[groups.GroupRequestKind][]groups.GroupRequest{}}
+				s = memberScript{member: newScriptSim(t, d).members[0], sentRequestsByKind: map[groups.GroupRequestKind][]groups.GroupRequest{}}
 				return ""
 			}
 			s.now = sim.Time(kafkatest.DurationArg(t, d, "at", time.Duration(s.now)))
 			if d.Cmd == "state" {
-				return fmt.Sprintf("%v %v, generation %d, %v\n", s.m.Key(), s.m.State(), s.m.Generation(), s.m.Owned())
+				return fmt.Sprintf("%v %v, generation %d, %v\n", s.member.Key(), s.member.State(), s.member.Generation(), s.member.OwnedPartitions())
 			}
 			return s.formatEffects(s.runCommand(t, d))
 		})
@@ -48,46 +48,46 @@ func TestMemberScripts(t *testing.T) {
 }
 
 type memberScript struct {
-	m    *groups.Member
-	now  sim.Time
-	sent map[groups.GroupRequestKind][]groups.GroupRequest
+	member             *groups.Member
+	now                sim.Time
+	sentRequestsByKind map[groups.GroupRequestKind][]groups.GroupRequest
 }
 
 func (s *memberScript) runCommand(t *testing.T, d *datadriven.TestData) []groups.MemberEffect {
 	t.Helper()
 	switch d.Cmd {
 	case "start":
-		return s.m.Start(s.now, nil)
+		return s.member.Start(s.now, nil)
 	case "poll":
-		return s.m.OnPoll(s.now, nil)
+		return s.member.OnPoll(s.now, nil)
 	case "work":
-		return s.m.OnProcessing(s.now, nil)
+		return s.member.OnProcessingStarted(s.now, nil)
 	case "coordinator":
-		return s.m.OnCoordinator(s.now, nil)
+		return s.member.OnCoordinatorFound(s.now, nil)
 	case "disconnect":
-		return s.m.OnDisconnect(s.now, nil)
+		return s.member.OnDisconnect(s.now, nil)
 	case "failed":
-		return s.m.OnRequestFailed(s.now, nil)
+		return s.member.OnRequestFailed(s.now, nil)
 	case "revoked":
-		return s.m.OnRevoked(s.now, nil)
+		return s.member.OnRevoked(s.now, nil)
 	case "close":
-		return s.m.OnClose(s.now, nil)
+		return s.member.OnClose(s.now, nil)
 	case "wake":
-		return s.m.OnWake(s.now, nil)
+		return s.member.OnWake(s.now, nil)
 	case "topics":
-		var known []groups.TopicPartitions
+		var known []groups.PartitionCount
 		for _, n := range kafkatest.NumbersArg(t, d, "known") {
-			known = append(known, groups.TopicPartitions(n))
+			known = append(known, groups.PartitionCount(n))
 		}
-		return s.m.OnTopicMetadata(s.now, known, nil)
+		return s.member.OnTopicMetadata(s.now, known, nil)
 	case "answer":
-		return s.m.OnResponse(s.now, s.buildResponse(t, d), nil)
+		return s.member.OnResponse(s.now, s.buildResponse(t, d), nil)
 	case "commit":
-		request, commitErr := s.m.CommitRequest()
+		request, commitErr := s.member.CommitRequest()
 		if commitErr != groups.NoGroupError {
 			return []groups.MemberEffect{{Kind: groups.MemberFailed, Error: commitErr}}
 		}
-		return s.m.OnCommitResponse(s.now, request, parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")), nil)
+		return s.member.OnCommitResponse(s.now, request, parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")), nil)
 	default:
 		t.Fatalf("%s: no command %q", d.Pos, d.Cmd)
 		return nil
@@ -99,7 +99,7 @@ func (s *memberScript) buildResponse(t *testing.T, d *datadriven.TestData) group
 	kind := map[string]groups.GroupRequestKind{
 		"join": groups.JoinGroup, "sync": groups.SyncGroup, "heartbeat": groups.GroupHeartbeat,
 	}[kafkatest.WordArg(d, "kind", "")]
-	requests := s.sent[kind]
+	requests := s.sentRequestsByKind[kind]
 	request := requests[len(requests)-1]
 	if d.HasArg("late") {
 		request = requests[len(requests)-2]
@@ -113,17 +113,17 @@ func (s *memberScript) buildResponse(t *testing.T, d *datadriven.TestData) group
 	}
 	if d.HasArg("leader") {
 		response.Leader = response.Key
-		response.Roster = &groups.Roster{Members: []groups.MemberSubscription{{Key: response.Key}}}
+		response.MemberList = &groups.GroupMemberList{Members: []groups.MemberSubscription{{Key: response.Key}}}
 	}
 	if d.HasArg("plan") {
-		plan := &groups.Plan{Members: []groups.MemberKey{response.Key}}
+		plan := &groups.GroupAssignment{Members: []groups.MemberKey{response.Key}}
 		for range 6 {
-			plan.Owners = append(plan.Owners, groups.NoOwner)
+			plan.OwnerByPartition = append(plan.OwnerByPartition, groups.NoOwner)
 		}
 		for _, p := range kafkatest.NumbersArg(t, d, "plan") {
-			plan.Owners[p] = 0
+			plan.OwnerByPartition[p] = 0
 		}
-		response.Plan = plan
+		response.GroupAssignment = plan
 	}
 	return response
 }
@@ -133,21 +133,21 @@ func (s *memberScript) formatEffects(effects []groups.MemberEffect) string {
 	for _, e := range effects {
 		switch e.Kind {
 		case groups.SendToCoordinator:
-			s.sent[e.Request.Kind] = append(s.sent[e.Request.Kind], e.Request)
+			s.sentRequestsByKind[e.Request.Kind] = append(s.sentRequestsByKind[e.Request.Kind], e.Request)
 			fmt.Fprintf(&text, "send %v as %v", e.Request.Kind, e.Request.Key)
 			if e.Request.Subscription != nil {
-				fmt.Fprintf(&text, ", owns %v of generation %d", e.Request.Subscription.Owned, e.Request.Subscription.Generation)
+				fmt.Fprintf(&text, ", owns %v of generation %d", e.Request.Subscription.OwnedPartitions, e.Request.Subscription.Generation)
 			}
-			if e.Request.Plan != nil {
-				fmt.Fprintf(&text, ", plan %v", e.Request.Plan.Owners)
+			if e.Request.GroupAssignment != nil {
+				fmt.Fprintf(&text, ", plan %v", e.Request.GroupAssignment.OwnerByPartition)
 			}
 		case groups.CommitBeforeRevoke:
 			fmt.Fprintf(&text, "commit %v", e.Partitions)
-			if e.Stop {
+			if e.StopDelivery {
 				text.WriteString(" and stop")
 			}
 		case groups.WakeMember:
-			fmt.Fprintf(&text, "wake at %v", e.At)
+			fmt.Fprintf(&text, "wake at %v", e.WakeAt)
 		case groups.MemberFailed:
 			fmt.Fprintf(&text, "tell the application: %v", e.Error)
 		case groups.RevokePartitions, groups.LosePartitions, groups.AssignPartitions:

@@ -7,59 +7,60 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// OnTopicMetadata sets the number of partitions of each topic in the client's metadata; these are
-// always the lowest-numbered partitions. The caller must not modify known afterwards.
-func (m *Member) OnTopicMetadata(now sim.Time, known []TopicPartitions, out []MemberEffect) []MemberEffect {
-	m.knownPartitions = known
+// OnTopicMetadata sets the number of partitions of each topic in the client's metadata. A count of
+// n means that the topic's partitions 0 to n-1 exist. The caller must not modify known afterwards.
+func (m *Member) OnTopicMetadata(now sim.Time, known []PartitionCount, out []MemberEffect) []MemberEffect {
+	m.knownPartitionCounts = known
 	if !m.isRunning() {
 		return out
 	}
-	return m.advance(now, out)
+	return m.runDueActions(now, out)
 }
 
 // hasUnassignedPartitions reports whether a topic has gained partitions since this member, as
 // leader, computed the assignment. Only the leader rejoins for that reason
-// (ConsumerCoordinator.rejoinNeededOrPending, assignmentSnapshot; kgo consumer_group.go
+// (ConsumerCoordinator.rejoinNeededOrPending, partitionCountsAtAssignment; kgo consumer_group.go
 // findNewAssignments).
 func (m *Member) hasUnassignedPartitions() bool {
-	return m.isLeader && m.state == MemberStable && !slices.Equal(m.assignmentSnapshot, m.knownPartitions)
+	return m.isLeader && m.state == MemberStable && !slices.Equal(m.partitionCountsAtAssignment, m.knownPartitionCounts)
 }
 
 // An assignmentSpec holds the settings that determine how a group's partitions are assigned.
 type assignmentSpec struct {
-	assignor scenario.Assignor
-	protocol scenario.Protocol
-	topics   []TopicPartitions // partition counts, including partitions that are added later
+	assignor        scenario.Assignor
+	protocol        scenario.Protocol
+	partitionCounts []PartitionCount // partition counts, including partitions that are added later
 }
 
-// assignKnown assigns the partitions counted in known, or all partitions if known is nil. It
-// renumbers them contiguously for the assignor and maps the result back.
-func (d assignmentSpec) assignKnown(known []TopicPartitions, roster *Roster) *Plan {
+// assignKnownPartitions assigns only the partitions that exist so far. known holds their number for
+// each topic; nil means that all exist. The partitions are renumbered contiguously for the
+// assignor, and the result is mapped back.
+func (s assignmentSpec) assignKnownPartitions(known []PartitionCount, roster *GroupMemberList) *GroupAssignment {
 	if known == nil {
-		return Assign(d.assignor, d.protocol, roster, d.topics)
+		return Assign(s.assignor, s.protocol, roster, s.partitionCounts)
 	}
 	var knownIDs []int32 // group-wide numbers of the known partitions, ascending
 	first := int32(0)
-	for i, total := range d.topics {
+	for i, total := range s.partitionCounts {
 		for p := range int32(known[i]) {
 			knownIDs = append(knownIDs, first+p)
 		}
 		first += int32(total)
 	}
-	renumbered := &Roster{Members: slices.Clone(roster.Members)}
+	renumbered := &GroupMemberList{Members: slices.Clone(roster.Members)}
 	for i := range renumbered.Members {
 		var owned []int32
-		for _, p := range roster.Members[i].Owned {
+		for _, p := range roster.Members[i].OwnedPartitions {
 			if at, found := slices.BinarySearch(knownIDs, p); found {
 				owned = append(owned, int32(at))
 			}
 		}
-		renumbered.Members[i].Owned = owned
+		renumbered.Members[i].OwnedPartitions = owned
 	}
-	plan := Assign(d.assignor, d.protocol, renumbered, known)
-	owners := newUnassignedOwners(d.topics)
+	plan := Assign(s.assignor, s.protocol, renumbered, known)
+	owners := newUnassignedOwners(s.partitionCounts)
 	for at, p := range knownIDs {
-		owners[p] = plan.Owners[at]
+		owners[p] = plan.OwnerByPartition[at]
 	}
-	return Plan{Members: plan.Members, Owners: owners}.withMemberIndex()
+	return GroupAssignment{Members: plan.Members, OwnerByPartition: owners}.withPartitionsByMember()
 }

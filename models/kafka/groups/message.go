@@ -12,15 +12,15 @@ import (
 // across restarts; with static membership it serves as the group.instance.id.
 type MemberID int32
 
-// Incarnation numbers the member ids that a coordinator has issued across all instances of a group,
-// starting at 1. An instance without a member id has NoIncarnation.
+// Incarnation distinguishes the successive member ids of a consumer instance. The coordinator takes
+// it from a group-wide counter that starts at 1. An instance without a member id has NoIncarnation.
 type Incarnation int32
 
 // NoIncarnation represents Kafka's empty member id.
 const NoIncarnation Incarnation = 0
 
-// A MemberKey is Kafka's member.id. A dynamic instance that restarts is a new member, and its old
-// member stays in the group until its session expires.
+// A MemberKey is Kafka's member.id. A consumer without static membership gets a new key when it
+// restarts, and its old key stays in the group until the session expires.
 type MemberKey struct {
 	Member      MemberID
 	Incarnation Incarnation
@@ -41,8 +41,8 @@ func (k MemberKey) String() string {
 	}
 }
 
-// compare defines the order of member ids. Kafka's ids are random within a client id, so any fixed
-// order is a possible one.
+// compare orders member ids by instance and then by incarnation. Kafka sorts by ids that contain a
+// random UUID, so this fixed order is one that Kafka could produce.
 func (k MemberKey) compare(other MemberKey) int {
 	if k.Member != other.Member {
 		return int(k.Member) - int(other.Member)
@@ -62,18 +62,18 @@ type Subscription struct {
 	Protocol         scenario.Protocol
 	SessionTimeout   time.Duration // session.timeout.ms, positive
 	RebalanceTimeout time.Duration // Java max.poll.interval.ms, kgo RebalanceTimeout; positive
-	Owned            []int32       // owned partitions (eager sticky: previously owned); sorted and immutable
-	Generation       Generation    // generation in which Owned was assigned
+	OwnedPartitions  []int32       // owned partitions (eager sticky: previously owned); sorted and immutable
+	Generation       Generation    // generation in which OwnedPartitions was assigned
 }
 
 // matches reports whether the metadata of two JoinGroup requests is identical
 // (ClassicGroupMember.matches). Timeouts are not compared.
 func (s *Subscription) matches(other *Subscription) bool {
-	if s.Protocol != other.Protocol || s.Generation != other.Generation || len(s.Owned) != len(other.Owned) {
+	if s.Protocol != other.Protocol || s.Generation != other.Generation || len(s.OwnedPartitions) != len(other.OwnedPartitions) {
 		return false
 	}
-	for i, p := range s.Owned {
-		if p != other.Owned[i] {
+	for i, p := range s.OwnedPartitions {
+		if p != other.OwnedPartitions[i] {
 			return false
 		}
 	}
@@ -115,13 +115,13 @@ func (k GroupRequestKind) String() string {
 // immutable, so a shallow copy can serve as a message.
 type GroupRequest struct {
 	Kind               GroupRequestKind
-	Static             bool // group.instance.id is set
+	IsStaticMember     bool // group.instance.id is set
 	IsConsumerProtocol bool // the request belongs to the KIP-848 consumer protocol
 	Key                MemberKey
-	Generation         Generation    // unused in JoinGroup; in the consumer protocol the member epoch, 0 to join
-	Sequence           uint32        // per-instance request counter, echoed in the response
-	Subscription       *Subscription // set in JoinGroup; in the consumer protocol, nil if the owned partitions are unchanged
-	Plan               *Plan         // set in the leader's SyncGroup; nil from other members
+	Generation         Generation       // unused in JoinGroup; in the consumer protocol the member epoch, 0 to join
+	Sequence           uint32           // per-instance request counter, echoed in the response
+	Subscription       *Subscription    // set in JoinGroup; in the consumer protocol, nil if the owned partitions are unchanged
+	GroupAssignment    *GroupAssignment // set in the leader's SyncGroup; nil from other members
 }
 
 // GroupError is the error of a group response.
@@ -139,7 +139,7 @@ const (
 	NotCoordinator
 	CoordinatorNotAvailable
 	CoordinatorLoading // COORDINATOR_LOAD_IN_PROGRESS
-	FencedMemberEpoch  // this and the following errors belong to the consumer protocol
+	FencedMemberEpoch  // consumer protocol only, as are StaleMemberEpoch and UnreleasedInstanceID
 	StaleMemberEpoch
 	UnreleasedInstanceID
 )
@@ -181,51 +181,51 @@ func (e GroupError) String() string {
 // A GroupResponse is the response to the GroupRequest with the same instance and Sequence. The
 // values it points to are immutable.
 type GroupResponse struct {
-	Kind           GroupRequestKind
-	Error          GroupError
-	SkipAssignment bool       // JoinGroup: a returning static leader must keep the current assignment (KIP-814)
-	Key            MemberKey  // the recipient; with MemberIDRequired, the id to retry with
-	Generation     Generation // set for JoinGroup; in the consumer protocol the member epoch
-	Leader         MemberKey  // set for JoinGroup
-	Sequence       uint32
-	Roster         *Roster     // set in the leader's JoinGroup response; nil for other members
-	Plan           *Plan       // set for SyncGroup; nil is an empty assignment
-	Assignment     *Assignment // consumer protocol only; nil if unchanged
+	Kind            GroupRequestKind
+	Error           GroupError
+	SkipAssignment  bool       // JoinGroup: a returning static leader must keep the current assignment (KIP-814)
+	Key             MemberKey  // the recipient; with MemberIDRequired, the id to retry with
+	Generation      Generation // set for JoinGroup; in the consumer protocol the member epoch
+	Leader          MemberKey  // set for JoinGroup
+	Sequence        uint32
+	MemberList      *GroupMemberList // set in the leader's JoinGroup response; nil for other members
+	GroupAssignment *GroupAssignment // set for SyncGroup; nil is an empty assignment
+	Assignment      *Assignment      // consumer protocol only; nil if unchanged
 }
 
 // An Assignment holds the partitions that a coordinator assigns to a member, in ascending order.
 type Assignment struct{ Partitions []int32 }
 
-// A Roster lists the members of a generation for the group leader: static members first, then
-// dynamic members, each sorted by key.
-type Roster struct {
+// A GroupMemberList lists the members of a generation for the group leader: static members first,
+// then dynamic members, each sorted by key.
+type GroupMemberList struct {
 	Members []MemberSubscription
 }
 
-// A Plan is the partition assignment of one generation. By construction, each partition has at most
-// one owner.
-type Plan struct {
-	Members []MemberKey
-	Owners  []Owner // by partition: an index in Members, or NoOwner
+// A GroupAssignment is the partition assignment of all members in one generation. By construction,
+// each partition has at most one owner.
+type GroupAssignment struct {
+	Members          []MemberKey
+	OwnerByPartition []OwnerIndex // by partition: an index in Members, or NoOwner
 
-	partitionsByMember [][]int32 // each member's partitions, ascending; nil until withMemberIndex builds it
+	partitionsByMember [][]int32 // each member's partitions, ascending; nil until withPartitionsByMember builds it
 }
 
-// withMemberIndex returns a copy of the plan with the partitions indexed by member, since every
-// member will look up its own.
-func (p Plan) withMemberIndex() *Plan {
+// withPartitionsByMember returns a copy of the assignment with a precomputed list of each member's
+// partitions, because every member will look up its list.
+func (p GroupAssignment) withPartitionsByMember() *GroupAssignment {
 	counts := make([]int, len(p.Members))
-	for _, owner := range p.Owners {
+	for _, owner := range p.OwnerByPartition {
 		if owner != NoOwner {
 			counts[owner]++
 		}
 	}
 	p.partitionsByMember = make([][]int32, len(p.Members))
-	all := make([]int32, len(p.Owners))
+	all := make([]int32, len(p.OwnerByPartition))
 	for i, n := range counts {
 		p.partitionsByMember[i], all = all[:0:n], all[n:]
 	}
-	for partition, owner := range p.Owners {
+	for partition, owner := range p.OwnerByPartition {
 		if owner != NoOwner {
 			p.partitionsByMember[owner] = append(p.partitionsByMember[owner], int32(partition))
 		}
@@ -233,9 +233,9 @@ func (p Plan) withMemberIndex() *Plan {
 	return &p
 }
 
-// Owned returns the partitions assigned to key, in ascending order. The caller must not modify the
-// slice. A nil plan assigns nothing.
-func (p *Plan) Owned(key MemberKey) []int32 {
+// PartitionsOf returns the partitions assigned to the member with the given key, in ascending
+// order. The caller must not modify the slice. A nil assignment has no partitions.
+func (p *GroupAssignment) PartitionsOf(key MemberKey) []int32 {
 	if p == nil {
 		return nil
 	}
@@ -250,7 +250,7 @@ func (p *Plan) Owned(key MemberKey) []int32 {
 		return p.partitionsByMember[i]
 	}
 	var owned []int32
-	for i, owner := range p.Owners {
+	for i, owner := range p.OwnerByPartition {
 		if owner != NoOwner && p.Members[owner] == key {
 			owned = append(owned, int32(i))
 		}
@@ -258,9 +258,9 @@ func (p *Plan) Owned(key MemberKey) []int32 {
 	return owned
 }
 
-// withMemberRenamed returns a copy of the plan with one member's key replaced, so that a static
-// member's new incarnation takes over its assignment.
-func (p *Plan) withMemberRenamed(from, to MemberKey) *Plan {
+// withMemberKeyReplaced returns a copy of the assignment with one member's key replaced, so that a
+// restarted static member keeps its partitions.
+func (p *GroupAssignment) withMemberKeyReplaced(from, to MemberKey) *GroupAssignment {
 	if p == nil {
 		return nil
 	}
@@ -271,5 +271,5 @@ func (p *Plan) withMemberRenamed(from, to MemberKey) *Plan {
 		}
 		members[i] = key
 	}
-	return &Plan{Members: members, Owners: p.Owners, partitionsByMember: p.partitionsByMember}
+	return &GroupAssignment{Members: members, OwnerByPartition: p.OwnerByPartition, partitionsByMember: p.partitionsByMember}
 }

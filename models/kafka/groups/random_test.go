@@ -23,7 +23,7 @@ func randomGroupSim(t *testing.T, r *rand.Rand, protocol scenario.Protocol) *gro
 		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
 		SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second,
 		MaxPollInterval: 5 * time.Minute, RebalanceTimeout: 5 * time.Minute, RequestTimeout: 30 * time.Second,
-		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second, Static: r.IntN(4) == 0,
+		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second, IsStatic: r.IntN(4) == 0,
 	}
 	if r.IntN(2) == 0 {
 		cfg.Client, cfg.MaxPollInterval, cfg.RebalanceTimeout = scenario.FranzGo, scenario.Forever, time.Minute
@@ -38,7 +38,7 @@ func randomGroupSim(t *testing.T, r *rand.Rand, protocol scenario.Protocol) *gro
 		cfg.Protocol, cfg.HeartbeatInterval = protocol, 5*time.Second
 	}
 	for range 1 + r.IntN(3) {
-		cfg.Topics = append(cfg.Topics, groups.TopicPartitions(1+r.IntN(8)))
+		cfg.PartitionCounts = append(cfg.PartitionCounts, groups.PartitionCount(1+r.IntN(8)))
 	}
 	members := make([]groups.MemberConfig, 1+r.IntN(6))
 	for i := range members {
@@ -52,31 +52,32 @@ func randomGroupSim(t *testing.T, r *rand.Rand, protocol scenario.Protocol) *gro
 	})
 }
 
-// injectRandomEvent applies a random event that a consumer that honours revocations can survive.
+// injectRandomEvent applies a random event, such as a member start, crash or close, or a
+// coordinator failure. It avoids events that would legitimately give a partition two consumers.
 // Processing time stays below the session timeout, so no member is evicted while it still holds
-// partitions; a member that is cut off is modelled as a crash.
-func injectRandomEvent(b *groupSim, r *rand.Rand) {
-	i := r.IntN(len(b.members))
-	running := isParticipating(b.members[i])
+// partitions, and a member that is cut off is modelled as a crash.
+func injectRandomEvent(s *groupSim, r *rand.Rand) {
+	i := r.IntN(len(s.members))
+	running := isParticipating(s.members[i])
 	switch action := r.IntN(20); {
 	case action < 6 && !running:
-		if b.now > b.migrateAt {
-			b.migrate(i)
+		if s.now > s.protocolMigrationAt {
+			s.migrateToConsumerProtocol(i)
 		}
-		b.start(i)
+		s.startMember(i)
 	case action < 8 && running:
-		b.crash(i)
+		s.crashMember(i)
 	case action < 10 && running:
-		b.close(i)
+		s.closeMember(i)
 	case action < 15 && running:
-		b.processRecords(i, time.Duration(r.Int64N(int64(30*time.Second))))
+		s.processRecords(i, time.Duration(r.Int64N(int64(30*time.Second))))
 	case action < 17 && running:
-		b.applyMemberEffects(i, b.members[i].OnDisconnect(b.now, nil))
+		s.applyMemberEffects(i, s.members[i].OnDisconnect(s.now, nil))
 	case action < 18:
-		b.failCoordinator(time.Duration(r.Int64N(int64(5 * time.Second))))
+		s.failCoordinator(time.Duration(r.Int64N(int64(5 * time.Second))))
 	case action < 19:
-		b.storeError = groups.CoordinatorNotAvailable
-		b.scheduleAfter(2*time.Second, func() { b.storeError = groups.NoGroupError })
+		s.storeError = groups.CoordinatorNotAvailable
+		s.scheduleAfter(2*time.Second, func() { s.storeError = groups.NoGroupError })
 	}
 }
 
@@ -85,9 +86,9 @@ func isParticipating(m *groups.Member) bool {
 	return m.State() != groups.MemberDown && m.State() != groups.MemberLeft && m.State() != groups.MemberFenced
 }
 
-// Under random churn, no two members consume a partition at the same time. Soon after the churn
-// stops, all members are in one generation and every partition has exactly the owner given by the
-// plan.
+// While members randomly start, crash and close, no two members consume a partition at the same
+// time. Soon after these events stop, all members are in one generation, and every partition is
+// consumed only by its assigned member.
 func TestGroupConverges(t *testing.T) { testConvergence(t, scenario.Eager, sim.Never) }
 
 // A group that uses the consumer protocol also converges after random churn.
@@ -106,47 +107,47 @@ func testConvergence(t *testing.T, protocol scenario.Protocol, migrateAt sim.Tim
 	for seed := range effort.ByTestMode[uint64](100, 400, 400) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 1))
-			b := randomGroupSim(t, r, protocol)
-			b.migrateAt = migrateAt
-			for b.now < sim.Time(10*time.Minute) {
-				b.runUntil(b.now.Add(time.Duration(r.Int64N(int64(12 * time.Second)))))
-				injectRandomEvent(b, r)
+			s := randomGroupSim(t, r, protocol)
+			s.protocolMigrationAt = migrateAt
+			for s.now < sim.Time(10*time.Minute) {
+				s.runUntil(s.now.Add(time.Duration(r.Int64N(int64(12 * time.Second)))))
+				injectRandomEvent(s, r)
 			}
 			// Convergence takes at most a session timeout, a rebalance that waits for processing,
 			// and a second rebalance for withheld partitions. Waiting twice that long allows for a
 			// failed write.
-			b.runUntil(b.now.Add(6 * time.Minute))
-			if !isParticipating(b.members[0]) {
-				b.start(0)
-				b.runUntil(b.now.Add(6 * time.Minute))
+			s.runUntil(s.now.Add(6 * time.Minute))
+			if !isParticipating(s.members[0]) {
+				s.startMember(0)
+				s.runUntil(s.now.Add(6 * time.Minute))
 			}
-			if len(b.overlaps) > 0 {
-				t.Errorf("%s\n%s", b.overlaps[0], b.drainLog())
+			if len(s.doubleOwnershipErrors) > 0 {
+				t.Errorf("%s\n%s", s.doubleOwnershipErrors[0], s.drainLog())
 			}
-			checkConverged(t, b)
+			checkConverged(t, s)
 		})
 	}
 }
 
-func checkConverged(t *testing.T, b *groupSim) {
+func checkConverged(t *testing.T, s *groupSim) {
 	t.Helper()
-	if b.group.State() != groups.GroupStable {
-		t.Fatalf("the group is %v\n%s%s", b.group.State(), b.drainLog(), formatGroup(b))
+	if s.group.State() != groups.GroupStable {
+		t.Fatalf("the group is %v\n%s%s", s.group.State(), s.drainLog(), formatGroup(s))
 	}
-	for p, holders := range b.holders {
+	for p, holders := range s.consumersByPartition {
 		if len(holders) != 1 {
-			t.Fatalf("partition %d is consumed by %v\n%s%s", p, holders, b.drainLog(), formatGroup(b))
+			t.Fatalf("partition %d is consumed by %v\n%s%s", p, holders, s.drainLog(), formatGroup(s))
 		}
 	}
-	for i, m := range b.members {
+	for i, m := range s.members {
 		if !isParticipating(m) {
 			continue
 		}
-		if m.State() != groups.MemberStable || m.Generation() != b.group.Generation() {
-			t.Fatalf("member %d is %v in generation %d, the group in %d", i, m.State(), m.Generation(), b.group.Generation())
+		if m.State() != groups.MemberStable || m.Generation() != s.group.Generation() {
+			t.Fatalf("member %d is %v in generation %d, the group in %d", i, m.State(), m.Generation(), s.group.Generation())
 		}
-		if planned := b.group.CurrentPlan().Owned(m.Key()); !slices.Equal(planned, m.Owned()) {
-			t.Fatalf("member %d has %v, planned is %v", i, m.Owned(), planned)
+		if planned := s.group.CurrentAssignment().PartitionsOf(m.Key()); !slices.Equal(planned, m.OwnedPartitions()) {
+			t.Fatalf("member %d has %v, planned is %v", i, m.OwnedPartitions(), planned)
 		}
 	}
 }
@@ -155,12 +156,12 @@ func checkConverged(t *testing.T, b *groupSim) {
 func TestGroupIsDeterministic(t *testing.T) {
 	runOnce := func() string {
 		r := rand.New(rand.NewPCG(5, 1))
-		b := randomGroupSim(t, r, scenario.Eager)
+		s := randomGroupSim(t, r, scenario.Eager)
 		for range 60 {
-			b.runUntil(b.now.Add(5 * time.Second))
-			injectRandomEvent(b, r)
+			s.runUntil(s.now.Add(5 * time.Second))
+			injectRandomEvent(s, r)
 		}
-		return b.drainLog()
+		return s.drainLog()
 	}
 	if first, second := runOnce(), runOnce(); first != second {
 		t.Errorf("two runs differ:\n%s\n---\n%s", first, second)
@@ -169,32 +170,32 @@ func TestGroupIsDeterministic(t *testing.T) {
 
 // Steady-state heartbeats allocate nothing in either the member or the coordinator.
 func TestHeartbeatsAllocateNothing(t *testing.T) {
-	b := newGroupSim(t, groups.GroupConfig{}, []groups.MemberConfig{{
+	s := newGroupSim(t, groups.GroupConfig{}, []groups.MemberConfig{{
 		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
-		Topics: []groups.TopicPartitions{6}, SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second,
+		PartitionCounts: []groups.PartitionCount{6}, SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second,
 		MaxPollInterval: 5 * time.Minute, RebalanceTimeout: 5 * time.Minute, RequestTimeout: 30 * time.Second,
 		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second,
 	}}, func() time.Duration { return time.Millisecond })
-	b.start(0)
-	b.runUntil(sim.Time(10 * time.Second))
-	if len(b.members[0].Owned()) != 6 {
-		t.Fatalf("the member has %v", b.members[0].Owned())
+	s.startMember(0)
+	s.runUntil(sim.Time(10 * time.Second))
+	if len(s.members[0].OwnedPartitions()) != 6 {
+		t.Fatalf("the member has %v", s.members[0].OwnedPartitions())
 	}
-	now := b.now
+	now := s.now
 	memberEffects, groupEffects := make([]groups.MemberEffect, 0, 8), make([]groups.GroupEffect, 0, 8)
 	heartbeats := 0
 	allocations := testing.AllocsPerRun(1000, func() {
 		now = now.Add(3 * time.Second)
-		memberEffects = b.members[0].OnWake(now, memberEffects[:0])
+		memberEffects = s.members[0].OnWake(now, memberEffects[:0])
 		for _, e := range memberEffects {
 			if e.Kind != groups.SendToCoordinator {
 				continue
 			}
 			heartbeats++
-			groupEffects = b.group.OnRequest(now, e.Request, groupEffects[:0])
+			groupEffects = s.group.OnRequest(now, e.Request, groupEffects[:0])
 			for _, effect := range groupEffects {
-				if effect.Kind == groups.GroupRespond {
-					memberEffects = b.members[0].OnResponse(now, effect.Response, memberEffects[:0])
+				if effect.Kind == groups.SendGroupResponse {
+					memberEffects = s.members[0].OnResponse(now, effect.Response, memberEffects[:0])
 				}
 			}
 		}

@@ -28,7 +28,7 @@ func (g *Group) transitionTo(to GroupState) {
 // group.initial.rebalance.delay.ms.
 func (g *Group) prepareRebalance(now sim.Time, out []GroupEffect) []GroupEffect {
 	if g.state == GroupCompletingRebalance {
-		g.plan = nil
+		g.assignment = nil
 		for i := range g.members {
 			out = g.completeSyncAndRenewSession(now, i, RebalanceInProgress, out)
 		}
@@ -44,9 +44,9 @@ func (g *Group) prepareRebalance(now sim.Time, out []GroupEffect) []GroupEffect 
 		return g.setJoinDeadline(now.Add(g.rebalanceTimeout()), out)
 	}
 	g.isInitialRebalance = true
-	g.initialDelay = g.cfg.InitialRebalanceDelay
-	g.initialRemaining = max(g.rebalanceTimeout()-g.cfg.InitialRebalanceDelay, 0)
-	return g.setJoinDeadline(now.Add(g.initialDelay), out)
+	g.initialRebalanceDelay = g.cfg.InitialRebalanceDelay
+	g.initialRebalanceRemaining = max(g.rebalanceTimeout()-g.cfg.InitialRebalanceDelay, 0)
+	return g.setJoinDeadline(now.Add(g.initialRebalanceDelay), out)
 }
 
 // rebalanceTimeout returns the largest rebalance timeout of any member.
@@ -82,17 +82,17 @@ func (g *Group) maybeCompleteJoin(now sim.Time, out []GroupEffect) []GroupEffect
 	return g.completeJoin(now, out)
 }
 
-// onJoinTimer ends the join phase. During an initial rebalance, newly added members instead extend
-// the phase by another delay, up to the rebalance timeout
+// onJoinTimer ends the join phase. In the first rebalance of an empty group, if new members joined
+// during the last delay, it instead extends the phase by another delay, up to the rebalance timeout
 // (tryCompleteInitialRebalanceElseSchedule).
 func (g *Group) onJoinTimer(now sim.Time, out []GroupEffect) []GroupEffect {
-	if !g.isInitialRebalance || !g.newMemberAdded || g.initialRemaining == 0 {
+	if !g.isInitialRebalance || !g.newMemberAdded || g.initialRebalanceRemaining == 0 {
 		return g.completeJoin(now, out)
 	}
 	g.newMemberAdded = false
-	delay := min(g.cfg.InitialRebalanceDelay, g.initialRemaining)
-	g.initialRemaining = max(g.initialRemaining-g.initialDelay, 0)
-	g.initialDelay = delay
+	delay := min(g.cfg.InitialRebalanceDelay, g.initialRebalanceRemaining)
+	g.initialRebalanceRemaining = max(g.initialRebalanceRemaining-g.initialRebalanceDelay, 0)
+	g.initialRebalanceDelay = delay
 	return g.setJoinDeadline(now.Add(delay), out)
 }
 
@@ -102,7 +102,7 @@ func (g *Group) completeJoin(now sim.Time, out []GroupEffect) []GroupEffect {
 	g.joinDeadline.cancel()
 	g.isInitialRebalance, g.newMemberAdded = false, false
 	for i, m := range slices.Backward(g.members) {
-		if !m.awaitingJoin && !m.static {
+		if !m.awaitingJoin && !m.isStatic {
 			g.removeMember(i)
 		}
 	}
@@ -113,9 +113,9 @@ func (g *Group) completeJoin(now sim.Time, out []GroupEffect) []GroupEffect {
 	g.generation++
 	g.endSyncPhase()
 	if len(g.members) == 0 {
-		g.plan = nil
+		g.assignment = nil
 		g.transitionTo(GroupEmpty)
-		return g.storeSnapshot(pendingWrite{kind: storeEmpty}, out)
+		return g.storeSnapshot(pendingWrite{reason: writeForEmptyGroup}, out)
 	}
 	g.transitionTo(GroupCompletingRebalance)
 	for i := range g.members {
@@ -150,13 +150,13 @@ func (g *Group) electLeader() bool {
 	return false
 }
 
-// newRoster returns the member list for the leader's JoinGroup response.
-func (g *Group) newRoster() *Roster {
-	roster := &Roster{Members: make([]MemberSubscription, len(g.members))}
+// newMemberList returns the member list for the leader's JoinGroup response.
+func (g *Group) newMemberList() *GroupMemberList {
+	roster := &GroupMemberList{Members: make([]MemberSubscription, len(g.members))}
 	for i := range g.members {
 		m := &g.members[i]
 		roster.Members[i] = MemberSubscription{
-			Key: m.key, Static: m.static, Owned: m.subscription.Owned, Generation: m.subscription.Generation,
+			Key: m.key, IsStatic: m.isStatic, OwnedPartitions: m.subscription.OwnedPartitions, Generation: m.subscription.Generation,
 		}
 	}
 	slices.SortFunc(roster.Members, compareMembers)
@@ -179,12 +179,12 @@ func (g *Group) onSync(r GroupRequest, out []GroupEffect) []GroupEffect {
 		m.awaitingSync, m.syncSequence = true, r.Sequence
 		m.pendingSync = false
 		if r.Key == g.leader {
-			return g.storeSnapshot(pendingWrite{kind: storePlan, plan: r.Plan}, out)
+			return g.storeSnapshot(pendingWrite{reason: writeForAssignment, assignment: r.GroupAssignment}, out)
 		}
 	case GroupStable:
 		m.pendingSync = false
 		effect := newResponse(r, NoGroupError)
-		effect.Response.Plan = g.plan
+		effect.Response.GroupAssignment = g.assignment
 		return append(out, effect)
 	case GroupEmpty, GroupDead, GroupAssigning, GroupReconciling:
 	}
@@ -220,24 +220,24 @@ func (g *Group) onSyncTimer(now sim.Time, out []GroupEffect) []GroupEffect {
 	return g.prepareRebalance(now, out)
 }
 
-// OnTimer handles a wake-up requested by a GroupWake. Stale wake-ups are ignored.
+// OnTimer handles a wake-up requested by a ScheduleGroupTimer. Stale wake-ups are ignored.
 func (g *Group) OnTimer(now sim.Time, t GroupTimer, out []GroupEffect) []GroupEffect {
 	switch t.Kind {
 	case JoinTimer:
-		reached, nextWake := g.joinDeadline.fire(now, t.At)
+		reached, nextWake := g.joinDeadline.onWakeUp(now, t.At)
 		if reached {
 			return g.onJoinTimer(now, out)
 		}
 		return rescheduleTimer(t, nextWake, out)
 	case SyncTimer:
-		reached, nextWake := g.syncDeadline.fire(now, t.At)
+		reached, nextWake := g.syncDeadline.onWakeUp(now, t.At)
 		if reached {
 			return g.onSyncTimer(now, out)
 		}
 		return rescheduleTimer(t, nextWake, out)
 	case SessionTimer, RevocationTimer:
 		if g.usesConsumerProtocol() {
-			return g.onConsumerTimer(now, t, out)
+			return g.onConsumerProtocolTimer(now, t, out)
 		}
 		return g.onSessionTimer(now, t, out)
 	default:
@@ -250,24 +250,24 @@ func rescheduleTimer(t GroupTimer, at sim.Time, out []GroupEffect) []GroupEffect
 		return out
 	}
 	t.At = at
-	return append(out, GroupEffect{Kind: GroupWake, Timer: t})
+	return append(out, GroupEffect{Kind: ScheduleGroupTimer, Timer: t})
 }
 
 // onSessionTimer removes a member whose session has expired (expireClassicGroupMemberHeartbeat).
 func (g *Group) onSessionTimer(now sim.Time, t GroupTimer, out []GroupEffect) []GroupEffect {
-	if i := g.findPending(t.Key); i >= 0 {
-		reached, nextWake := g.pendingMembers[i].session.fire(now, t.At)
+	if i := g.findPendingMember(t.Key); i >= 0 {
+		reached, nextWake := g.pendingMembers[i].sessionDeadline.onWakeUp(now, t.At)
 		if !reached {
 			return rescheduleTimer(t, nextWake, out)
 		}
-		g.dropPending(i)
+		g.removePendingMember(i)
 		return g.completeJoinIfAllJoined(now, out)
 	}
 	i := g.findMember(t.Key)
 	if i < 0 {
 		return out
 	}
-	reached, nextWake := g.members[i].session.fire(now, t.At)
+	reached, nextWake := g.members[i].sessionDeadline.onWakeUp(now, t.At)
 	if !reached {
 		return rescheduleTimer(t, nextWake, out)
 	}

@@ -20,11 +20,11 @@ import (
 //
 //	new [delay=3s]
 //	begin-load, load, unload, crash
-//	join m=0 [id=1] [static] [owned=(0,1)] [generation=1] [session=45s] [rebalance=60s] [isCooperative]
-//	sync m=0 id=1 generation=1 [static] [plan=3]  (the plan gives the sender 3 partitions)
-//	heartbeat, leave, commit m=0 id=1 generation=1 [static]
+//	join m=0 [id=1] [isStatic] [owned=(0,1)] [generation=1] [session=45s] [rebalance=60s] [cooperative]
+//	sync m=0 id=1 generation=1 [isStatic] [plan=3] (assigns 3 partitions to the sender)
+//	heartbeat, leave, commit m=0 id=1 generation=1 [isStatic]
 //	stored version=1 [error=...]
-//	timer kind=session|join|sync [m=0 id=1] armed=3s  (fires the wake-up scheduled for 3s)
+//	timer kind=session|join|sync [m=0 id=1] armed=3s (fires the wake-up scheduled for 3s)
 //	state
 //
 // Requests get sequence numbers in script order.
@@ -73,7 +73,7 @@ func (s *requestScript) runCommand(t *testing.T, d *datadriven.TestData) string 
 		timer.Kind = map[string]groups.GroupTimerKind{"session": groups.SessionTimer, "join": groups.JoinTimer, "sync": groups.SyncTimer}[kafkatest.WordArg(d, "kind", "")]
 		return formatGroupEffects(s.group.OnTimer(s.now, timer, nil))
 	case "commit":
-		err, effects := s.group.OnCommit(s.now, s.buildRequest(t, d, groups.OffsetCommit), nil)
+		err, effects := s.group.OnOffsetCommit(s.now, s.buildRequest(t, d, groups.OffsetCommit), nil)
 		return err.String() + "\n" + formatGroupEffects(effects)
 	}
 	kind := map[string]groups.GroupRequestKind{
@@ -97,7 +97,7 @@ func (s *requestScript) buildRequest(t *testing.T, d *datadriven.TestData, kind 
 	t.Helper()
 	s.requestCount++
 	r := groups.GroupRequest{
-		Kind: kind, Static: d.HasArg("static"), Key: s.parseKey(t, d), Sequence: s.requestCount,
+		Kind: kind, IsStaticMember: d.HasArg("static"), Key: s.parseKey(t, d), Sequence: s.requestCount,
 		Generation: groups.Generation(kafkatest.NumberArg(t, d, "generation", -1)),
 	}
 	if kind == groups.JoinGroup {
@@ -110,14 +110,14 @@ func (s *requestScript) buildRequest(t *testing.T, d *datadriven.TestData, kind 
 		}
 		if d.HasArg("owned") {
 			for _, p := range kafkatest.NumbersArg(t, d, "owned") {
-				r.Subscription.Owned = append(r.Subscription.Owned, int32(p))
+				r.Subscription.OwnedPartitions = append(r.Subscription.OwnedPartitions, int32(p))
 			}
 		}
 	}
 	if kind == groups.SyncGroup && d.HasArg("plan") {
-		r.Plan = &groups.Plan{Members: []groups.MemberKey{r.Key}}
+		r.GroupAssignment = &groups.GroupAssignment{Members: []groups.MemberKey{r.Key}}
 		for range kafkatest.NumberArg(t, d, "plan", 1) {
-			r.Plan.Owners = append(r.Plan.Owners, 0)
+			r.GroupAssignment.OwnerByPartition = append(r.GroupAssignment.OwnerByPartition, 0)
 		}
 	}
 	return r
@@ -127,12 +127,12 @@ func formatGroupEffects(effects []groups.GroupEffect) string {
 	var text strings.Builder
 	for _, e := range effects {
 		switch e.Kind {
-		case groups.GroupWake:
+		case groups.ScheduleGroupTimer:
 			name := map[groups.GroupTimerKind]string{groups.SessionTimer: "session", groups.JoinTimer: "join", groups.SyncTimer: "sync"}[e.Timer.Kind]
 			fmt.Fprintf(&text, "wake at %v: %s of %v\n", e.Timer.At, name, e.Timer.Key)
-		case groups.GroupStore:
-			fmt.Fprintf(&text, "store version %d of %d members\n", e.Version, e.MemberCount)
-		case groups.GroupRespond:
+		case groups.StoreGroupRecord:
+			fmt.Fprintf(&text, "store version %d of %d members\n", e.RecordVersion, e.MemberCount)
+		case groups.SendGroupResponse:
 			formatResponse(&text, e.Response)
 		}
 	}
@@ -147,17 +147,17 @@ func formatResponse(text *strings.Builder, r groups.GroupResponse) {
 	if r.Kind == groups.JoinGroup && r.Error == groups.NoGroupError {
 		fmt.Fprintf(text, ", generation %d, leader %v", r.Generation, r.Leader)
 	}
-	if r.Roster != nil {
+	if r.MemberList != nil {
 		text.WriteString(", roster")
-		for _, m := range r.Roster.Members {
+		for _, m := range r.MemberList.Members {
 			fmt.Fprintf(text, " %v", m.Key)
 		}
 	}
 	if r.SkipAssignment {
 		text.WriteString(", skip the assignment")
 	}
-	if r.Plan != nil {
-		fmt.Fprintf(text, ", %v", r.Plan.Owned(r.Key))
+	if r.GroupAssignment != nil {
+		fmt.Fprintf(text, ", %v", r.GroupAssignment.PartitionsOf(r.Key))
 	}
 	text.WriteString("\n")
 }

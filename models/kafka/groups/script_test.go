@@ -18,7 +18,7 @@ import (
 //
 //	new client=java|kgo protocol=eager|cooperative|consumer [assignor=range|sticky]
 //	... [partitions=(6)] [members=3] [session=45s] [heartbeat=3s]
-//	... [max-poll=300s] [rebalance=...] [delay=3s] [interval=1s] [static]
+//	... [max-poll=300s] [rebalance=...] [delay=3s] [interval=1s] [isStatic]
 //	start m=(0,1): start the processes, with their applications waiting in poll
 //	work m=0 for=20s: keep the application busy processing records
 //	crash m=0: kill the process
@@ -35,14 +35,14 @@ import (
 func TestGroupScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/group/stories", func(t *testing.T, path string) {
 		t.Helper()
-		var b *groupSim
+		var s *groupSim
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			if d.Cmd == "new" {
-				b = newScriptSim(t, d)
+				s = newScriptSim(t, d)
 				return ""
 			}
-			return runGroupCommand(t, b, d)
+			return runGroupCommand(t, s, d)
 		})
 	})
 }
@@ -73,7 +73,7 @@ func newScriptSim(t *testing.T, d *datadriven.TestData) *groupSim {
 	case "range":
 		cfg.Assignor = scenario.RangeAssignor
 	}
-	cfg.Static = d.HasArg("static")
+	cfg.IsStatic = d.HasArg("static")
 	cfg.SessionTimeout = kafkatest.DurationArg(t, d, "session", cfg.SessionTimeout)
 	cfg.HeartbeatInterval = kafkatest.DurationArg(t, d, "heartbeat", cfg.HeartbeatInterval)
 	cfg.MaxPollInterval = kafkatest.DurationArg(t, d, "max-poll", cfg.MaxPollInterval)
@@ -82,7 +82,7 @@ func newScriptSim(t *testing.T, d *datadriven.TestData) *groupSim {
 	}
 	cfg.RebalanceTimeout = kafkatest.DurationArg(t, d, "rebalance", cfg.RebalanceTimeout)
 	for _, n := range kafkatest.NumbersArg(t, d, "partitions", 6) {
-		cfg.Topics = append(cfg.Topics, groups.TopicPartitions(n))
+		cfg.PartitionCounts = append(cfg.PartitionCounts, groups.PartitionCount(n))
 	}
 	members := make([]groups.MemberConfig, kafkatest.NumberArg(t, d, "members", 3))
 	for i := range members {
@@ -95,7 +95,7 @@ func newScriptSim(t *testing.T, d *datadriven.TestData) *groupSim {
 	return newGroupSim(t, group, members, func() time.Duration { return time.Millisecond })
 }
 
-func runGroupCommand(t *testing.T, b *groupSim, d *datadriven.TestData) string {
+func runGroupCommand(t *testing.T, s *groupSim, d *datadriven.TestData) string {
 	t.Helper()
 	each := func(do func(i int)) string {
 		for _, i := range kafkatest.NumbersArg(t, d, "m") {
@@ -106,57 +106,57 @@ func runGroupCommand(t *testing.T, b *groupSim, d *datadriven.TestData) string {
 	length := kafkatest.DurationArg(t, d, "for", 0)
 	switch d.Cmd {
 	case "start":
-		return each(b.start)
+		return each(s.startMember)
 	case "work":
-		return each(func(i int) { b.processRecords(i, length) })
+		return each(func(i int) { s.processRecords(i, length) })
 	case "crash":
-		return each(b.crash)
+		return each(s.crashMember)
 	case "close":
-		return each(b.close)
+		return each(s.closeMember)
 	case "migrate":
-		return each(b.migrate)
+		return each(s.migrateToConsumerProtocol)
 	case "cut":
-		return each(func(i int) { b.isolate(i, length) })
+		return each(func(i int) { s.isolateMember(i, length) })
 	case "fail-coordinator":
-		b.failCoordinator(length)
+		s.failCoordinator(length)
 		return ""
 	case "store":
-		b.storeError = parseGroupError(t, kafkatest.WordArg(d, "error", ""))
+		s.storeError = parseGroupError(t, kafkatest.WordArg(d, "error", ""))
 		return ""
 	case "commit":
-		return commitAs(t, b, d)
+		return commitAsScriptedMember(t, s, d)
 	case "run":
-		b.runUntil(b.now.Add(length))
-		return b.drainLog()
+		s.runUntil(s.now.Add(length))
+		return s.drainLog()
 	case "show":
-		return formatGroup(b)
+		return formatGroup(s)
 	default:
 		t.Fatalf("%s: no command %q", d.Pos, d.Cmd)
 		return ""
 	}
 }
 
-// commitAs sends an offset commit with the instance and incarnation given in the script.
-func commitAs(t *testing.T, b *groupSim, d *datadriven.TestData) string {
+// commitAsScriptedMember sends an offset commit with the instance and incarnation given in the script.
+func commitAsScriptedMember(t *testing.T, s *groupSim, d *datadriven.TestData) string {
 	t.Helper()
 	as := kafkatest.NumbersArg(t, d, "as")
 	request := groups.GroupRequest{
-		Kind:       groups.OffsetCommit,
-		Static:     d.HasArg("static"),
-		Key:        groups.MemberKey{Member: groups.MemberID(as[0]), Incarnation: groups.Incarnation(as[1])},
-		Generation: groups.Generation(kafkatest.NumberArg(t, d, "generation", -1)),
+		Kind:           groups.OffsetCommit,
+		IsStaticMember: d.HasArg("static"),
+		Key:            groups.MemberKey{Member: groups.MemberID(as[0]), Incarnation: groups.Incarnation(as[1])},
+		Generation:     groups.Generation(kafkatest.NumberArg(t, d, "generation", -1)),
 	}
-	err, effects := b.group.OnCommit(b.now, request, nil)
-	b.applyGroupEffects(effects)
+	err, effects := s.group.OnOffsetCommit(s.now, request, nil)
+	s.applyGroupEffects(effects)
 	return err.String() + "\n"
 }
 
-func formatGroup(b *groupSim) string {
+func formatGroup(s *groupSim) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "group: %v, generation %d, %d members, leader %v, %d rebalances\n",
-		b.group.State(), b.group.Generation(), b.group.MemberCount(), b.group.Leader(), b.group.RebalanceCount())
-	for _, m := range b.members {
-		fmt.Fprintf(&text, "%v: %v, generation %d, %v\n", m.Key(), m.State(), m.Generation(), m.Owned())
+		s.group.State(), s.group.Generation(), s.group.MemberCount(), s.group.Leader(), s.group.RebalanceCount())
+	for _, m := range s.members {
+		fmt.Fprintf(&text, "%v: %v, generation %d, %v\n", m.Key(), m.State(), m.Generation(), m.OwnedPartitions())
 	}
 	return text.String()
 }

@@ -21,45 +21,45 @@ type groupSim struct {
 	events     eventHeap
 	group      *groups.Group
 	members    []*groups.Member
-	apps       []application
+	apps       []consumerApplication
 
-	configs   []groups.MemberConfig
-	migrateAt sim.Time // time after which churn restarts members with the consumer protocol
+	configs             []groups.MemberConfig
+	protocolMigrationAt sim.Time // members that start after this time use the consumer protocol
 
-	delay            func() time.Duration // one-way message delay
+	messageDelay     func() time.Duration // one-way message delay
 	storeDelay       time.Duration        // time to commit a group record
 	storeError       groups.GroupError    // result of subsequent group record writes
 	coordinatorUp    bool                 // a coordinator is serving the group
 	coordinatorEpoch int                  // incremented on each coordinator failure
 
-	lastDelivery [][2]sim.Time // last delivery time from and to each member, to keep connections in order
-	holders      [][]int       // by partition: the members that consume it
-	overlaps     []string      // partitions that two members consumed at the same time
-	state        groups.GroupState
-	log          []string
+	lastDeliveryTimes     [][2]sim.Time // last delivery time from and to each member, to keep connections in order
+	consumersByPartition  [][]int       // by partition: the members that consume it
+	doubleOwnershipErrors []string      // one message for each time that two members consumed the same partition
+	lastLoggedState       groups.GroupState
+	logLines              []string
 
-	answered           map[uint64]bool     // requests that got a response, keyed by instance and sequence
+	answeredRequests   map[uint64]bool     // requests that got a response, keyed by instance and sequence
 	lastHeartbeatError []groups.GroupError // error of each member's last heartbeat
 }
 
-// An application is the state of the program that uses a consumer.
-type application struct {
+// An consumerApplication is the state of the program that uses a consumer.
+type consumerApplication struct {
 	incarnation int // incremented on each start and crash of the process
 	busyUntil   sim.Time
 	isolated    bool // cut off from the coordinator
 }
 
 type simEvent struct {
-	at     sim.Time
-	order  int
-	action func()
+	at       sim.Time
+	sequence int
+	action   func()
 }
 
 type eventHeap []simEvent
 
 func (e eventHeap) Len() int { return len(e) }
 func (e eventHeap) Less(i, j int) bool {
-	return e[i].at < e[j].at || e[i].at == e[j].at && e[i].order < e[j].order
+	return e[i].at < e[j].at || e[i].at == e[j].at && e[i].sequence < e[j].sequence
 }
 func (e eventHeap) Swap(i, j int) { e[i], e[j] = e[j], e[i] }
 func (e *eventHeap) Push(x any)   { *e = append(*e, x.(simEvent)) }
@@ -72,264 +72,264 @@ func (e *eventHeap) Pop() any {
 func newGroupSim(t *testing.T, group groups.GroupConfig, members []groups.MemberConfig, delay func() time.Duration) *groupSim {
 	t.Helper()
 	partitions := 0
-	for _, topic := range members[0].Topics {
+	for _, topic := range members[0].PartitionCounts {
 		partitions += int(topic)
 	}
-	group.Protocol, group.Assignor, group.Topics = members[0].Protocol, members[0].Assignor, members[0].Topics
-	b := &groupSim{
-		t: t, configs: members, migrateAt: sim.Never, group: groups.NewGroup(group), delay: delay, storeDelay: 2 * time.Millisecond,
-		apps: make([]application, len(members)), lastDelivery: make([][2]sim.Time, len(members)),
-		holders: make([][]int, partitions), coordinatorUp: true,
-		answered: map[uint64]bool{}, lastHeartbeatError: make([]groups.GroupError, len(members)),
+	group.Protocol, group.Assignor, group.PartitionCounts = members[0].Protocol, members[0].Assignor, members[0].PartitionCounts
+	s := &groupSim{
+		t: t, configs: members, protocolMigrationAt: sim.Never, group: groups.NewGroup(group), messageDelay: delay, storeDelay: 2 * time.Millisecond,
+		apps: make([]consumerApplication, len(members)), lastDeliveryTimes: make([][2]sim.Time, len(members)),
+		consumersByPartition: make([][]int, partitions), coordinatorUp: true,
+		answeredRequests: map[uint64]bool{}, lastHeartbeatError: make([]groups.GroupError, len(members)),
 	}
 	for _, cfg := range members {
-		b.members = append(b.members, groups.NewMember(cfg))
+		s.members = append(s.members, groups.NewMember(cfg))
 	}
-	effects := b.group.Load(0, nil)
-	b.state = b.group.State()
-	b.applyGroupEffects(effects)
-	return b
+	effects := s.group.Load(0, nil)
+	s.lastLoggedState = s.group.State()
+	s.applyGroupEffects(effects)
+	return s
 }
 
-func (b *groupSim) scheduleAfter(d time.Duration, do func()) {
-	b.eventCount++
-	heap.Push(&b.events, simEvent{at: b.now.Add(d), order: b.eventCount, action: do})
+func (s *groupSim) scheduleAfter(d time.Duration, do func()) {
+	s.eventCount++
+	heap.Push(&s.events, simEvent{at: s.now.Add(d), sequence: s.eventCount, action: do})
 }
 
-func (b *groupSim) scheduleAt(at sim.Time, do func()) { b.scheduleAfter(at.Sub(b.now), do) }
+func (s *groupSim) scheduleAt(at sim.Time, do func()) { s.scheduleAfter(at.Sub(s.now), do) }
 
 // runUntil processes all events up to the given time.
-func (b *groupSim) runUntil(until sim.Time) {
-	for len(b.events) > 0 && b.events[0].at <= until {
-		event := heap.Pop(&b.events).(simEvent)
-		b.now = event.at
+func (s *groupSim) runUntil(until sim.Time) {
+	for len(s.events) > 0 && s.events[0].at <= until {
+		event := heap.Pop(&s.events).(simEvent)
+		s.now = event.at
 		event.action()
 	}
-	b.now = until
+	s.now = until
 }
 
-func (b *groupSim) logf(format string, args ...any) {
-	at := fmt.Sprintf("%.3f", b.now.Seconds())
-	b.log = append(b.log, fmt.Sprintf("%9s  %s", at, fmt.Sprintf(format, args...)))
+func (s *groupSim) logf(format string, args ...any) {
+	at := fmt.Sprintf("%.3f", s.now.Seconds())
+	s.logLines = append(s.logLines, fmt.Sprintf("%9s  %s", at, fmt.Sprintf(format, args...)))
 }
 
 // drainLog returns the lines logged since the last call.
-func (b *groupSim) drainLog() string {
-	text := strings.Join(b.log, "\n")
-	b.log = nil
+func (s *groupSim) drainLog() string {
+	text := strings.Join(s.logLines, "\n")
+	s.logLines = nil
 	if text == "" {
 		return "nothing\n"
 	}
 	return text + "\n"
 }
 
-// deliver schedules a message on the connection of member i, preserving message order.
-func (b *groupSim) deliver(i, direction int, do func()) {
-	at := max(b.now.Add(b.delay()), b.lastDelivery[i][direction])
-	b.lastDelivery[i][direction] = at
-	b.scheduleAt(at, do)
+// deliverMessage schedules a message on the connection of member i, preserving message order.
+func (s *groupSim) deliverMessage(i, direction int, do func()) {
+	at := max(s.now.Add(s.messageDelay()), s.lastDeliveryTimes[i][direction])
+	s.lastDeliveryTimes[i][direction] = at
+	s.scheduleAt(at, do)
 }
 
-// start starts the process of member i, with its application waiting in poll.
-func (b *groupSim) start(i int) {
-	b.apps[i].incarnation++
-	b.applyMemberEffects(i, b.members[i].Start(b.now, nil))
-	b.applyMemberEffects(i, b.members[i].OnPoll(b.now, nil))
+// startMember starts the process of member i, with its application waiting in poll.
+func (s *groupSim) startMember(i int) {
+	s.apps[i].incarnation++
+	s.applyMemberEffects(i, s.members[i].Start(s.now, nil))
+	s.applyMemberEffects(i, s.members[i].OnPoll(s.now, nil))
 }
 
-// migrate switches member i to the consumer protocol for its next start.
-func (b *groupSim) migrate(i int) {
-	cfg := b.configs[i]
+// migrateToConsumerProtocol switches member i to the consumer protocol for its next start.
+func (s *groupSim) migrateToConsumerProtocol(i int) {
+	cfg := s.configs[i]
 	cfg.Protocol, cfg.Assignor, cfg.HeartbeatInterval = scenario.ConsumerProtocol, scenario.StickyAssignor, 5*time.Second
-	b.members[i].Migrate(cfg)
+	s.members[i].MigrateToConsumerProtocol(cfg)
 }
 
 // processRecords keeps the application of member i busy outside poll for d.
-func (b *groupSim) processRecords(i int, d time.Duration) {
-	incarnation := b.apps[i].incarnation
-	b.apps[i].busyUntil = b.now.Add(d)
-	b.applyMemberEffects(i, b.members[i].OnProcessing(b.now, nil))
-	b.scheduleAfter(d, func() {
-		if b.apps[i].incarnation == incarnation && b.apps[i].busyUntil == b.now {
-			b.applyMemberEffects(i, b.members[i].OnPoll(b.now, nil))
+func (s *groupSim) processRecords(i int, d time.Duration) {
+	incarnation := s.apps[i].incarnation
+	s.apps[i].busyUntil = s.now.Add(d)
+	s.applyMemberEffects(i, s.members[i].OnProcessingStarted(s.now, nil))
+	s.scheduleAfter(d, func() {
+		if s.apps[i].incarnation == incarnation && s.apps[i].busyUntil == s.now {
+			s.applyMemberEffects(i, s.members[i].OnPoll(s.now, nil))
 		}
 	})
 }
 
-// crash kills the process of member i and releases its partitions.
-func (b *groupSim) crash(i int) {
-	b.apps[i].incarnation++
-	b.members[i].Crash()
-	for p := range b.holders {
-		b.removeHolder(p, i)
+// crashMember kills the process of member i and releases its partitions.
+func (s *groupSim) crashMember(i int) {
+	s.apps[i].incarnation++
+	s.members[i].Crash()
+	for p := range s.consumersByPartition {
+		s.removePartitionConsumer(p, i)
 	}
 }
 
-func (b *groupSim) close(i int) { b.applyMemberEffects(i, b.members[i].OnClose(b.now, nil)) }
+func (s *groupSim) closeMember(i int) { s.applyMemberEffects(i, s.members[i].OnClose(s.now, nil)) }
 
-// isolate cuts member i off from its coordinator for d. The client notices only through request
+// isolateMember cuts member i off from its coordinator for d. The client notices only through request
 // timeouts.
-func (b *groupSim) isolate(i int, d time.Duration) {
-	b.apps[i].isolated = true
-	b.scheduleAfter(d, func() { b.apps[i].isolated = false })
+func (s *groupSim) isolateMember(i int, d time.Duration) {
+	s.apps[i].isolated = true
+	s.scheduleAfter(d, func() { s.apps[i].isolated = false })
 }
 
 // failCoordinator kills the coordinator. A new one finishes loading the group after d.
-func (b *groupSim) failCoordinator(d time.Duration) {
-	if !b.coordinatorUp {
+func (s *groupSim) failCoordinator(d time.Duration) {
+	if !s.coordinatorUp {
 		return
 	}
-	b.coordinatorEpoch++
-	b.coordinatorUp = false
-	b.group.Crash()
-	b.logStateChange()
-	for i := range b.members {
-		b.applyMemberEffects(i, b.members[i].OnDisconnect(b.now, nil))
+	s.coordinatorEpoch++
+	s.coordinatorUp = false
+	s.group.Crash()
+	s.logStateChange()
+	for i := range s.members {
+		s.applyMemberEffects(i, s.members[i].OnDisconnect(s.now, nil))
 	}
-	b.scheduleAfter(d, func() {
-		b.coordinatorUp = true
-		b.applyGroupEffects(b.group.Load(b.now, nil))
+	s.scheduleAfter(d, func() {
+		s.coordinatorUp = true
+		s.applyGroupEffects(s.group.Load(s.now, nil))
 	})
 }
 
-func (b *groupSim) applyMemberEffects(i int, effects []groups.MemberEffect) {
-	incarnation, m := b.apps[i].incarnation, b.members[i]
+func (s *groupSim) applyMemberEffects(i int, effects []groups.MemberEffect) {
+	incarnation, m := s.apps[i].incarnation, s.members[i]
 	for _, e := range effects {
 		switch e.Kind {
 		case groups.SendToCoordinator:
-			b.send(i, e.Request)
+			s.sendRequest(i, e.Request)
 		case groups.FindCoordinator:
-			b.findCoordinator(i, incarnation)
+			s.findCoordinator(i, incarnation)
 		case groups.CommitBeforeRevoke:
-			b.logf("m%d commits %v", i, e.Partitions)
-			b.commit(i, incarnation)
+			s.logf("m%d commits %v", i, e.Partitions)
+			s.commitOffsets(i, incarnation)
 		case groups.RevokePartitions, groups.LosePartitions:
-			b.logf("m%d %ss %v", i, e.Kind, e.Partitions)
+			s.logf("m%d %ss %v", i, e.Kind, e.Partitions)
 			for _, p := range e.Partitions {
-				b.removeHolder(int(p), i)
+				s.removePartitionConsumer(int(p), i)
 			}
 		case groups.AssignPartitions:
-			b.logf("m%d is assigned %v", i, e.Partitions)
+			s.logf("m%d is assigned %v", i, e.Partitions)
 			for _, p := range e.Partitions {
-				b.addHolder(int(p), i)
+				s.addPartitionConsumer(int(p), i)
 			}
 		case groups.WakeMember:
-			b.scheduleAt(e.At, func() {
-				if b.apps[i].incarnation == incarnation {
-					b.applyMemberEffects(i, m.OnWake(b.now, nil))
+			s.scheduleAt(e.WakeAt, func() {
+				if s.apps[i].incarnation == incarnation {
+					s.applyMemberEffects(i, m.OnWake(s.now, nil))
 				}
 			})
 		case groups.MemberFailed:
-			b.logf("m%d fails: %v", i, e.Error)
+			s.logf("m%d fails: %v", i, e.Error)
 		}
 	}
 }
 
-// send delivers a request to the coordinator. If no response arrives in time, the connection is
+// sendRequest delivers a request to the coordinator. If no response arrives in time, the connection is
 // closed.
-func (b *groupSim) send(i int, r groups.GroupRequest) {
+func (s *groupSim) sendRequest(i int, r groups.GroupRequest) {
 	if r.Kind != groups.GroupHeartbeat {
-		b.logf("%v sends %v", r.Key, r.Kind)
+		s.logf("%v sends %v", r.Key, r.Kind)
 	}
-	incarnation, epoch := b.apps[i].incarnation, b.coordinatorEpoch
+	incarnation, epoch := s.apps[i].incarnation, s.coordinatorEpoch
 	name := requestKey(i, r.Sequence)
-	b.scheduleAfter(b.members[i].RequestTimeout(r.Kind), func() {
-		if !b.answered[name] {
-			b.disconnect(i, incarnation)
+	s.scheduleAfter(s.members[i].RequestTimeout(r.Kind), func() {
+		if !s.answeredRequests[name] {
+			s.disconnect(i, incarnation)
 		}
-		delete(b.answered, name)
+		delete(s.answeredRequests, name)
 	})
-	b.deliver(i, 0, func() {
-		if b.apps[i].isolated || epoch != b.coordinatorEpoch {
+	s.deliverMessage(i, 0, func() {
+		if s.apps[i].isolated || epoch != s.coordinatorEpoch {
 			return
 		}
-		if !b.coordinatorUp {
-			b.disconnect(i, incarnation)
+		if !s.coordinatorUp {
+			s.disconnect(i, incarnation)
 			return
 		}
-		b.applyGroupEffects(b.group.OnRequest(b.now, r, nil))
+		s.applyGroupEffects(s.group.OnRequest(s.now, r, nil))
 	})
 }
 
-func (b *groupSim) disconnect(i, incarnation int) {
-	if b.apps[i].incarnation == incarnation {
-		b.applyMemberEffects(i, b.members[i].OnDisconnect(b.now, nil))
+func (s *groupSim) disconnect(i, incarnation int) {
+	if s.apps[i].incarnation == incarnation {
+		s.applyMemberEffects(i, s.members[i].OnDisconnect(s.now, nil))
 	}
 }
 
-func (b *groupSim) findCoordinator(i, incarnation int) {
-	b.scheduleAfter(b.delay(), func() {
+func (s *groupSim) findCoordinator(i, incarnation int) {
+	s.scheduleAfter(s.messageDelay(), func() {
 		switch {
-		case b.apps[i].incarnation != incarnation:
-		case !b.coordinatorUp || b.apps[i].isolated:
-			b.scheduleAfter(100*time.Millisecond, func() { b.findCoordinator(i, incarnation) })
+		case s.apps[i].incarnation != incarnation:
+		case !s.coordinatorUp || s.apps[i].isolated:
+			s.scheduleAfter(100*time.Millisecond, func() { s.findCoordinator(i, incarnation) })
 		default:
-			b.applyMemberEffects(i, b.members[i].OnCoordinator(b.now, nil))
+			s.applyMemberEffects(i, s.members[i].OnCoordinatorFound(s.now, nil))
 		}
 	})
 }
 
-// commit sends an offset commit and reports the revocation as done when the response arrives.
-func (b *groupSim) commit(i, incarnation int) {
-	m := b.members[i]
+// commitOffsets sends an offset commit and reports the revocation as done when the response arrives.
+func (s *groupSim) commitOffsets(i, incarnation int) {
+	m := s.members[i]
 	done := func() {
-		if b.apps[i].incarnation == incarnation {
-			b.applyMemberEffects(i, m.OnRevoked(b.now, nil))
+		if s.apps[i].incarnation == incarnation {
+			s.applyMemberEffects(i, m.OnRevoked(s.now, nil))
 		}
 	}
 	request, commitErr := m.CommitRequest()
-	if commitErr != groups.NoGroupError || !b.coordinatorUp || b.apps[i].isolated {
-		b.scheduleAfter(b.delay(), done)
+	if commitErr != groups.NoGroupError || !s.coordinatorUp || s.apps[i].isolated {
+		s.scheduleAfter(s.messageDelay(), done)
 		return
 	}
-	epoch := b.coordinatorEpoch
-	b.deliver(i, 0, func() {
-		if epoch != b.coordinatorEpoch {
+	epoch := s.coordinatorEpoch
+	s.deliverMessage(i, 0, func() {
+		if epoch != s.coordinatorEpoch {
 			done()
 			return
 		}
-		err, effects := b.group.OnCommit(b.now, request, nil)
-		b.applyGroupEffects(effects)
-		b.deliver(i, 1, func() {
-			if b.apps[i].incarnation == incarnation {
-				b.applyMemberEffects(i, m.OnCommitResponse(b.now, request, err, nil))
+		err, effects := s.group.OnOffsetCommit(s.now, request, nil)
+		s.applyGroupEffects(effects)
+		s.deliverMessage(i, 1, func() {
+			if s.apps[i].incarnation == incarnation {
+				s.applyMemberEffects(i, m.OnCommitResponse(s.now, request, err, nil))
 				done()
 			}
 		})
 	})
 }
 
-func (b *groupSim) applyGroupEffects(effects []groups.GroupEffect) {
-	b.logStateChange()
-	epoch := b.coordinatorEpoch
+func (s *groupSim) applyGroupEffects(effects []groups.GroupEffect) {
+	s.logStateChange()
+	epoch := s.coordinatorEpoch
 	for _, e := range effects {
 		switch e.Kind {
-		case groups.GroupRespond:
-			if e.Version == 0 {
-				b.sendResponse(e.Response)
+		case groups.SendGroupResponse:
+			if e.RecordVersion == 0 {
+				s.sendResponse(e.Response)
 				break
 			}
-			if r := e.Response; b.storeError != groups.NoGroupError {
-				r.Error = b.storeError
-				b.sendResponse(r)
+			if r := e.Response; s.storeError != groups.NoGroupError {
+				r.Error = s.storeError
+				s.sendResponse(r)
 				break
 			}
-			b.scheduleAfter(b.storeDelay, func() {
-				if epoch == b.coordinatorEpoch {
-					b.sendResponse(e.Response)
+			s.scheduleAfter(s.storeDelay, func() {
+				if epoch == s.coordinatorEpoch {
+					s.sendResponse(e.Response)
 				}
 			})
-		case groups.GroupStore:
-			err := b.storeError
-			b.scheduleAfter(b.storeDelay, func() {
-				if epoch == b.coordinatorEpoch {
-					b.applyGroupEffects(b.group.OnStored(b.now, e.Version, err, nil))
+		case groups.StoreGroupRecord:
+			err := s.storeError
+			s.scheduleAfter(s.storeDelay, func() {
+				if epoch == s.coordinatorEpoch {
+					s.applyGroupEffects(s.group.OnStored(s.now, e.RecordVersion, err, nil))
 				}
 			})
-		case groups.GroupWake:
-			b.scheduleAt(e.Timer.At, func() {
-				if b.coordinatorUp {
-					b.applyGroupEffects(b.group.OnTimer(b.now, e.Timer, nil))
+		case groups.ScheduleGroupTimer:
+			s.scheduleAt(e.Timer.At, func() {
+				if s.coordinatorUp {
+					s.applyGroupEffects(s.group.OnTimer(s.now, e.Timer, nil))
 				}
 			})
 		}
@@ -337,13 +337,13 @@ func (b *groupSim) applyGroupEffects(effects []groups.GroupEffect) {
 }
 
 // sendResponse delivers a response to its member.
-func (b *groupSim) sendResponse(r groups.GroupResponse) {
+func (s *groupSim) sendResponse(r groups.GroupResponse) {
 	i := int(r.Key.Member)
-	b.logError(i, r)
-	b.deliver(i, 1, func() {
-		if !b.apps[i].isolated {
-			b.answered[requestKey(i, r.Sequence)] = true
-			b.applyMemberEffects(i, b.members[i].OnResponse(b.now, r, nil))
+	s.logError(i, r)
+	s.deliverMessage(i, 1, func() {
+		if !s.apps[i].isolated {
+			s.answeredRequests[requestKey(i, r.Sequence)] = true
+			s.applyMemberEffects(i, s.members[i].OnResponse(s.now, r, nil))
 		}
 	})
 }
@@ -351,36 +351,36 @@ func (b *groupSim) sendResponse(r groups.GroupResponse) {
 func requestKey(i int, sequence uint32) uint64 { return uint64(i)<<32 | uint64(sequence) }
 
 // logError logs the error in a response, skipping repeated heartbeat errors.
-func (b *groupSim) logError(i int, r groups.GroupResponse) {
-	repeated := r.Kind == groups.GroupHeartbeat && r.Error == b.lastHeartbeatError[i]
+func (s *groupSim) logError(i int, r groups.GroupResponse) {
+	repeated := r.Kind == groups.GroupHeartbeat && r.Error == s.lastHeartbeatError[i]
 	if r.Kind == groups.GroupHeartbeat {
-		b.lastHeartbeatError[i] = r.Error
+		s.lastHeartbeatError[i] = r.Error
 	}
 	if r.Error != groups.NoGroupError && !repeated {
-		b.logf("%v hears %v from %v", r.Key, r.Error, r.Kind)
+		s.logf("%v hears %v from %v", r.Key, r.Error, r.Kind)
 	}
 }
 
-func (b *groupSim) logStateChange() {
-	if state := b.group.State(); state != b.state {
-		b.state = state
-		b.logf("group: %v, generation %d", state, b.group.Generation())
+func (s *groupSim) logStateChange() {
+	if state := s.group.State(); state != s.lastLoggedState {
+		s.lastLoggedState = state
+		s.logf("group: %v, generation %d", state, s.group.Generation())
 	}
 }
 
-func (b *groupSim) addHolder(p, i int) {
-	b.holders[p] = append(b.holders[p], i)
-	if len(b.holders[p]) > 1 {
-		b.overlaps = append(b.overlaps, fmt.Sprintf("%v: partition %d is consumed by %v", b.now, p, b.holders[p]))
+func (s *groupSim) addPartitionConsumer(p, i int) {
+	s.consumersByPartition[p] = append(s.consumersByPartition[p], i)
+	if len(s.consumersByPartition[p]) > 1 {
+		s.doubleOwnershipErrors = append(s.doubleOwnershipErrors, fmt.Sprintf("%v: partition %d is consumed by %v", s.now, p, s.consumersByPartition[p]))
 	}
 }
 
-func (b *groupSim) removeHolder(p, i int) {
-	kept := b.holders[p][:0]
-	for _, holder := range b.holders[p] {
+func (s *groupSim) removePartitionConsumer(p, i int) {
+	kept := s.consumersByPartition[p][:0]
+	for _, holder := range s.consumersByPartition[p] {
 		if holder != i {
 			kept = append(kept, holder)
 		}
 	}
-	b.holders[p] = kept
+	s.consumersByPartition[p] = kept
 }

@@ -12,65 +12,67 @@ type groupSnapshot struct {
 	generation Generation
 	leader     MemberKey
 	members    []storedMember
-	plan       *Plan
+	assignment *GroupAssignment
 }
 
 type storedMember struct {
 	key          MemberKey
-	static       bool
+	isStatic     bool
 	subscription *Subscription
 }
 
-// storeKind identifies the requests that are waiting for a record to be committed.
-type storeKind uint8
+// groupWriteReason is the reason for writing a group record to the offsets topic. It determines
+// which requests are answered when the record is committed.
+type groupWriteReason uint8
 
 const (
-	storeEmpty  storeKind = iota + 1 // the group became empty; no request waits
-	storePlan                        // the generation's SyncGroup requests wait
-	storeStatic                      // the JoinGroup of a returning static member waits
+	writeForEmptyGroup   groupWriteReason = iota + 1 // the group became empty; no request waits for the write
+	writeForAssignment                               // the leader sent its assignment; SyncGroup requests wait for the write
+	writeForStaticRejoin                             // a static member restarted; its JoinGroup waits for the write
 )
 
 // A pendingWrite is a group record that has not been committed yet.
 type pendingWrite struct {
-	kind           storeKind
+	reason         groupWriteReason
 	version        int32
 	generation     Generation
-	plan           *Plan
-	key            MemberKey   // for storeStatic: the new member id
-	previousMember groupMember // for storeStatic: the state to restore if the write fails
+	assignment     *GroupAssignment
+	key            MemberKey          // for writeForStaticRejoin: the new member id
+	previousMember classicGroupMember // for writeForStaticRejoin: the state to restore if the write fails
 	snapshot       *groupSnapshot
 }
 
 // storeSnapshot takes a snapshot of the group and emits an effect to append it to the offsets
 // topic.
 func (g *Group) storeSnapshot(s pendingWrite, out []GroupEffect) []GroupEffect {
-	g.lastVersion++
-	s.version, s.generation = g.lastVersion, g.generation
-	if s.kind != storePlan {
-		s.plan = g.plan
+	g.lastRecordVersion++
+	s.version, s.generation = g.lastRecordVersion, g.generation
+	if s.reason != writeForAssignment {
+		s.assignment = g.assignment
 	}
-	s.snapshot = g.snapshot(s.plan)
+	s.snapshot = g.snapshot(s.assignment)
 	g.pendingWrites = append(g.pendingWrites, s)
-	return append(out, GroupEffect{Kind: GroupStore, Version: s.version, MemberCount: int32(len(g.members))})
+	return append(out, GroupEffect{Kind: StoreGroupRecord, RecordVersion: s.version, MemberCount: int32(len(g.members))})
 }
 
-func (g *Group) snapshot(plan *Plan) *groupSnapshot {
-	snapshot := &groupSnapshot{generation: g.generation, leader: g.leader, plan: plan, members: make([]storedMember, len(g.members))}
+func (g *Group) snapshot(plan *GroupAssignment) *groupSnapshot {
+	snapshot := &groupSnapshot{generation: g.generation, leader: g.leader, assignment: plan, members: make([]storedMember, len(g.members))}
 	for i := range g.members {
 		m := &g.members[i]
-		snapshot.members[i] = storedMember{key: m.key, static: m.static, subscription: m.subscription}
+		snapshot.members[i] = storedMember{key: m.key, isStatic: m.isStatic, subscription: m.subscription}
 	}
 	return snapshot
 }
 
-// OnStored reports the result of a GroupStore. err is NoGroupError if the record was committed,
-// NotCoordinator if the broker no longer leads the offsets partition, or CoordinatorNotAvailable
-// for too few replicas or a timeout (appendGroupMetadataErrorToResponseError). A record that
-// outlives its coordinator must be reported between Crash or Unload and Load; after Load it is
-// ignored.
+// OnStored reports the result of a StoreGroupRecord effect. err is NoGroupError if the record was
+// committed, NotCoordinator if the broker no longer leads the offsets partition, or
+// CoordinatorNotAvailable for too few replicas or a timeout
+// (appendGroupMetadataErrorToResponseError). If a record survives in the log after its coordinator
+// is gone, the caller must report it between Crash or Unload and the next Load. A report after Load
+// is ignored.
 func (g *Group) OnStored(now sim.Time, version int32, err GroupError, out []GroupEffect) []GroupEffect {
 	if g.usesConsumerProtocol() {
-		g.consumer.onStored(version, err)
+		g.consumerProtocol.onRecordCommitted(version, err)
 		return out
 	}
 	i := slices.IndexFunc(g.pendingWrites, func(s pendingWrite) bool { return s.version == version })
@@ -80,31 +82,31 @@ func (g *Group) OnStored(now sim.Time, version int32, err GroupError, out []Grou
 	s := g.pendingWrites[i]
 	g.pendingWrites = slices.Delete(g.pendingWrites, i, i+1)
 	if err == NoGroupError {
-		g.stored = s.snapshot
+		g.committedSnapshot = s.snapshot
 	}
-	switch s.kind {
-	case storePlan:
-		return g.onPlanStored(now, s, err, out)
-	case storeStatic:
+	switch s.reason {
+	case writeForAssignment:
+		return g.onAssignmentStored(now, s, err, out)
+	case writeForStaticRejoin:
 		return g.onStaticMemberStored(now, s, err, out)
-	case storeEmpty:
+	case writeForEmptyGroup:
 	}
 	return out
 }
 
-// onPlanStored completes the rebalance by sending every waiting member its assignment.
-func (g *Group) onPlanStored(now sim.Time, s pendingWrite, err GroupError, out []GroupEffect) []GroupEffect {
+// onAssignmentStored completes the rebalance by sending every waiting member its assignment.
+func (g *Group) onAssignmentStored(now sim.Time, s pendingWrite, err GroupError, out []GroupEffect) []GroupEffect {
 	if g.state != GroupCompletingRebalance || s.generation != g.generation {
 		return out
 	}
 	if err != NoGroupError {
-		g.plan = nil
+		g.assignment = nil
 		for i := range g.members {
 			out = g.completeSyncAndRenewSession(now, i, err, out)
 		}
 		return g.prepareRebalance(now, out)
 	}
-	g.plan = s.plan
+	g.assignment = s.assignment
 	for i := range g.members {
 		out = g.completeSyncAndRenewSession(now, i, NoGroupError, out)
 	}
@@ -134,13 +136,13 @@ func (g *Group) onStaticMemberStored(now sim.Time, s pendingWrite, err GroupErro
 	}
 	m.awaitingJoin = false
 	effect := g.joinResponse(i, m.joinSequence)
-	effect.Response.SkipAssignment = effect.Response.Roster != nil
+	effect.Response.SkipAssignment = effect.Response.MemberList != nil
 	return append(out, effect)
 }
 
 // BeginLoad notifies the group that a broker has become its coordinator and is reading the offsets
 // partition. Until Load, the group responds with COORDINATOR_LOAD_IN_PROGRESS.
-func (g *Group) BeginLoad() { g.hosting = loadingGroup }
+func (g *Group) BeginLoad() { g.coordinatorState = coordinatorLoading }
 
 // Load restores the group from its stored record and gives every member a full session
 // (GroupMetadataManager.java replay, onLoaded). Unstored state is lost, such as a rebalance in
@@ -148,20 +150,20 @@ func (g *Group) BeginLoad() { g.hosting = loadingGroup }
 func (g *Group) Load(now sim.Time, out []GroupEffect) []GroupEffect {
 	g.clearMembers()
 	g.pendingWrites = g.pendingWrites[:0]
-	g.hosting = hosted
-	g.upgraded = g.consumer.stored.epoch > 0
+	g.coordinatorState = coordinatorActive
+	g.upgradedToConsumerProtocol = g.consumerProtocol.committedState.groupEpoch > 0
 	if g.usesConsumerProtocol() {
 		return g.loadConsumerGroup(now, out)
 	}
-	g.consumer.pendingRecords, g.consumer.committedCount = g.consumer.pendingRecords[:0], 0 // discard the records of an upgrade that was not committed
+	g.consumerProtocol.pendingRecords, g.consumerProtocol.committedRecordCount = g.consumerProtocol.pendingRecords[:0], 0 // discard the records of an upgrade that was not committed
 	g.state, g.previousState = GroupEmpty, GroupDead
-	if g.stored == nil {
-		g.generation, g.leader, g.plan = 0, NoMember(), nil
+	if g.committedSnapshot == nil {
+		g.generation, g.leader, g.assignment = 0, NoMember(), nil
 		return out
 	}
-	g.generation, g.leader, g.plan = g.stored.generation, g.stored.leader, g.stored.plan
-	for _, m := range g.stored.members {
-		g.members = append(g.members, groupMember{key: m.key, static: m.static, subscription: m.subscription, session: noDeadline()})
+	g.generation, g.leader, g.assignment = g.committedSnapshot.generation, g.committedSnapshot.leader, g.committedSnapshot.assignment
+	for _, m := range g.committedSnapshot.members {
+		g.members = append(g.members, classicGroupMember{key: m.key, isStatic: m.isStatic, subscription: m.subscription, sessionDeadline: noDeadline()})
 	}
 	if len(g.members) > 0 {
 		g.state = GroupStable
@@ -187,12 +189,12 @@ func (g *Group) Unload(out []GroupEffect) []GroupEffect {
 // coordinator's process died.
 func (g *Group) Crash() {
 	g.clearMembers()
-	g.hosting = notHosted
+	g.coordinatorState = coordinatorUnloaded
 	g.transitionTo(GroupDead)
 }
 
 func (g *Group) clearMembers() {
-	g.consumer.members = g.consumer.members[:0]
+	g.consumerProtocol.members = g.consumerProtocol.members[:0]
 	g.clearClassicState()
 }
 

@@ -18,74 +18,74 @@ type accumulator struct {
 	client scenario.Client
 	config *scenario.ProducerConfig
 
-	partitions    []producerPartition
-	nonEmpty      indexSet // partitions with queued batches
-	ready         indexSet // partitions whose first batch may be sent now
-	backingOff    indexSet // partitions whose first batch may be in retry backoff
-	leaderless    indexSet
-	allPartitions indexSet // set of every partition, for use as a mask
-	ledByBroker   indexSet // one partition set per broker; broker b's starts at word b*wordsPerSet
-	dirtyBrokers  indexSet // brokers that may have something new to send
-	anyDirty      bool
-	wordsPerSet   int
+	partitions              []producerPartition
+	nonEmptyPartitions      indexSet // partitions with queued batches
+	readyPartitions         indexSet // partitions whose first batch may be sent now
+	partitionsInBackoff     indexSet // partitions whose first batch may be in retry backoff
+	leaderlessPartitions    indexSet
+	allPartitions           indexSet // set of every partition, for use as a mask
+	partitionsByLeader      indexSet // bit sets of the partitions that each broker leads, concatenated in broker order
+	brokersToDrain          indexSet // brokers that may have something new to send
+	hasBrokersToDrain       bool
+	wordsPerPartitionBitset int
 
-	batches        []Batch
-	freeBatch      BatchID
-	retiredBatches []BatchID
-	incomplete     batchList
-	lingering      batchList
+	batches           []Batch
+	firstFreeBatch    BatchID
+	batchesToRecycle  []BatchID
+	incompleteBatches batchList
+	lingeringBatches  batchList
 
-	exhausted      bool // a record is waiting for buffer memory
-	memoryFreed    bool // memory was released since waiting records were last admitted
-	recordCount    int64
-	memoryUsed     unit.Bytes
-	usedPartitions int // number of partitions that have had a batch
+	isBufferExhausted  bool // a record is waiting for buffer memory
+	memoryFreed        bool // memory was released since waiting records were last admitted
+	recordCount        int64
+	memoryUsed         unit.Bytes
+	usedPartitionCount int // number of partitions that have had a batch
 }
 
 // A producerPartition holds a producer's metadata, batches and sequence state for one partition.
 type producerPartition struct {
 	leader               kafka.BrokerID
 	leaderEpoch          kafka.LeaderEpoch // newest leader epoch seen
-	inSync               bool              // every replica is in the ISR
-	loadError            bool              // kgo: the last metadata had no leader; the old one is kept
+	allReplicasInSync    bool              // every replica is in the ISR
+	hasMetadataLoadError bool              // kgo: the last metadata had no leader, so the previous leader is kept
 	awaitingMetadata     bool              // kgo's failing flag: nothing is sent until new metadata arrives
-	muted                bool              // Java with max.in.flight=1: a batch is in flight
+	muted                bool              // Java with max.in.flight=1: sending is paused while a batch is in flight
 	lastSendSucceeded    bool              // kgo okOnSink: the last response from this leader was a success
 	needsSequenceRewrite bool              // Java: sequences are rewritten at the next epoch bump
-	needsSequenceReset   bool              // kgo needSeqReset: the next oldest batch starts at sequence 0
+	needsSequenceReset   bool              // kgo needSeqReset: sequences restart at 0 once no batch is in flight
 	hasHadBatch          bool
 
-	queue           batchList // batches waiting to be sent, in order
-	queuedBatches   int32
-	inFlight        int32          // requests in flight that contain a batch of this partition
-	inFlightBroker  kafka.BrokerID // kgo inflightOnSink: the broker that has the requests in flight
-	bufferedRecords int64          // records not yet completed
-	// unacked lists batches in sequence order. For kgo, it holds those sent and not yet answered.
-	// For an idempotent Java producer, it holds all incomplete batches that have a sequence,
-	// whether in flight or requeued.
-	unacked batchList
+	queue                batchList // batches waiting to be sent, in order
+	queuedBatchCount     int32
+	inFlightRequestCount int32          // requests in flight that contain a batch of this partition
+	inFlightBroker       kafka.BrokerID // kgo inflightOnSink: the broker that has the requests in flight
+	bufferedRecordCount  int64          // records not yet completed
+	// unackedBatches lists unacknowledged batches in sequence order. For franz-go (kgo), these are
+	// the batches sent and not yet answered. For an idempotent Java producer, they are all
+	// incomplete batches that have a sequence number, whether in flight or requeued.
+	unackedBatches batchList
 
 	nextSequence         int32 // sequence of the next batch to be sent
 	firstUnackedSequence int32 // kgo batch0Seq: sequence of the oldest batch
 	lastAckedSequence    int32 // -1 if no batch has been acknowledged
-	sequenceEpoch        int16 // producer epoch of the sequences
+	producerEpoch        int16 // producer epoch that the partition's sequence numbers belong to
 	unresolvedSequence   int32 // Java: sequence after the last expired batch; -1 for none
 }
 
 func newAccumulator(client scenario.Client, config *scenario.ProducerConfig, partitions, brokers int) accumulator {
-	words := wordsFor(partitions)
+	words := bitsetWordCount(partitions)
 	a := accumulator{
 		client: client, config: config,
-		partitions:    make([]producerPartition, partitions),
-		nonEmpty:      make(indexSet, words),
-		ready:         make(indexSet, words),
-		backingOff:    make(indexSet, words),
-		leaderless:    make(indexSet, words),
-		allPartitions: make(indexSet, words),
-		ledByBroker:   make(indexSet, words*(brokers+1)),
-		dirtyBrokers:  make(indexSet, wordsFor(brokers+1)),
-		wordsPerSet:   words,
-		freeBatch:     NoBatch,
+		partitions:              make([]producerPartition, partitions),
+		nonEmptyPartitions:      make(indexSet, words),
+		readyPartitions:         make(indexSet, words),
+		partitionsInBackoff:     make(indexSet, words),
+		leaderlessPartitions:    make(indexSet, words),
+		allPartitions:           make(indexSet, words),
+		partitionsByLeader:      make(indexSet, words*(brokers+1)),
+		brokersToDrain:          make(indexSet, bitsetWordCount(brokers+1)),
+		wordsPerPartitionBitset: words,
+		firstFreeBatch:          NoBatch,
 	}
 	for i := range a.partitions {
 		a.allPartitions.add(int32(i))
@@ -97,62 +97,62 @@ func newAccumulator(client scenario.Client, config *scenario.ProducerConfig, par
 func (a *accumulator) reset() {
 	for i := range a.partitions {
 		a.partitions[i] = producerPartition{
-			leader: kafka.NoBroker, leaderEpoch: -1, queue: emptyBatchList(), unacked: emptyBatchList(), inFlightBroker: kafka.NoBroker,
-			lastAckedSequence: -1, sequenceEpoch: replication.NoProducerEpoch, unresolvedSequence: -1,
+			leader: kafka.NoBroker, leaderEpoch: -1, queue: emptyBatchList(), unackedBatches: emptyBatchList(), inFlightBroker: kafka.NoBroker,
+			lastAckedSequence: -1, producerEpoch: replication.NoProducerEpoch, unresolvedSequence: -1,
 		}
 	}
-	a.nonEmpty.clear()
-	a.ready.clear()
-	a.backingOff.clear()
-	a.ledByBroker.clear()
-	a.dirtyBrokers.clear()
-	copy(a.leaderless, a.allPartitions)
-	a.anyDirty = false
-	a.incomplete, a.lingering = emptyBatchList(), emptyBatchList()
-	a.exhausted, a.memoryFreed, a.recordCount, a.memoryUsed = false, false, 0, 0
-	a.usedPartitions = 0
+	a.nonEmptyPartitions.clear()
+	a.readyPartitions.clear()
+	a.partitionsInBackoff.clear()
+	a.partitionsByLeader.clear()
+	a.brokersToDrain.clear()
+	copy(a.leaderlessPartitions, a.allPartitions)
+	a.hasBrokersToDrain = false
+	a.incompleteBatches, a.lingeringBatches = emptyBatchList(), emptyBatchList()
+	a.isBufferExhausted, a.memoryFreed, a.recordCount, a.memoryUsed = false, false, 0, 0
+	a.usedPartitionCount = 0
 }
 
 // appendRecord adds r to batch b and returns the id of the batch's previous last record.
 func (a *accumulator) appendRecord(b BatchID, r Record) (previous int32) {
 	batch := &a.batches[b]
-	previous = batch.Last
-	if batch.Count == 0 {
-		batch.First = r.ID
+	previous = batch.LastRecordID
+	if batch.RecordCount == 0 {
+		batch.FirstRecordID = r.ID
 	}
-	batch.Last = r.ID
-	batch.Count++
+	batch.LastRecordID = r.ID
+	batch.RecordCount++
 	batch.uncompressedBytes += r.Size
 	batch.Bytes = a.wireSize(batch.uncompressedBytes)
-	a.partitions[batch.Partition].bufferedRecords++
+	a.partitions[batch.Partition].bufferedRecordCount++
 	a.recordCount++
 	return previous
 }
 
-// estimateBatchSize returns the Java client's size estimate for a batch with raw bytes of
-// uncompressed records (MemoryRecordsBuilder.estimatedBytesWritten).
-func (a *accumulator) estimateBatchSize(raw unit.Bytes) unit.Bytes {
+// estimateBatchSize returns the Java client's size estimate for a batch whose records have the
+// given uncompressed size (MemoryRecordsBuilder.estimatedBytesWritten).
+func (a *accumulator) estimateBatchSize(uncompressed unit.Bytes) unit.Bytes {
 	if a.config.CompressionRatio != 1 {
-		raw = unit.Bytes(EstimatedSize(a.config, float64(raw)))
+		uncompressed = unit.Bytes(EstimatedCompressedSize(a.config, float64(uncompressed)))
 	}
-	return javaBatchOverhead + raw
+	return javaBatchOverhead + uncompressed
 }
 
-// EstimatedSize returns the space that the Java client reserves in a batch for raw bytes of
-// uncompressed records.
-func EstimatedSize(c *scenario.ProducerConfig, raw float64) float64 {
+// EstimatedCompressedSize returns the bytes that the Java client reserves in a batch for records of
+// the given uncompressed size in bytes.
+func EstimatedCompressedSize(c *scenario.ProducerConfig, uncompressed float64) float64 {
 	if c.CompressionRatio == 1 {
-		return raw
+		return uncompressed
 	}
-	return raw * c.CompressionRatio * javaCompressionSafetyFactor
+	return uncompressed * c.CompressionRatio * javaCompressionSafetyFactor
 }
 
 // wireSize is the size of a batch in a request.
-func (a *accumulator) wireSize(raw unit.Bytes) unit.Bytes {
+func (a *accumulator) wireSize(uncompressed unit.Bytes) unit.Bytes {
 	if ratio := a.config.CompressionRatio; ratio != 1 {
-		raw = unit.Bytes(float64(raw) * ratio)
+		uncompressed = unit.Bytes(float64(uncompressed) * ratio)
 	}
-	return javaBatchOverhead + raw
+	return javaBatchOverhead + uncompressed
 }
 
 // isFull reports whether batch b can take no more records (MemoryRecordsBuilder.isFull).
@@ -161,26 +161,26 @@ func (a *accumulator) isFull(b BatchID) bool {
 	return batch.flags&batchClosed != 0 || a.estimateBatchSize(batch.uncompressedBytes) >= batch.reservedMemory
 }
 
-// markExhausted makes all lingering batches ready because a record is waiting for memory
+// markBufferExhausted makes all lingering batches ready because a record is waiting for memory
 // (RecordAccumulator.partitionReady "exhausted"; kgo unlingerDueToMaxRecsBuffered).
-func (a *accumulator) markExhausted(now sim.Time) {
-	if a.exhausted {
+func (a *accumulator) markBufferExhausted(now sim.Time) {
+	if a.isBufferExhausted {
 		return
 	}
-	a.exhausted = true
-	for part := a.nonEmpty.next(a.allPartitions, 0); part >= 0; part = a.nonEmpty.next(a.allPartitions, part+1) {
-		a.updateReadiness(now, part)
+	a.isBufferExhausted = true
+	for partition := a.nonEmptyPartitions.nextCommonMember(a.allPartitions, 0); partition >= 0; partition = a.nonEmptyPartitions.nextCommonMember(a.allPartitions, partition+1) {
+		a.updateReadiness(now, partition)
 	}
 }
 
-// expireLingers makes the batches that have lingered for linger.ms ready.
-func (a *accumulator) expireLingers(now sim.Time) {
+// endExpiredLingers makes the batches that have lingered for linger.ms ready.
+func (a *accumulator) endExpiredLingers(now sim.Time) {
 	a.stopLingeringAfter(now, a.config.Linger)
 }
 
 // stopLingeringAfter makes the batches that have lingered for at least minLinger ready.
 func (a *accumulator) stopLingeringAfter(now sim.Time, minLinger time.Duration) {
-	for b := a.lingering.head; b != NoBatch && a.batches[b].lingerStart.Add(minLinger) <= now; b = a.lingering.head {
+	for b := a.lingeringBatches.head; b != NoBatch && a.batches[b].lingerStart.Add(minLinger) <= now; b = a.lingeringBatches.head {
 		a.stopLinger(b)
 		a.updateReadiness(now, a.batches[b].Partition)
 	}
@@ -188,10 +188,10 @@ func (a *accumulator) stopLingeringAfter(now sim.Time, minLinger time.Duration) 
 
 // updateReadiness recomputes whether the first batch of a partition may be sent now. It must be
 // called after any change that affects this.
-func (a *accumulator) updateReadiness(now sim.Time, part int32) {
-	q := &a.partitions[part]
-	a.ready.remove(part)
-	a.backingOff.remove(part)
+func (a *accumulator) updateReadiness(now sim.Time, partition int32) {
+	q := &a.partitions[partition]
+	a.readyPartitions.remove(partition)
+	a.partitionsInBackoff.remove(partition)
 	head := q.queue.head
 	if head == NoBatch {
 		return
@@ -202,65 +202,66 @@ func (a *accumulator) updateReadiness(now sim.Time, part int32) {
 	}
 	switch {
 	case b.retryAt > now:
-		a.backingOff.add(part)
+		a.partitionsInBackoff.add(partition)
 	case q.leader == kafka.NoBroker, q.awaitingMetadata, q.muted:
-	case q.queuedBatches > 1, b.flags&batchLingering == 0, a.exhausted, a.client == scenario.Java && a.isFull(head):
-		a.ready.add(part)
-		a.markBrokerDirty(q.leader)
+	case q.queuedBatchCount > 1, b.flags&batchLingering == 0, a.isBufferExhausted, a.client == scenario.Java && a.isFull(head):
+		a.readyPartitions.add(partition)
+		a.markBrokerForDrain(q.leader)
 	}
 }
 
-// markBrokerDirty marks a broker for a send attempt at the end of the current input.
-func (a *accumulator) markBrokerDirty(b kafka.BrokerID) {
-	a.dirtyBrokers.add(int32(b))
-	a.anyDirty = true
+// markBrokerForDrain marks a broker that may have batches to send. The producer tries to send them
+// before the current call returns.
+func (a *accumulator) markBrokerForDrain(b kafka.BrokerID) {
+	a.brokersToDrain.add(int32(b))
+	a.hasBrokersToDrain = true
 }
 
-func (a *accumulator) ledBy(b kafka.BrokerID) indexSet {
-	return a.ledByBroker[int(b)*a.wordsPerSet : (int(b)+1)*a.wordsPerSet]
+func (a *accumulator) partitionsLedBy(b kafka.BrokerID) indexSet {
+	return a.partitionsByLeader[int(b)*a.wordsPerPartitionBitset : (int(b)+1)*a.wordsPerPartitionBitset]
 }
 
 // setLeader sets the leader of a partition, which may be NoBroker.
-func (a *accumulator) setLeader(part int32, leader kafka.BrokerID) {
-	q := &a.partitions[part]
+func (a *accumulator) setLeader(partition int32, leader kafka.BrokerID) {
+	q := &a.partitions[partition]
 	if q.leader == leader {
 		return
 	}
 	if q.leader == kafka.NoBroker {
-		a.leaderless.remove(part)
+		a.leaderlessPartitions.remove(partition)
 	} else {
-		a.ledBy(q.leader).remove(part)
+		a.partitionsLedBy(q.leader).remove(partition)
 	}
 	q.leader = leader
 	if leader == kafka.NoBroker {
-		a.leaderless.add(part)
+		a.leaderlessPartitions.add(partition)
 	} else {
-		a.ledBy(leader).add(part)
+		a.partitionsLedBy(leader).add(partition)
 	}
 }
 
-// drainStart returns the first partition led by broker id at or after from, wrapping around if
+// firstPartitionToDrain returns the first partition led by broker id at or after from, wrapping around if
 // there is none.
-func (a *accumulator) drainStart(id kafka.BrokerID, from int32) int32 {
-	led := a.ledBy(id)
-	if start := led.next(led, from); start >= 0 {
+func (a *accumulator) firstPartitionToDrain(id kafka.BrokerID, from int32) int32 {
+	led := a.partitionsLedBy(id)
+	if start := led.nextCommonMember(led, from); start >= 0 {
 		return start
 	}
-	return led.next(led, 0)
+	return led.nextCommonMember(led, 0)
 }
 
 // partitionsToDrain iterates over the partitions that broker id leads and that have queued batches,
 // beginning at start and wrapping around once.
 func (a *accumulator) partitionsToDrain(id kafka.BrokerID, start int32) iter.Seq[int32] {
-	return func(yield func(part int32) bool) {
-		led := a.ledBy(id)
-		for part := a.nonEmpty.next(led, start); part >= 0; part = a.nonEmpty.next(led, part+1) {
-			if !yield(part) {
+	return func(yield func(partition int32) bool) {
+		led := a.partitionsLedBy(id)
+		for partition := a.nonEmptyPartitions.nextCommonMember(led, start); partition >= 0; partition = a.nonEmptyPartitions.nextCommonMember(led, partition+1) {
+			if !yield(partition) {
 				return
 			}
 		}
-		for part := a.nonEmpty.next(led, 0); part >= 0 && part < start; part = a.nonEmpty.next(led, part+1) {
-			if !yield(part) {
+		for partition := a.nonEmptyPartitions.nextCommonMember(led, 0); partition >= 0 && partition < start; partition = a.nonEmptyPartitions.nextCommonMember(led, partition+1) {
+			if !yield(partition) {
 				return
 			}
 		}
@@ -282,22 +283,22 @@ func (a *accumulator) drainBatch(d *drainedBatches, id BatchID) {
 	b.state = batchSent
 	b.flags |= batchClosed
 	b.retryAt = 0
-	b.Next = NoBatch
+	b.NextInRequest = NoBatch
 	if d.count == 0 {
 		d.first = id
 	} else {
-		a.batches[d.last].Next = id
+		a.batches[d.last].NextInRequest = id
 	}
 	d.last = id
 	d.count++
 	d.bytes += b.Bytes
 }
 
-// assumeDelivered completes batches sent with acks=0, which get no response.
-func (a *accumulator) assumeDelivered(first BatchID, out []Effect) []Effect {
-	for b := first; b != NoBatch; b = a.batches[b].Next {
+// completeAcksZeroBatches completes batches sent with acks=0, which get no response.
+func (a *accumulator) completeAcksZeroBatches(first BatchID, out []Effect) []Effect {
+	for b := first; b != NoBatch; b = a.batches[b].NextInRequest {
 		if a.client == scenario.FranzGo {
-			a.unlink(&a.partitions[a.batches[b].Partition].unacked, unackedLinks, b)
+			a.unlink(&a.partitions[a.batches[b].Partition].unackedBatches, unackedBatchList, b)
 		}
 		out = a.completeBatch(b, OutcomeAcked, ProduceOK, -1, out)
 	}

@@ -11,41 +11,41 @@ import (
 // A Batch is a group of records that a producer sends to one partition as a unit. The caller may
 // read the exported fields.
 type Batch struct {
-	Partition   int32 // partition index within the topic
-	Count       int32 // number of records
-	First, Last int32 // first and last record id; the caller links the records in between
-	Bytes       unit.Bytes
-	Created     sim.Time
-	// Sequence (of the first record), ProducerID and Epoch are set when an idempotent producer
-	// first sends the batch. An epoch bump rewrites them, so the caller must copy them when a
-	// request is sent.
-	Sequence   int32
-	ProducerID int64
-	Epoch      int16
-	// Next is the next batch in the same request, or NoBatch.
-	Next BatchID
+	Partition                   int32 // partition index within the topic
+	RecordCount                 int32 // number of records
+	FirstRecordID, LastRecordID int32 // first and last record id; the caller links the records in between
+	Bytes                       unit.Bytes
+	CreatedAt                   sim.Time
+	// BaseSequence (the sequence number of the first record), ProducerID and ProducerEpoch are set
+	// when an idempotent producer first sends the batch. An epoch bump rewrites them, so the caller
+	// must copy them when a request is sent.
+	BaseSequence  int32
+	ProducerID    int64
+	ProducerEpoch int16
+	// NextInRequest is the next batch in the same request, or NoBatch.
+	NextInRequest BatchID
 
 	state                  batchState
 	flags                  batchFlags
-	attempts               int32             // number of failed send attempts
+	failedAttempts         int32             // number of failed send attempts
 	leaderEpoch            kafka.LeaderEpoch // newest leader epoch known when the batch was last checked
-	attemptsAtLeaderChange int32             // value of attempts when leaderEpoch last increased
+	attemptsAtLeaderChange int32             // value of failedAttempts when leaderEpoch last increased
 	uncompressedBytes      unit.Bytes        // total size of the records before compression
 	reservedMemory         unit.Bytes        // buffer memory held by this batch
 	lingerStart            sim.Time
 	retryAt                sim.Time // end of the retry backoff; 0 if none
-	links                  [4]batchLink
+	linksByList            [4]batchLink
 }
 
 // batchState is the stage of a batch's lifecycle.
 type batchState uint8
 
 const (
-	batchFree      batchState = iota
-	batchQueued               // in its partition's queue
-	batchSent                 // in a request, not in the queue
-	batchCompleted            // BatchDone was emitted, but a request may still reference the batch
-	batchRetired              // no longer referenced by the producer
+	batchFree       batchState = iota
+	batchQueued                // in its partition's queue
+	batchSent                  // in a request, not in the queue
+	batchCompleted             // BatchDone was emitted, but a request may still reference the batch
+	batchRecyclable            // no longer referenced by the producer
 )
 
 // batchFlags is a bit set of batch properties.
@@ -54,94 +54,98 @@ type batchFlags uint16
 const (
 	batchClosed           batchFlags = 1 << iota // accepts no more records
 	batchInFlight                                // part of a request in flight
-	batchLingering                               // in the linger list
-	batchSequenced                               // has been assigned a sequence number
-	batchRetried                                 // was requeued after a failed send
+	batchLingering                               // the batch is waiting for linger.ms to elapse
+	batchHasSequence                             // the batch has been assigned a sequence number
+	batchRetried                                 // the batch was requeued after a failed send
 	batchSequenceReset                           // an epoch bump has rewritten its sequence since it was last sent
-	batchMaybeAppended                           // kgo: may already be in a log, so it must not be failed
+	batchPossiblyInLog                           // kgo: the broker may have appended the batch, so it must not be failed
 	batchAwaitingResponse                        // kgo: has had no response since it was last sent
 	batchFromSplit                               // Java: created by splitting a larger batch
 )
 
-// listKind selects which of a batch's links a list uses.
-type listKind uint8
+// batchListKind identifies one of the linked lists that a batch can be in. It is an index into
+// Batch.linksByList.
+type batchListKind uint8
 
 const (
-	queueLinks      listKind = iota // a partition's send queue
-	incompleteLinks                 // all incomplete batches, oldest first
-	lingerLinks                     // all lingering batches, oldest first
-	unackedLinks                    // a partition's unacknowledged batches; see producerPartition.unacked
+	partitionQueueList  batchListKind = iota // a partition's send queue
+	incompleteBatchList                      // all incomplete batches, oldest first
+	lingeringBatchList                       // all lingering batches, oldest first
+	unackedBatchList                         // a partition's unacknowledged batches, in sequence order
 )
 
 // A batchLink holds a batch's neighbours in one list.
 type batchLink struct{ prev, next BatchID }
 
-// A batchList is a doubly linked list through the slab of batches.
+// A batchList is a doubly linked list of batches. Its links are indexes into accumulator.batches.
 type batchList struct{ head, tail BatchID }
 
 func emptyBatchList() batchList { return batchList{NoBatch, NoBatch} }
 
-func (a *accumulator) pushBack(l *batchList, k listKind, b BatchID) { a.insertAfter(l, k, l.tail, b) }
+func (a *accumulator) pushBack(l *batchList, k batchListKind, b BatchID) {
+	a.insertAfter(l, k, l.tail, b)
+}
 
-// insertAfter inserts b after the batch after, or at the head of the list if after is NoBatch.
-func (a *accumulator) insertAfter(l *batchList, k listKind, after, b BatchID) {
+// insertAfter inserts batch b into list l, directly behind the batch given by the parameter after.
+// If after is NoBatch, b becomes the head of the list.
+func (a *accumulator) insertAfter(l *batchList, k batchListKind, after, b BatchID) {
 	next := l.head
 	if after != NoBatch {
-		next = a.batches[after].links[k].next
+		next = a.batches[after].linksByList[k].next
 	}
-	a.batches[b].links[k] = batchLink{after, next}
+	a.batches[b].linksByList[k] = batchLink{after, next}
 	if after == NoBatch {
 		l.head = b
 	} else {
-		a.batches[after].links[k].next = b
+		a.batches[after].linksByList[k].next = b
 	}
 	if next == NoBatch {
 		l.tail = b
 	} else {
-		a.batches[next].links[k].prev = b
+		a.batches[next].linksByList[k].prev = b
 	}
 }
 
-func (a *accumulator) unlink(l *batchList, k listKind, b BatchID) {
-	link := a.batches[b].links[k]
+func (a *accumulator) unlink(l *batchList, k batchListKind, b BatchID) {
+	link := a.batches[b].linksByList[k]
 	if link.prev == NoBatch {
 		l.head = link.next
 	} else {
-		a.batches[link.prev].links[k].next = link.next
+		a.batches[link.prev].linksByList[k].next = link.next
 	}
 	if link.next == NoBatch {
 		l.tail = link.prev
 	} else {
-		a.batches[link.next].links[k].prev = link.prev
+		a.batches[link.next].linksByList[k].prev = link.prev
 	}
 }
 
 // allocateBatch returns a new empty batch for a partition. The batch is not in any list yet.
-func (a *accumulator) allocateBatch(part int32, created sim.Time) BatchID {
-	b := a.freeBatch
+func (a *accumulator) allocateBatch(partition int32, created sim.Time) BatchID {
+	b := a.firstFreeBatch
 	if b != NoBatch {
-		a.freeBatch = a.batches[b].Next
+		a.firstFreeBatch = a.batches[b].NextInRequest
 	} else {
 		b = BatchID(len(a.batches))
 		a.batches = append(a.batches, Batch{})
 	}
 	a.batches[b] = Batch{
-		Partition: part, First: NoRecord, Last: NoRecord, Created: created,
-		Sequence: -1, ProducerID: -1, Epoch: replication.NoProducerEpoch,
-		Next: NoBatch, state: batchQueued, leaderEpoch: -1,
+		Partition: partition, FirstRecordID: NoRecord, LastRecordID: NoRecord, CreatedAt: created,
+		BaseSequence: -1, ProducerID: -1, ProducerEpoch: replication.NoProducerEpoch,
+		NextInRequest: NoBatch, state: batchQueued, leaderEpoch: -1,
 	}
 	return b
 }
 
 // newBatch creates an empty batch at the end of a partition's queue.
-func (a *accumulator) newBatch(now sim.Time, part int32) BatchID {
-	b := a.allocateBatch(part, now)
-	a.pushBack(&a.incomplete, incompleteLinks, b)
-	q := &a.partitions[part]
+func (a *accumulator) newBatch(now sim.Time, partition int32) BatchID {
+	b := a.allocateBatch(partition, now)
+	a.pushBack(&a.incompleteBatches, incompleteBatchList, b)
+	q := &a.partitions[partition]
 	a.enqueue(q, q.queue.tail, b)
 	if !q.hasHadBatch {
 		q.hasHadBatch = true
-		a.usedPartitions++
+		a.usedPartitionCount++
 	}
 	if a.config.Linger > 0 {
 		a.startLinger(now, b)
@@ -149,21 +153,22 @@ func (a *accumulator) newBatch(now sim.Time, part int32) BatchID {
 	return b
 }
 
-// enqueue inserts b into its partition's queue, following the batch after.
+// enqueue inserts batch b into its partition's queue, directly behind the batch given by the
+// parameter after. If after is NoBatch, b becomes the head of the queue.
 func (a *accumulator) enqueue(q *producerPartition, after, b BatchID) {
-	a.insertAfter(&q.queue, queueLinks, after, b)
+	a.insertAfter(&q.queue, partitionQueueList, after, b)
 	a.batches[b].state = batchQueued
-	q.queuedBatches++
-	a.nonEmpty.add(a.batches[b].Partition)
+	q.queuedBatchCount++
+	a.nonEmptyPartitions.add(a.batches[b].Partition)
 }
 
 // dequeue removes b from its partition's queue.
 func (a *accumulator) dequeue(q *producerPartition, b BatchID) {
-	a.unlink(&q.queue, queueLinks, b)
-	q.queuedBatches--
-	if q.queuedBatches == 0 {
-		a.nonEmpty.remove(a.batches[b].Partition)
-		a.ready.remove(a.batches[b].Partition)
+	a.unlink(&q.queue, partitionQueueList, b)
+	q.queuedBatchCount--
+	if q.queuedBatchCount == 0 {
+		a.nonEmptyPartitions.remove(a.batches[b].Partition)
+		a.readyPartitions.remove(a.batches[b].Partition)
 	}
 	a.stopLinger(b)
 }
@@ -173,7 +178,7 @@ func (a *accumulator) startLinger(now sim.Time, b BatchID) {
 	if batch.flags&batchLingering == 0 {
 		batch.flags |= batchLingering
 		batch.lingerStart = now
-		a.pushBack(&a.lingering, lingerLinks, b)
+		a.pushBack(&a.lingeringBatches, lingeringBatchList, b)
 	}
 }
 
@@ -181,24 +186,25 @@ func (a *accumulator) stopLinger(b BatchID) {
 	batch := &a.batches[b]
 	if batch.flags&batchLingering != 0 {
 		batch.flags &^= batchLingering
-		a.unlink(&a.lingering, lingerLinks, b)
+		a.unlink(&a.lingeringBatches, lingeringBatchList, b)
 	}
 }
 
 // completeBatch completes a batch that is not in any queue and emits its BatchDone effect.
-func (a *accumulator) completeBatch(b BatchID, outcome Outcome, code ProduceError, offset kafka.Offset, out []Effect) []Effect {
+func (a *accumulator) completeBatch(b BatchID, outcome DeliveryOutcome, code ProduceError, offset kafka.Offset, out []Effect) []Effect {
 	batch := &a.batches[b]
 	batch.state = batchCompleted
-	a.unlink(&a.incomplete, incompleteLinks, b)
-	a.partitions[batch.Partition].bufferedRecords -= int64(batch.Count)
-	a.recordCount -= int64(batch.Count)
+	a.unlink(&a.incompleteBatches, incompleteBatchList, b)
+	a.partitions[batch.Partition].bufferedRecordCount -= int64(batch.RecordCount)
+	a.recordCount -= int64(batch.RecordCount)
 	a.releaseBatch(b)
 	return append(out, Effect{Kind: BatchDone, Batch: b, Outcome: outcome, Error: code, Offset: offset})
 }
 
-// releaseBatch frees the memory and slot of a completed batch as soon as possible. A Java batch
-// that expires in flight holds its memory until its request finishes (Sender.failBatch,
-// KAFKA-19012). kgo counts records, which are released when the batch completes.
+// releaseBatch frees a completed batch's buffer memory and marks the batch for reuse, as soon as
+// each is possible. A Java batch that expires in flight holds its memory until its request finishes
+// (Sender.failBatch, KAFKA-19012). franz-go (kgo) accounts for memory per record, and releases it
+// when the batch completes.
 func (a *accumulator) releaseBatch(b BatchID) {
 	batch := &a.batches[b]
 	if batch.state != batchCompleted {
@@ -210,28 +216,30 @@ func (a *accumulator) releaseBatch(b BatchID) {
 		a.memoryFreed = true
 	}
 	if batch.flags&batchInFlight == 0 {
-		batch.state = batchRetired
-		a.retiredBatches = append(a.retiredBatches, b)
+		batch.state = batchRecyclable
+		a.batchesToRecycle = append(a.batchesToRecycle, b)
 	}
 }
 
-// freeRetiredBatches makes the batch slots that the previous input retired available for reuse.
-func (a *accumulator) freeRetiredBatches() {
-	for _, b := range a.retiredBatches {
-		a.batches[b].state, a.batches[b].Next = batchFree, a.freeBatch
-		a.freeBatch = b
+// recycleBatches moves the batches that the previous producer call released to the free list. The
+// delay lets the caller read them while it handles that call's effects.
+func (a *accumulator) recycleBatches() {
+	for _, b := range a.batchesToRecycle {
+		a.batches[b].state, a.batches[b].NextInRequest = batchFree, a.firstFreeBatch
+		a.firstFreeBatch = b
 	}
-	a.retiredBatches = a.retiredBatches[:0]
+	a.batchesToRecycle = a.batchesToRecycle[:0]
 }
 
 // OldestBatchTime returns the creation time of the oldest incomplete batch, or Never if there is
 // none.
 func (p *Producer) OldestBatchTime() sim.Time {
-	if p.acc.incomplete.head == NoBatch {
+	if p.acc.incompleteBatches.head == NoBatch {
 		return sim.Never
 	}
-	return p.acc.batches[p.acc.incomplete.head].Created
+	return p.acc.batches[p.acc.incompleteBatches.head].CreatedAt
 }
 
-// Batch returns the batch with id b. The pointer is read-only and valid until the next input.
+// Batch returns the batch with id b. The pointer is read-only, and valid until the next call that
+// changes the producer.
 func (p *Producer) Batch(b BatchID) *Batch { return &p.acc.batches[b] }

@@ -38,59 +38,59 @@ func kgoConfig() scenario.ProducerConfig {
 	}
 }
 
-// A steadyProducer drives a producer in steady state: every request succeeds 2 ms after it is sent.
-type steadyProducer struct {
-	p        *Producer
-	now      sim.Time
-	wakeAt   sim.Time
-	effects  []Effect
-	inFlight []steadyRequest // FIFO queue of requests, starting at head
-	head     int
-	results  []BatchResult
-	size     unit.Bytes
-	batches  int
-	view     []PartitionMetadata
+// A steadyStateDriver drives a producer in steady state: every request succeeds 2 ms after it is sent.
+type steadyStateDriver struct {
+	producer            *Producer
+	now                 sim.Time
+	wakeAt              sim.Time
+	effects             []Effect
+	inFlight            []pendingRequest // FIFO queue of requests, starting at oldestInFlightIndex
+	oldestInFlightIndex int
+	results             []BatchResult
+	recordSize          unit.Bytes
+	sentBatchCount      int
+	partitionMetadata   []PartitionMetadata
 }
 
-type steadyRequest struct {
-	id    ProduceRequestID
-	count int32
-	due   sim.Time
+type pendingRequest struct {
+	id         ProduceRequestID
+	batchCount int32
+	responseAt sim.Time
 }
 
-func newSteadyProducer(client scenario.Client, size unit.Bytes) *steadyProducer {
+func newSteadyStateDriver(client scenario.Client, size unit.Bytes) *steadyStateDriver {
 	o := Options{
 		Client: client, Partitioner: scenario.DefaultPartitioner, Config: javaConfig(),
-		Partitions: 12, Brokers: 3, ID: 1, Stream: rng.New(1, "steady", "choices"),
+		PartitionCount: 12, BrokerCount: 3, ProducerID: 1, RandomStream: rng.New(1, "steady", "choices"),
 	}
 	if client == scenario.FranzGo {
 		o.Config = kgoConfig()
 		o.Config.BufferRecords = 100_000
 	}
-	s := &steadyProducer{
-		p: New(o), wakeAt: sim.Never, size: size, results: make([]BatchResult, 12),
-		inFlight: make([]steadyRequest, 0, 1024), effects: make([]Effect, 0, 1024),
+	s := &steadyStateDriver{
+		producer: New(o), wakeAt: sim.Never, recordSize: size, results: make([]BatchResult, 12),
+		inFlight: make([]pendingRequest, 0, 1024), effects: make([]Effect, 0, 1024),
 	}
 	for part := range 12 {
-		s.view = append(s.view, PartitionMetadata{Leader: kafka.BrokerID(1 + part%3), InSync: true})
-		s.results[part].Leader = kafka.NoBroker
+		s.partitionMetadata = append(s.partitionMetadata, PartitionMetadata{Leader: kafka.BrokerID(1 + part%3), AllReplicasInSync: true})
+		s.results[part].CurrentLeader = kafka.NoBroker
 	}
-	s.applyEffects(s.p.Start(0, s.effects[:0]))
+	s.applyEffects(s.producer.Start(0, s.effects[:0]))
 	for range 20000 {
 		s.sendRecord()
 	}
 	return s
 }
 
-func (s *steadyProducer) applyEffects(effects []Effect) {
+func (s *steadyStateDriver) applyEffects(effects []Effect) {
 	metadata, connect := false, kafka.NoBroker
 	for i := range effects {
 		switch e := &effects[i]; e.Kind {
-		case WakeAt:
-			s.wakeAt = e.At
+		case ScheduleWakeUp:
+			s.wakeAt = e.WakeAt
 		case SendProduce:
-			s.inFlight = append(s.inFlight, steadyRequest{e.Request, e.Count, s.now.Add(2 * time.Millisecond)})
-			s.batches += int(e.Count)
+			s.inFlight = append(s.inFlight, pendingRequest{e.Request, e.BatchCount, s.now.Add(2 * time.Millisecond)})
+			s.sentBatchCount += int(e.BatchCount)
 		case RequestMetadata:
 			metadata = true
 		case ConnectTo:
@@ -100,42 +100,42 @@ func (s *steadyProducer) applyEffects(effects []Effect) {
 	}
 	s.effects = effects[:0]
 	if metadata {
-		s.applyEffects(s.p.OnMetadata(s.now, s.view, s.effects))
+		s.applyEffects(s.producer.OnMetadata(s.now, s.partitionMetadata, s.effects))
 	}
 	if connect != kafka.NoBroker {
-		s.applyEffects(s.p.OnConnected(s.now, connect, s.effects))
+		s.applyEffects(s.producer.OnConnected(s.now, connect, s.effects))
 	}
 }
 
 // sendRecord advances time by 10 µs and sends one record, for a rate of 100,000 records per second.
-func (s *steadyProducer) sendRecord() {
+func (s *steadyStateDriver) sendRecord() {
 	s.now += sim.Time(10 * time.Microsecond)
 	for s.wakeAt <= s.now {
 		s.wakeAt = sim.Never
-		s.applyEffects(s.p.OnWake(s.now, s.effects))
+		s.applyEffects(s.producer.OnWake(s.now, s.effects))
 	}
-	for s.head < len(s.inFlight) && s.inFlight[s.head].due <= s.now {
-		r := s.inFlight[s.head]
-		s.head++
-		if s.head == len(s.inFlight) {
-			s.inFlight, s.head = s.inFlight[:0], 0
-		} else if s.head == 512 {
-			s.inFlight, s.head = s.inFlight[:copy(s.inFlight, s.inFlight[s.head:])], 0
+	for s.oldestInFlightIndex < len(s.inFlight) && s.inFlight[s.oldestInFlightIndex].responseAt <= s.now {
+		r := s.inFlight[s.oldestInFlightIndex]
+		s.oldestInFlightIndex++
+		if s.oldestInFlightIndex == len(s.inFlight) {
+			s.inFlight, s.oldestInFlightIndex = s.inFlight[:0], 0
+		} else if s.oldestInFlightIndex == 512 {
+			s.inFlight, s.oldestInFlightIndex = s.inFlight[:copy(s.inFlight, s.inFlight[s.oldestInFlightIndex:])], 0
 		}
-		s.applyEffects(s.p.OnProduceResponse(s.now, r.id, s.results[:r.count], s.effects))
+		s.applyEffects(s.producer.OnProduceResponse(s.now, r.id, s.results[:r.batchCount], s.effects))
 	}
-	_, _, _, out := s.p.Record(s.now, Record{ID: 1, Partition: AnyPartition, Size: s.size}, s.effects)
+	_, _, _, out := s.producer.SendRecord(s.now, Record{ID: 1, Partition: AnyPartition, Size: s.recordSize}, s.effects)
 	s.applyEffects(out)
 }
 
 func TestProducerAllocatesNothing(t *testing.T) {
 	for _, client := range []scenario.Client{scenario.Java, scenario.FranzGo} {
-		s := newSteadyProducer(client, 1000)
+		s := newSteadyStateDriver(client, 1000)
 		if n := testing.AllocsPerRun(20000, s.sendRecord); n != 0 {
 			t.Errorf("client %d: %v allocations a record", client, n)
 		}
-		if s.batches < 100 {
-			t.Errorf("client %d sent only %d batches", client, s.batches)
+		if s.sentBatchCount < 100 {
+			t.Errorf("client %d sent only %d batches", client, s.sentBatchCount)
 		}
 	}
 }
@@ -152,13 +152,13 @@ func BenchmarkProducer(b *testing.B) {
 		{"kgo-1kB", scenario.FranzGo, 1000},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			s := newSteadyProducer(c.client, c.size)
-			s.batches = 0
+			s := newSteadyStateDriver(c.client, c.size)
+			s.sentBatchCount = 0
 			b.ReportAllocs()
 			for b.Loop() {
 				s.sendRecord()
 			}
-			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(max(1, s.batches)), "ns/batch")
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(max(1, s.sentBatchCount)), "ns/batch")
 		})
 	}
 }

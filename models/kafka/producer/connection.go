@@ -17,32 +17,32 @@ const (
 	connectionOpen
 )
 
-// A producerBroker holds a producer's connection state for one broker.
-type producerBroker struct {
-	state               connectionState
-	unreachable         bool  // the connection was lost or failed to open, and has not reopened
-	missingFromMetadata bool  // Java: the latest metadata does not list this broker
-	redialed            bool  // kgo: the current dial is the immediate second attempt
-	hasResponded        bool  // kgo: the broker has responded to at least one request
-	needsBackoff        bool  // kgo: a batch in the current response must be retried after a backoff
-	gotStaleLeaderHint  bool  // kgo: the current response had a leader hint that was not newer
-	needsMetadata       bool  // kgo: a batch in the current response must wait for metadata
-	socketFull          bool  // acks=0: the socket is full and accepts a request only after the broker reads one
-	hasUnreadRequest    bool  // acks=0: the broker has not yet read the last request on a full socket
-	hasLatencyStats     bool  // readyAt and drainedAt are set
-	failures            int32 // consecutive failures of connections (Java) or requests (kgo)
-	connectFailures     int32 // Java: consecutive connection attempts that never opened
-	maxInFlight         int   // maximum number of requests in flight
-	inFlight            int
-	requestHead         int32 // oldest request in flight
-	requestTail         int32
-	drainFrom           int32    // partition at which the next request begins
-	notBefore           sim.Time // end of the backoff for connections (Java) or requests (kgo)
-	waitUntil           sim.Time // notBefore if a batch is waiting for it; otherwise Never
-	throttledUntil      sim.Time // the broker reads nothing until then because of a quota
-	lastAttemptAt       sim.Time // Java: time of the last connection attempt or disconnect
-	readyAt             sim.Time // last time that a batch was ready for this broker
-	drainedAt           sim.Time // last time that a ready batch could actually be sent
+// A brokerConnection holds a producer's connection state for one broker.
+type brokerConnection struct {
+	state                connectionState
+	unreachable          bool  // the connection was lost or failed to open, and has not reopened
+	missingFromMetadata  bool  // Java: the latest metadata does not list this broker
+	isSecondDialAttempt  bool  // kgo: the current dial is the immediate second attempt
+	hasResponded         bool  // kgo: the broker has responded to at least one request
+	needsBackoff         bool  // kgo: a batch in the current response must be retried after a backoff
+	gotStaleLeaderHint   bool  // kgo: the current response named a leader whose epoch is not newer than the known one
+	needsMetadata        bool  // kgo: a batch in the current response must wait for metadata
+	socketFull           bool  // acks=0: the socket is full and accepts a request only after the broker reads one
+	hasUnreadRequest     bool  // acks=0: the broker has not yet read the last request on a full socket
+	hasLatencyStats      bool  // lastReadyAt and lastDrainedAt are set
+	consecutiveFailures  int32 // consecutive failures of connections (Java) or requests (kgo)
+	connectFailures      int32 // Java: consecutive connection attempts that never opened
+	maxInFlight          int   // maximum number of requests in flight
+	inFlightRequestCount int
+	oldestRequestIndex   int32 // oldest request in flight
+	newestRequestIndex   int32
+	nextDrainPartition   int32    // partition at which the next request begins
+	backoffUntil         sim.Time // end of the backoff for connections (Java) or requests (kgo)
+	backoffWakeAt        sim.Time // end of the backoff if a batch is waiting for it; otherwise Never
+	throttledUntil       sim.Time // the broker reads no request until this time because of a quota
+	lastAttemptAt        sim.Time // Java: time of the last connection attempt or disconnect
+	lastReadyAt          sim.Time // last time that a batch was ready for this broker
+	lastDrainedAt        sim.Time // last time that a ready batch could actually be sent
 }
 
 // connections holds a producer's state for all brokers and its requests in flight
@@ -50,30 +50,30 @@ type producerBroker struct {
 type connections struct {
 	client  scenario.Client
 	config  *scenario.ProducerConfig
-	brokers []producerBroker // indexed by broker id; entry 0 is unused
+	brokers []brokerConnection // indexed by broker id; entry 0 is unused
 
-	requests      []producerRequest
-	freeRequest   int32
-	requestSerial int64
+	requests              []producerRequest
+	firstFreeRequestIndex int32
+	lastRequestSerial     int64
 }
 
 // reset closes all connections and drops their requests. Request serial numbers are not reset.
 func (c *connections) reset() {
 	for b := range c.brokers {
-		c.brokers[b] = producerBroker{requestHead: noRequest, requestTail: noRequest, waitUntil: sim.Never, maxInFlight: c.config.MaxInFlight}
+		c.brokers[b] = brokerConnection{oldestRequestIndex: noRequest, newestRequestIndex: noRequest, backoffWakeAt: sim.Never, maxInFlight: c.config.MaxInFlight}
 		if c.client == scenario.FranzGo && c.config.Idempotence {
 			c.brokers[b].maxInFlight = 1
 		}
 	}
-	c.requests, c.freeRequest = c.requests[:0], noRequest
+	c.requests, c.firstFreeRequestIndex = c.requests[:0], noRequest
 }
 
 // isUnreachable reports whether the connection to the broker was lost or failed to open.
-func (b *producerBroker) isUnreachable() bool { return b.unreachable }
+func (b *brokerConnection) isUnreachable() bool { return b.unreachable }
 
 // HasRequestsInFlight reports whether any request to the broker is awaiting a response.
 func (p *Producer) HasRequestsInFlight(id kafka.BrokerID) bool {
-	return p.connections.brokers[id].inFlight > 0
+	return p.connections.brokers[id].inFlightRequestCount > 0
 }
 
 // OnThrottle notifies the producer that the next response carries a throttle time. Java sends
@@ -86,8 +86,8 @@ func (p *Producer) OnThrottle(now sim.Time, id kafka.BrokerID, throttle time.Dur
 		b.throttledUntil = now.Add(throttle)
 		return
 	}
-	b.notBefore = now.Add(throttle)
-	for r := b.requestHead; r != noRequest; r = p.connections.requests[r].next {
+	b.backoffUntil = now.Add(throttle)
+	for r := b.oldestRequestIndex; r != noRequest; r = p.connections.requests[r].next {
 		p.connections.requests[r].deadline = p.connections.requests[r].deadline.Add(throttle)
 	}
 }
@@ -100,10 +100,10 @@ func (p *Producer) OnRequestRead(now sim.Time, id kafka.BrokerID, throttle time.
 	if p.crashed || b.state != connectionOpen || throttle == 0 && !b.socketFull {
 		return out
 	}
-	p.acc.freeRetiredBatches()
-	b.socketFull, b.hasUnreadRequest, b.notBefore = true, false, now.Add(throttle)
-	p.acc.markBrokerDirty(id)
-	return p.advance(now, out)
+	p.acc.recycleBatches()
+	b.socketFull, b.hasUnreadRequest, b.backoffUntil = true, false, now.Add(throttle)
+	p.acc.markBrokerForDrain(id)
+	return p.runDueActions(now, out)
 }
 
 // connect requests a connection to a broker. Java's setup timeout grows with the number of failed
@@ -124,13 +124,13 @@ func (p *Producer) OnConnected(now sim.Time, id kafka.BrokerID, out []Effect) []
 	if p.crashed || b.state != connectionPending {
 		return out
 	}
-	p.acc.freeRetiredBatches()
-	b.state, b.unreachable, b.redialed = connectionOpen, false, false
+	p.acc.recycleBatches()
+	b.state, b.unreachable, b.isSecondDialAttempt = connectionOpen, false, false
 	if p.client == scenario.Java {
-		b.failures, b.connectFailures, b.notBefore = 0, 0, 0
+		b.consecutiveFailures, b.connectFailures, b.backoffUntil = 0, 0, 0
 	}
-	p.acc.markBrokerDirty(id)
-	return p.advance(now, out)
+	p.acc.markBrokerForDrain(id)
+	return p.runDueActions(now, out)
 }
 
 // OnConnectFailed notifies the producer that the requested connection could not be opened. The Java
@@ -142,36 +142,36 @@ func (p *Producer) OnConnectFailed(now sim.Time, id kafka.BrokerID, cause Connec
 	if p.crashed || b.state != connectionPending {
 		return out
 	}
-	p.acc.freeRetiredBatches()
+	p.acc.recycleBatches()
 	b.state, b.unreachable = connectionNone, true
 	switch {
 	case p.client == scenario.Java:
 		b.connectFailures++
 		p.backOffConnection(now, id)
 	case cause == ConnectionRefused:
-		b.redialed = false
+		b.isSecondDialAttempt = false
 		out = p.handleConnectionRefusedKgo(now, id, out)
-	case !b.redialed:
-		b.redialed = true
+	case !b.isSecondDialAttempt:
+		b.isSecondDialAttempt = true
 	default:
-		b.redialed = false
+		b.isSecondDialAttempt = false
 		p.backOffKgo(now, id)
 	}
-	p.acc.markBrokerDirty(id)
-	return p.advance(now, out)
+	p.acc.markBrokerForDrain(id)
+	return p.runDueActions(now, out)
 }
 
 // backOffConnection starts the Java client's reconnect backoff
-// (ClusterConnectionStates.disconnected, DefaultMetadataUpdater.handleServerDisconnect). A metadata
-// request that was due counts as failed.
+// (ClusterConnectionStates.disconnected, DefaultMetadataUpdater.handleServerDisconnect). If a
+// metadata update is due, the connection failure also counts as a failed metadata request.
 func (p *Producer) backOffConnection(now sim.Time, id kafka.BrokerID) {
 	b := &p.connections.brokers[id]
 	b.lastAttemptAt = now
-	if p.metadata.received && p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge) <= now {
+	if p.metadata.hasReceivedMetadata && p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge) <= now {
 		p.recordMetadataFailure(now)
 	}
-	b.notBefore = now.Add(p.jitteredBackoff(p.config.ReconnectBackoff, p.config.ReconnectBackoffMax, b.failures))
-	b.failures++
+	b.backoffUntil = now.Add(p.jitteredBackoff(p.config.ReconnectBackoff, p.config.ReconnectBackoffMax, b.consecutiveFailures))
+	b.consecutiveFailures++
 	p.metadata.needsUpdate = true
 }
 
@@ -181,16 +181,16 @@ func (p *Producer) OnDisconnected(now sim.Time, id kafka.BrokerID, out []Effect)
 	if p.crashed || p.connections.brokers[id].state != connectionOpen {
 		return out
 	}
-	p.acc.freeRetiredBatches()
+	p.acc.recycleBatches()
 	out = p.dropConnection(now, id, ProduceNetworkError, out)
-	return p.advance(now, out)
+	return p.runDueActions(now, out)
 }
 
 // timeOutRequests closes the connections whose oldest request has timed out
 // (NetworkClient.handleTimedOutRequests).
 func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 	for id := range p.connections.brokers {
-		head := p.connections.brokers[id].requestHead
+		head := p.connections.brokers[id].oldestRequestIndex
 		if head == noRequest || p.connections.requests[head].deadline > now {
 			continue
 		}
@@ -207,23 +207,23 @@ func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceE
 	b.throttledUntil, b.socketFull, b.hasUnreadRequest = 0, false, false
 	if p.client == scenario.Java {
 		b.connectFailures = 0
-		if p.metadata.inFlight && p.metadata.node == id {
+		if p.metadata.inFlight && p.metadata.requestBroker == id {
 			p.recordMetadataFailure(now)
 		}
 		p.backOffConnection(now, id)
 	}
-	for b.requestHead != noRequest {
-		first := p.connections.closeRequest(now, b.requestHead)
+	for b.oldestRequestIndex != noRequest {
+		first := p.connections.removeInFlightRequest(now, b.oldestRequestIndex)
 		if p.client == scenario.FranzGo {
 			out = p.handleLostRequestKgo(now, id, first, out)
 			continue
 		}
-		for batch := first; batch != NoBatch; batch = p.acc.batches[batch].Next {
+		for batch := first; batch != NoBatch; batch = p.acc.batches[batch].NextInRequest {
 			part := p.acc.batches[batch].Partition
-			out = p.handleBatchResultJava(now, batch, BatchResult{Error: code, Offset: -1, Leader: kafka.NoBroker}, out)
+			out = p.handleBatchResultJava(now, batch, BatchResult{Error: code, Offset: -1, CurrentLeader: kafka.NoBroker}, out)
 			p.acc.updateReadiness(now, part)
 		}
 	}
-	p.acc.markBrokerDirty(id)
+	p.acc.markBrokerForDrain(id)
 	return out
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// BatchID is the index of a batch in its producer's slab. It is reused after the batch completes.
+// BatchID is an index into the producer's array of batches. It is reused after the batch completes.
 type BatchID int32
 
 // NoBatch ends a list of batches.
@@ -35,7 +35,7 @@ type Record struct {
 // RecordStatus is the immediate result of submitting a record.
 type RecordStatus uint8
 
-// Results of Producer.Record.
+// Results of Producer.SendRecord.
 const (
 	// RecordAppended means that the record is in the returned batch.
 	RecordAppended RecordStatus = iota + 1
@@ -109,20 +109,20 @@ func (e ProduceError) IndicatesStaleMetadata() bool {
 type BatchResult struct {
 	Error  ProduceError
 	Offset kafka.Offset // offset of the batch's first record; -1 if unknown
-	// Leader and Epoch are the leader hint sent with ProduceNotLeader (KIP-951). Leader is NoBroker
-	// if the responding broker does not know the leader.
-	Leader kafka.BrokerID
-	Epoch  kafka.LeaderEpoch
-	// Records lists, in order, the records of a multi-record batch that is too large, so that a
+	// CurrentLeader and CurrentLeaderEpoch are the leader hint sent with ProduceNotLeader
+	// (KIP-951). CurrentLeader is NoBroker if the responding broker has no leader in its metadata.
+	CurrentLeader      kafka.BrokerID
+	CurrentLeaderEpoch kafka.LeaderEpoch
+	// RecordsToSplit lists, in order, the records of a multi-record batch that is too large, so that a
 	// Java client can split it.
-	Records []Record
+	RecordsToSplit []Record
 }
 
 // PartitionMetadata describes one partition in a metadata response.
 type PartitionMetadata struct {
-	Leader kafka.BrokerID // NoBroker if the partition has no leader
-	Epoch  kafka.LeaderEpoch
-	InSync bool // every replica is in the ISR
+	Leader            kafka.BrokerID // NoBroker if the partition has no leader
+	Epoch             kafka.LeaderEpoch
+	AllReplicasInSync bool // every replica is in the ISR
 }
 
 // ConnectFailure is the reason why a connection could not be established.
@@ -136,14 +136,14 @@ const (
 	ConnectionTimedOut
 )
 
-// Outcome is the final result of a batch or record.
-type Outcome uint8
+// DeliveryOutcome is the final result of a batch or record.
+type DeliveryOutcome uint8
 
 // Outcomes of a batch or record. Apart from OutcomeAcked and OutcomeSplit, they are failures that
 // the application sees, although the record may still be in the log.
 const (
 	// OutcomeAcked means that the broker reported success or, with acks=0, that the batch was sent.
-	OutcomeAcked Outcome = iota + 1
+	OutcomeAcked DeliveryOutcome = iota + 1
 	// OutcomeExpired means that delivery.timeout.ms (kgo RecordDeliveryTimeout) expired.
 	OutcomeExpired
 	// OutcomeRetriesExhausted means that all retries failed.
@@ -168,27 +168,29 @@ type EffectKind uint8
 
 // Kinds of Effect. Each comment names the fields that the kind uses.
 const (
-	// SendProduce sends a produce request on the open connection to Broker. It sets Request, Batch
-	// (the first batch; the others follow through Batch.Next), Count (number of batches), Bytes
-	// (request size) and Timeout (how long the broker may wait for acks=all).
+	// SendProduce sends a produce request on the open connection to Broker. The effect sets
+	// Request, Batch (the first batch; the others follow through Batch.NextInRequest), BatchCount,
+	// RequestBytes and Timeout (how long the broker may wait for acks=all).
 	SendProduce EffectKind = iota + 1
 	// RequestMetadata requests metadata on the open connection to Broker, or from any reachable
 	// broker if Broker is NoBroker. The caller responds with OnMetadata or OnMetadataFailed.
 	RequestMetadata
-	// WakeAt schedules a call to OnWake at At, which is the earliest pending deadline.
-	WakeAt
+	// ScheduleWakeUp schedules a call to Producer.OnWake at the effect's WakeAt time, which is the
+	// earliest pending deadline.
+	ScheduleWakeUp
 	// BatchDone reports that a batch has completed. It sets Batch, Outcome, Error and Offset.
 	BatchDone
-	// RecordAdmitted reports that a waiting Record was appended to Batch, after PreviousRecord.
+	// RecordAdmitted reports that the waiting record RecordID was appended to Batch, after the
+	// record PreviousRecordID.
 	RecordAdmitted
-	// RecordDropped reports the loss of a record that was not in a batch. It sets Record and
-	// Outcome.
+	// RecordDropped reports the loss of a record that was not in a batch. The effect sets RecordID
+	// and Outcome.
 	RecordDropped
 	// ConnectTo opens a connection to Broker. The caller responds with OnConnected, or with
 	// OnConnectFailed after at most Timeout.
 	ConnectTo
-	// SplitBatchCreated reports that Batch now holds the records First to Last of a batch that was
-	// split.
+	// SplitBatchCreated reports that Batch is a new batch that holds some of the records of an
+	// oversized batch.
 	SplitBatchCreated
 	// DisconnectFrom closes the connection to Broker after a request timeout. Bytes already in
 	// transit still arrive.
@@ -198,17 +200,17 @@ const (
 // An Effect is an action or notification that a producer passes to its caller. Kind determines
 // which other fields are set.
 type Effect struct {
-	Kind           EffectKind
-	Outcome        Outcome
-	Error          ProduceError
-	Broker         kafka.BrokerID
-	Batch          BatchID
-	Record         int32
-	PreviousRecord int32 // the record before Record in Batch, or NoRecord
-	Count          int32
-	Request        ProduceRequestID
-	Offset         kafka.Offset
-	At             sim.Time
-	Bytes          unit.Bytes
-	Timeout        time.Duration
+	Kind             EffectKind
+	Outcome          DeliveryOutcome
+	Error            ProduceError
+	Broker           kafka.BrokerID
+	Batch            BatchID
+	RecordID         int32
+	PreviousRecordID int32 // the record before RecordID in Batch, or NoRecord
+	BatchCount       int32
+	Request          ProduceRequestID
+	Offset           kafka.Offset
+	WakeAt           sim.Time
+	RequestBytes     unit.Bytes
+	Timeout          time.Duration
 }

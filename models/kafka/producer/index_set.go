@@ -8,8 +8,8 @@ import (
 // An indexSet is a bit set of small integers. Member i is bit i%64 of word i/64.
 type indexSet []uint64
 
-// wordsFor returns the number of words needed for a set of the integers 0..n-1.
-func wordsFor(n int) int { return (n + 63) / 64 }
+// bitsetWordCount returns the number of words needed for a set of the integers 0..n-1.
+func bitsetWordCount(n int) int { return (n + 63) / 64 }
 
 func (s indexSet) add(i int32)      { s[i>>6] |= 1 << (uint32(i) & 63) }
 func (s indexSet) remove(i int32)   { s[i>>6] &^= 1 << (uint32(i) & 63) }
@@ -21,8 +21,8 @@ func (s indexSet) clear() {
 	}
 }
 
-// next returns the smallest integer ≥ from that is in both s and t, or -1.
-func (s indexSet) next(t indexSet, from int32) int32 {
+// nextCommonMember returns the smallest integer ≥ from that is in both s and t, or -1.
+func (s indexSet) nextCommonMember(t indexSet, from int32) int32 {
 	w := int(from >> 6)
 	if w >= len(s) {
 		return -1
@@ -38,9 +38,9 @@ func (s indexSet) next(t indexSet, from int32) int32 {
 	return int32(w<<6 + bits.TrailingZeros64(word))
 }
 
-// previous returns the member that precedes before in cyclic order: the largest smaller member, or
-// else the largest member. It returns -1 if the set is empty.
-func (s indexSet) previous(before int32) int32 {
+// previousMemberCyclic returns the largest member that is smaller than before. If there is none, it
+// wraps around and returns the largest member. It returns -1 if the set is empty.
+func (s indexSet) previousMemberCyclic(before int32) int32 {
 	last := int32(-1)
 	for w, word := range slices.Backward(s) {
 		if word == 0 {

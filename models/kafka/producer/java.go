@@ -15,9 +15,9 @@ import (
 func (a *accumulator) maybeUpdateLeaderEpoch(q *producerPartition, b *Batch) {
 	if q.leaderEpoch > b.leaderEpoch {
 		b.leaderEpoch = q.leaderEpoch
-		b.attemptsAtLeaderChange = b.attempts
+		b.attemptsAtLeaderChange = b.failedAttempts
 	}
-	if b.attempts > 0 && b.attemptsAtLeaderChange == b.attempts {
+	if b.failedAttempts > 0 && b.attemptsAtLeaderChange == b.failedAttempts {
 		b.retryAt = 0
 	}
 }
@@ -26,19 +26,19 @@ func (a *accumulator) maybeUpdateLeaderEpoch(q *producerPartition, b *Batch) {
 // (Sender.handleProduceResponse). Leader hints are applied after all batches have been processed.
 func (p *Producer) handleResponseJava(now sim.Time, first BatchID, results []BatchResult, out []Effect) []Effect {
 	i := 0
-	for b := first; b != NoBatch; b = p.acc.batches[b].Next {
+	for b := first; b != NoBatch; b = p.acc.batches[b].NextInRequest {
 		out = p.handleBatchResultJava(now, b, results[i], out)
 		i++
 	}
 	i = 0
-	for b := first; b != NoBatch; b = p.acc.batches[b].Next {
-		part, r := p.acc.batches[b].Partition, results[i]
-		q := &p.acc.partitions[part]
-		if r.Error == ProduceNotLeader && r.Leader != kafka.NoBroker && r.Epoch > q.leaderEpoch {
-			q.leaderEpoch = r.Epoch
-			p.acc.setLeader(part, r.Leader)
+	for b := first; b != NoBatch; b = p.acc.batches[b].NextInRequest {
+		partition, r := p.acc.batches[b].Partition, results[i]
+		q := &p.acc.partitions[partition]
+		if r.Error == ProduceNotLeader && r.CurrentLeader != kafka.NoBroker && r.CurrentLeaderEpoch > q.leaderEpoch {
+			q.leaderEpoch = r.CurrentLeaderEpoch
+			p.acc.setLeader(partition, r.CurrentLeader)
 		}
-		p.acc.updateReadiness(now, part)
+		p.acc.updateReadiness(now, partition)
 		i++
 	}
 	return out
@@ -50,14 +50,14 @@ func (p *Producer) handleBatchResultJava(now sim.Time, id BatchID, r BatchResult
 	b := &p.acc.batches[id]
 	q := &p.acc.partitions[b.Partition]
 	b.flags &^= batchInFlight
-	q.inFlight--
+	q.inFlightRequestCount--
 	q.muted = false
 	if r.Error.IndicatesStaleMetadata() {
 		p.metadata.needsUpdate = true
 	}
 	success := r.Error == ProduceOK || r.Error == ProduceDuplicateSequence
-	if success && b.flags&batchSequenced != 0 {
-		q.lastAckedSequence = max(q.lastAckedSequence, replication.AddSequence(b.Sequence, b.Count-1))
+	if success && b.flags&batchHasSequence != 0 {
+		q.lastAckedSequence = max(q.lastAckedSequence, replication.IncrementSequence(b.BaseSequence, b.RecordCount-1))
 	}
 	switch {
 	case b.state == batchCompleted: // the batch expired while in flight
@@ -66,10 +66,10 @@ func (p *Producer) handleBatchResultJava(now sim.Time, id BatchID, r BatchResult
 	case success:
 		p.sequences.untrackBatch(&p.acc, q, id)
 		return p.acc.completeBatch(id, OutcomeAcked, r.Error, r.Offset, out)
-	case r.Error == ProduceMessageTooLarge && b.Count > 1:
-		return p.splitJava(q, id, r.Records, out)
+	case r.Error == ProduceMessageTooLarge && b.RecordCount > 1:
+		return p.splitBatchJava(q, id, r.RecordsToSplit, out)
 	case p.canRetry(now, q, b, r.Error):
-		p.acc.requeue(now, q, id, p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, b.attempts))
+		p.acc.requeue(now, q, id, p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, b.failedAttempts))
 		return out
 	default:
 		return p.failBatchJava(now, q, id, r.Error, out)
@@ -79,10 +79,10 @@ func (p *Producer) handleBatchResultJava(now sim.Time, id BatchID, r BatchResult
 // canRetry reports whether the Java client retries b after the given error (Sender.canRetry).
 func (p *Producer) canRetry(now sim.Time, q *producerPartition, b *Batch, code ProduceError) bool {
 	switch {
-	case b.Created.Add(p.config.DeliveryTimeout) <= now, int64(b.attempts) >= p.config.Retries:
+	case b.CreatedAt.Add(p.config.DeliveryTimeout) <= now, int64(b.failedAttempts) >= p.config.Retries:
 		return false
 	case p.config.Idempotence:
-		return p.sequences.canRetrySequence(q, b, code)
+		return p.sequences.canRetryIdempotent(q, b, code)
 	}
 	return code.IsRetriable()
 }
@@ -91,7 +91,7 @@ func (p *Producer) canRetry(now sim.Time, q *producerPartition, b *Batch, code P
 // (RecordAccumulator.reenqueue).
 func (a *accumulator) requeue(now sim.Time, q *producerPartition, id BatchID, backOff time.Duration) {
 	b := &a.batches[id]
-	b.attempts++
+	b.failedAttempts++
 	b.flags |= batchRetried
 	b.retryAt = now.Add(backOff)
 	a.enqueue(q, a.requeuePredecessor(q, b), id)
@@ -102,9 +102,9 @@ func (a *accumulator) requeue(now sim.Time, q *producerPartition, id BatchID, ba
 // order, or NoBatch if b belongs at the head (RecordAccumulator.insertInSequenceOrder).
 func (a *accumulator) requeuePredecessor(q *producerPartition, b *Batch) BatchID {
 	after := NoBatch
-	if b.flags&batchSequenced != 0 {
-		for next := q.queue.head; next != NoBatch; next = a.batches[next].links[queueLinks].next {
-			if other := &a.batches[next]; other.flags&batchSequenced == 0 || other.Sequence > b.Sequence {
+	if b.flags&batchHasSequence != 0 {
+		for next := q.queue.head; next != NoBatch; next = a.batches[next].linksByList[partitionQueueList].next {
+			if other := &a.batches[next]; other.flags&batchHasSequence == 0 || other.BaseSequence > b.BaseSequence {
 				break
 			}
 			after = next
@@ -118,14 +118,15 @@ func (p *Producer) failBatchJava(now sim.Time, q *producerPartition, id BatchID,
 	b := &p.acc.batches[id]
 	outcome := OutcomeFatal
 	switch {
-	case b.Created.Add(p.config.DeliveryTimeout) <= now:
+	case b.CreatedAt.Add(p.config.DeliveryTimeout) <= now:
 		outcome = OutcomeExpired
 	case code.IsRetriable():
 		outcome = OutcomeRetriesExhausted
 	}
-	// If retries were left, the broker did not accept the sequence, so the partition's sequences
-	// restart in a new epoch (TransactionManager.handleFailedBatch).
-	if b.flags&batchSequenced != 0 && (code == ProduceOutOfOrderSequence || int64(b.attempts) < p.config.Retries) {
+	// After OUT_OF_ORDER_SEQUENCE_NUMBER, or if the batch fails with retries left, the broker has
+	// not accepted its sequence number. The partition's sequence numbers must then restart in a new
+	// producer epoch (TransactionManager.handleFailedBatch).
+	if b.flags&batchHasSequence != 0 && (code == ProduceOutOfOrderSequence || int64(b.failedAttempts) < p.config.Retries) {
 		p.sequences.requestEpochBump(q)
 	}
 	p.sequences.untrackBatch(&p.acc, q, id)
@@ -138,19 +139,19 @@ func (p *Producer) expireBatches(now sim.Time, out []Effect) []Effect {
 	if p.client != scenario.Java {
 		return out
 	}
-	for id := p.acc.incomplete.head; id != NoBatch && p.acc.batches[id].Created.Add(p.config.DeliveryTimeout) <= now; id = p.acc.incomplete.head {
+	for id := p.acc.incompleteBatches.head; id != NoBatch && p.acc.batches[id].CreatedAt.Add(p.config.DeliveryTimeout) <= now; id = p.acc.incompleteBatches.head {
 		b := &p.acc.batches[id]
-		part := b.Partition
-		q := &p.acc.partitions[part]
+		partition := b.Partition
+		q := &p.acc.partitions[partition]
 		if b.state == batchQueued {
 			p.acc.dequeue(q, id)
 		}
-		if b.flags&batchSequenced != 0 && b.flags&batchRetried != 0 {
-			p.sequences.markUnresolved(q, b)
+		if b.flags&batchHasSequence != 0 && b.flags&batchRetried != 0 {
+			p.sequences.markSequenceUnresolved(q, b)
 		}
 		p.sequences.untrackBatch(&p.acc, q, id)
 		out = p.acc.completeBatch(id, OutcomeExpired, ProduceOK, -1, out)
-		p.acc.updateReadiness(now, part)
+		p.acc.updateReadiness(now, partition)
 	}
 	return out
 }

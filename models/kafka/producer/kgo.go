@@ -15,31 +15,31 @@ const kgoMaxInFlight = 5
 func (p *Producer) drainKgo(now sim.Time, id kafka.BrokerID, out []Effect) (drainedBatches, []Effect) {
 	b := &p.connections.brokers[id]
 	d := drainedBatches{first: NoBatch, last: NoBatch}
-	start := p.acc.drainStart(id, b.drainFrom)
-	b.drainFrom = start + 1
-	for part := range p.acc.partitionsToDrain(id, start) {
-		out = p.drainPartitionKgo(now, id, part, &d, out)
+	start := p.acc.firstPartitionToDrain(id, b.nextDrainPartition)
+	b.nextDrainPartition = start + 1
+	for partition := range p.acc.partitionsToDrain(id, start) {
+		out = p.drainPartitionKgo(now, id, partition, &d, out)
 	}
-	if b.drainFrom >= int32(len(p.acc.partitions)) {
-		b.drainFrom = 0
+	if b.nextDrainPartition >= int32(len(p.acc.partitions)) {
+		b.nextDrainPartition = 0
 	}
 	return d, out
 }
 
-func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, part int32, d *drainedBatches, out []Effect) []Effect {
-	q := &p.acc.partitions[part]
+func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, partition int32, d *drainedBatches, out []Effect) []Effect {
+	q := &p.acc.partitions[partition]
 	head := q.queue.head
 	// A partition has several requests in flight only after a successful response, because a broker
 	// accepts any sequence from an unknown producer (franz-go #223).
-	if q.awaitingMetadata || q.inFlight > 0 && (q.inFlightBroker != id || !q.lastSendSucceeded) {
+	if q.awaitingMetadata || q.inFlightRequestCount > 0 && (q.inFlightBroker != id || !q.lastSendSucceeded) {
 		return out
 	}
 	if d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize {
 		return out
 	}
-	if q.unacked.head == NoBatch {
+	if q.unackedBatches.head == NoBatch {
 		if outcome := p.acc.failureOutcomeKgo(now, head); outcome != 0 {
-			return p.acc.failAllKgo(now, part, outcome, ProduceOK, out)
+			return p.acc.failAllBatchesKgo(now, partition, outcome, ProduceOK, out)
 		}
 		if q.needsSequenceReset {
 			q.needsSequenceReset = false
@@ -50,47 +50,47 @@ func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, part int32
 	batch := &p.acc.batches[head]
 	batch.flags |= batchAwaitingResponse
 	if p.config.Idempotence {
-		batch.flags |= batchSequenced
-		batch.ProducerID, batch.Epoch, batch.Sequence = p.sequences.producerID, p.sequences.epoch, q.nextSequence
+		batch.flags |= batchHasSequence
+		batch.ProducerID, batch.ProducerEpoch, batch.BaseSequence = p.sequences.producerID, p.sequences.epoch, q.nextSequence
 	}
-	q.nextSequence = replication.AddSequence(q.nextSequence, batch.Count)
+	q.nextSequence = replication.IncrementSequence(q.nextSequence, batch.RecordCount)
 	q.inFlightBroker = id
-	p.acc.pushBack(&q.unacked, unackedLinks, head)
-	p.acc.updateReadiness(now, part)
+	p.acc.pushBack(&q.unackedBatches, unackedBatchList, head)
+	p.acc.updateReadiness(now, partition)
 	return out
 }
 
 // failureOutcomeKgo returns the outcome with which a partition's oldest batch must fail, or 0 if it
 // should be kept (recBatch.maybeFailErr). An idempotent producer never fails a batch that may be in
 // a log.
-func (a *accumulator) failureOutcomeKgo(now sim.Time, id BatchID) Outcome {
+func (a *accumulator) failureOutcomeKgo(now sim.Time, id BatchID) DeliveryOutcome {
 	b := &a.batches[id]
 	switch {
-	case a.config.Idempotence && b.flags&(batchAwaitingResponse|batchMaybeAppended) != 0:
+	case a.config.Idempotence && b.flags&(batchAwaitingResponse|batchPossiblyInLog) != 0:
 		return 0
-	case now > b.Created.Add(a.config.DeliveryTimeout):
+	case now > b.CreatedAt.Add(a.config.DeliveryTimeout):
 		return OutcomeExpired
-	case int64(b.attempts) > a.config.Retries:
+	case int64(b.failedAttempts) > a.config.Retries:
 		return OutcomeRetriesExhausted
 	}
 	return 0
 }
 
-// oldestBatch returns the partition's oldest batch. kgo ignores the results of all other batches
-// (isOwnersFirstBatch).
+// oldestBatch returns the partition's oldest incomplete batch. In a produce response, franz-go
+// (kgo) acts on a batch's result only if it is this batch (isOwnersFirstBatch).
 func (q *producerPartition) oldestBatch() BatchID {
-	if q.unacked.head != NoBatch {
-		return q.unacked.head
+	if q.unackedBatches.head != NoBatch {
+		return q.unackedBatches.head
 	}
 	return q.queue.head
 }
 
-// failAllKgo fails every batch of a partition, so that its sequence numbers have no gap
+// failAllBatchesKgo fails every batch of a partition, so that its sequence numbers have no gap
 // (recBuf.failAllRecords).
-func (a *accumulator) failAllKgo(now sim.Time, part int32, outcome Outcome, code ProduceError, out []Effect) []Effect {
-	q := &a.partitions[part]
-	for id := q.unacked.head; id != NoBatch; id = q.unacked.head {
-		a.unlink(&q.unacked, unackedLinks, id)
+func (a *accumulator) failAllBatchesKgo(now sim.Time, partition int32, outcome DeliveryOutcome, code ProduceError, out []Effect) []Effect {
+	q := &a.partitions[partition]
+	for id := q.unackedBatches.head; id != NoBatch; id = q.unackedBatches.head {
+		a.unlink(&q.unackedBatches, unackedBatchList, id)
 		out = a.completeBatch(id, outcome, code, -1, out)
 	}
 	for id := q.queue.head; id != NoBatch; id = q.queue.head {
@@ -98,42 +98,42 @@ func (a *accumulator) failAllKgo(now sim.Time, part int32, outcome Outcome, code
 		out = a.completeBatch(id, outcome, code, -1, out)
 	}
 	q.nextSequence = q.firstUnackedSequence
-	a.updateReadiness(now, part)
+	a.updateReadiness(now, partition)
 	return out
 }
 
 // requeueInFlight moves all of a partition's batches in flight back to the head of its queue
 // (resetBatchDrainIdx).
-func (a *accumulator) requeueInFlight(now sim.Time, part int32) {
-	q := &a.partitions[part]
-	for id := q.unacked.tail; id != NoBatch; id = q.unacked.tail {
-		a.unlink(&q.unacked, unackedLinks, id)
+func (a *accumulator) requeueInFlight(now sim.Time, partition int32) {
+	q := &a.partitions[partition]
+	for id := q.unackedBatches.tail; id != NoBatch; id = q.unackedBatches.tail {
+		a.unlink(&q.unackedBatches, unackedBatchList, id)
 		a.enqueue(q, NoBatch, id)
 	}
 	q.nextSequence = q.firstUnackedSequence
-	a.updateReadiness(now, part)
+	a.updateReadiness(now, partition)
 }
 
-// clearFailing allows a partition to send again. If it has only one batch, that batch lingers again
-// (recBuf.clearFailing, maybeTriggerDrain).
-func (a *accumulator) clearFailing(now sim.Time, part int32) {
-	q := &a.partitions[part]
-	if q.awaitingMetadata && q.queuedBatches == 1 && a.config.Linger > 0 && !a.exhausted {
+// clearAwaitingMetadata lets a partition that was waiting for metadata send again. If it has only
+// one batch, that batch lingers again (kgo's recBuf.clearFailing, maybeTriggerDrain).
+func (a *accumulator) clearAwaitingMetadata(now sim.Time, partition int32) {
+	q := &a.partitions[partition]
+	if q.awaitingMetadata && q.queuedBatchCount == 1 && a.config.Linger > 0 && !a.isBufferExhausted {
 		a.startLinger(now, q.queue.head)
 	}
 	q.awaitingMetadata = false
-	a.updateReadiness(now, part)
+	a.updateReadiness(now, partition)
 }
 
 // clearInFlight marks the batches of a finished request as no longer in flight
 // (recBatch.decInflight).
 func (a *accumulator) clearInFlight(now sim.Time, first BatchID) {
-	for id := first; id != NoBatch; id = a.batches[id].Next {
+	for id := first; id != NoBatch; id = a.batches[id].NextInRequest {
 		b := &a.batches[id]
 		q := &a.partitions[b.Partition]
 		b.flags &^= batchInFlight
-		q.inFlight--
-		if q.inFlight == 0 {
+		q.inFlightRequestCount--
+		if q.inFlightRequestCount == 0 {
 			q.inFlightBroker = kafka.NoBroker
 		}
 		a.updateReadiness(now, b.Partition)
@@ -145,7 +145,7 @@ func (a *accumulator) clearInFlight(now sim.Time, first BatchID) {
 // handleRetryBatches).
 func (p *Producer) handleResponseKgo(now sim.Time, broker kafka.BrokerID, first BatchID, results []BatchResult, out []Effect) []Effect {
 	b := &p.connections.brokers[broker]
-	b.failures = 0
+	b.consecutiveFailures = 0
 	b.needsBackoff, b.gotStaleLeaderHint, b.needsMetadata = false, false, false
 	if !b.hasResponded {
 		b.hasResponded = true
@@ -154,13 +154,13 @@ func (p *Producer) handleResponseKgo(now sim.Time, broker kafka.BrokerID, first 
 		}
 	}
 	i := 0
-	for id := first; id != NoBatch; id = p.acc.batches[id].Next {
-		p.acc.batches[id].attempts++
+	for id := first; id != NoBatch; id = p.acc.batches[id].NextInRequest {
+		p.acc.batches[id].failedAttempts++
 		out = p.handleBatchResultKgo(now, broker, id, results[i], out)
 		i++
 	}
 	p.acc.clearInFlight(now, first)
-	if (b.needsBackoff || b.gotStaleLeaderHint && !b.needsMetadata) && b.notBefore <= now {
+	if (b.needsBackoff || b.gotStaleLeaderHint && !b.needsMetadata) && b.backoffUntil <= now {
 		p.backOffKgo(now, broker)
 	}
 	return out
@@ -170,23 +170,23 @@ func (p *Producer) handleResponseKgo(now sim.Time, broker kafka.BrokerID, first 
 // (sink.handleReqRespBatch).
 func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id BatchID, r BatchResult, out []Effect) []Effect {
 	b := &p.acc.batches[id]
-	part := b.Partition
-	q := &p.acc.partitions[part]
+	partition := b.Partition
+	q := &p.acc.partitions[partition]
 	if b.state == batchCompleted || q.oldestBatch() != id {
 		return out // the batch was already failed or requeued
 	}
 	b.flags &^= batchAwaitingResponse
 	if r.Error == ProduceTimedOut || r.Error == ProduceNotEnoughReplicasAfterAppend {
-		b.flags |= batchMaybeAppended
+		b.flags |= batchPossiblyInLog
 	}
 	q.lastSendSucceeded = false
-	retry := r.Error.IsRetriable() && (int64(b.attempts) <= p.config.Retries || b.flags&batchMaybeAppended != 0)
+	retry := r.Error.IsRetriable() && (int64(b.failedAttempts) <= p.config.Retries || b.flags&batchPossiblyInLog != 0)
 	if r.Error == ProduceOutOfOrderSequence || r.Error == ProduceUnknownProducer || r.Error == ProduceInvalidProducerEpoch {
 		// Data was lost. kgo calls OnDataLoss and starts a new epoch on all partitions, once for
 		// all batches of the old epoch (failProducerID). A fenced transactional producer fails the
 		// batch.
 		retry = !p.config.Transactional || r.Error != ProduceInvalidProducerEpoch
-		if b.Epoch == p.sequences.epoch {
+		if b.ProducerEpoch == p.sequences.epoch {
 			p.sequences.epoch++
 			for i := range p.acc.partitions {
 				p.acc.partitions[i].needsSequenceReset = true
@@ -195,20 +195,20 @@ func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id 
 	}
 	switch {
 	case retry:
-		return p.retryKgo(now, broker, part, r, out)
+		return p.retryBatchKgo(now, broker, partition, r, out)
 	case r.Error == ProduceOK || r.Error == ProduceDuplicateSequence:
 		q.lastSendSucceeded = q.leader == broker
-		q.firstUnackedSequence = replication.AddSequence(q.firstUnackedSequence, b.Count)
-		p.acc.unlink(&q.unacked, unackedLinks, id)
+		q.firstUnackedSequence = replication.IncrementSequence(q.firstUnackedSequence, b.RecordCount)
+		p.acc.unlink(&q.unackedBatches, unackedBatchList, id)
 		return p.acc.completeBatch(id, OutcomeAcked, r.Error, r.Offset, out)
 	case r.Error.IsRetriable():
-		return p.acc.failAllKgo(now, part, OutcomeRetriesExhausted, r.Error, out)
+		return p.acc.failAllBatchesKgo(now, partition, OutcomeRetriesExhausted, r.Error, out)
 	default:
-		return p.acc.failAllKgo(now, part, OutcomeFatal, r.Error, out)
+		return p.acc.failAllBatchesKgo(now, partition, OutcomeFatal, r.Error, out)
 	}
 }
 
-// retryKgo schedules the retry of a batch that got a retriable error (handleRetryBatches). There
+// retryBatchKgo schedules the retry of a batch that got a retriable error (handleRetryBatches). There
 // are four cases:
 //   - With a leader hint newer than the client's metadata, the batch goes to that leader
 //     immediately (KIP-951; topics_and_partitions.go maybeAddProducePartition).
@@ -218,28 +218,28 @@ func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id 
 //   - After a timeout or NOT_ENOUGH_REPLICAS_AFTER_APPEND the leader is unchanged, so the batch is
 //     always resent to it after a backoff.
 //   - After any other error the batch waits for new metadata.
-func (p *Producer) retryKgo(now sim.Time, broker kafka.BrokerID, part int32, r BatchResult, out []Effect) []Effect {
-	q := &p.acc.partitions[part]
+func (p *Producer) retryBatchKgo(now sim.Time, broker kafka.BrokerID, partition int32, r BatchResult, out []Effect) []Effect {
+	q := &p.acc.partitions[partition]
 	first := q.oldestBatch()
 	appended := r.Error == ProduceTimedOut || r.Error == ProduceNotEnoughReplicasAfterAppend
 	if appended {
 		p.connections.brokers[broker].needsBackoff = true
 	}
 	if q.leader != broker { // the leader changed while the request was in flight
-		p.acc.requeueInFlight(now, part)
+		p.acc.requeueInFlight(now, partition)
 		return out
 	}
 	if outcome := p.acc.failureOutcomeKgo(now, first); outcome != 0 {
-		return p.acc.failAllKgo(now, part, outcome, r.Error, out)
+		return p.acc.failAllBatchesKgo(now, partition, outcome, r.Error, out)
 	}
-	p.acc.requeueInFlight(now, part)
-	hint := r.Error == ProduceNotLeader && r.Leader != kafka.NoBroker
+	p.acc.requeueInFlight(now, partition)
+	hint := r.Error == ProduceNotLeader && r.CurrentLeader != kafka.NoBroker
 	switch {
-	case hint && r.Epoch > q.leaderEpoch:
+	case hint && r.CurrentLeaderEpoch > q.leaderEpoch:
 		q.awaitingMetadata = true
-		q.leaderEpoch = r.Epoch
-		p.acc.setLeader(part, r.Leader)
-		p.acc.clearFailing(now, part)
+		q.leaderEpoch = r.CurrentLeaderEpoch
+		p.acc.setLeader(partition, r.CurrentLeader)
+		p.acc.clearAwaitingMetadata(now, partition)
 		return out
 	case hint:
 		p.connections.brokers[broker].gotStaleLeaderHint = true
@@ -250,7 +250,7 @@ func (p *Producer) retryKgo(now sim.Time, broker kafka.BrokerID, part int32, r B
 	q.awaitingMetadata = true
 	p.connections.brokers[broker].needsMetadata = true
 	p.metadata.needsUpdate = true
-	p.acc.updateReadiness(now, part)
+	p.acc.updateReadiness(now, partition)
 	return out
 }
 
@@ -258,28 +258,28 @@ func (p *Producer) retryKgo(now sim.Time, broker kafka.BrokerID, part int32, r B
 // batches are resent after a broker backoff, which may also refresh the metadata.
 func (p *Producer) handleLostRequestKgo(now sim.Time, broker kafka.BrokerID, first BatchID, out []Effect) []Effect {
 	backOff := false
-	for id := first; id != NoBatch; id = p.acc.batches[id].Next {
+	for id := first; id != NoBatch; id = p.acc.batches[id].NextInRequest {
 		b := &p.acc.batches[id]
-		part := b.Partition
-		q := &p.acc.partitions[part]
-		b.attempts++
+		partition := b.Partition
+		q := &p.acc.partitions[partition]
+		b.failedAttempts++
 		if b.state == batchCompleted || q.oldestBatch() != id {
 			backOff = true
 			continue
 		}
 		if q.leader != broker {
-			p.acc.requeueInFlight(now, part)
+			p.acc.requeueInFlight(now, partition)
 			continue
 		}
 		if outcome := p.acc.failureOutcomeKgo(now, id); outcome != 0 && !p.config.Idempotence {
-			out = p.acc.failAllKgo(now, part, outcome, ProduceNetworkError, out)
+			out = p.acc.failAllBatchesKgo(now, partition, outcome, ProduceNetworkError, out)
 			continue
 		}
-		p.acc.requeueInFlight(now, part)
+		p.acc.requeueInFlight(now, partition)
 		backOff = true
 	}
 	p.acc.clearInFlight(now, first)
-	if backOff && p.connections.brokers[broker].notBefore <= now {
+	if backOff && p.connections.brokers[broker].backoffUntil <= now {
 		p.backOffKgo(now, broker)
 	}
 	return out
@@ -289,8 +289,8 @@ func (p *Producer) handleLostRequestKgo(now sim.Time, broker kafka.BrokerID, fir
 // (sink.maybeBackoff).
 func (p *Producer) backOffKgo(now sim.Time, id kafka.BrokerID) {
 	b := &p.connections.brokers[id]
-	b.notBefore = now.Add(p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, b.failures))
-	b.failures++
+	b.backoffUntil = now.Add(p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, b.consecutiveFailures))
+	b.consecutiveFailures++
 	p.metadata.requestUpdateUnlessRecent(now, p.config.MetadataMinAge)
 }
 
@@ -298,35 +298,35 @@ func (p *Producer) backOffKgo(now sim.Time, id kafka.BrokerID) {
 // for metadata. kgo builds the request before it dials, whereas the model lets the batches keep
 // filling during the dial.
 func (p *Producer) handleConnectionRefusedKgo(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
-	led := p.acc.ledBy(id)
-	for part := p.acc.nonEmpty.next(led, 0); part >= 0; part = p.acc.nonEmpty.next(led, part+1) {
-		q := &p.acc.partitions[part]
+	led := p.acc.partitionsLedBy(id)
+	for partition := p.acc.nonEmptyPartitions.nextCommonMember(led, 0); partition >= 0; partition = p.acc.nonEmptyPartitions.nextCommonMember(led, partition+1) {
+		q := &p.acc.partitions[partition]
 		if q.awaitingMetadata {
 			continue
 		}
 		first := q.oldestBatch()
-		p.acc.batches[first].attempts++
+		p.acc.batches[first].failedAttempts++
 		if outcome := p.acc.failureOutcomeKgo(now, first); outcome != 0 && !p.config.Idempotence {
-			out = p.acc.failAllKgo(now, part, outcome, ProduceNetworkError, out)
+			out = p.acc.failAllBatchesKgo(now, partition, outcome, ProduceNetworkError, out)
 			continue
 		}
 		q.awaitingMetadata = true
 		p.metadata.needsUpdate = true
-		p.acc.updateReadiness(now, part)
+		p.acc.updateReadiness(now, partition)
 	}
 	return out
 }
 
 // handleLoadErrorKgo counts a failed attempt for a leaderless partition's oldest batch, and fails
 // the partition's batches if a limit is reached (recBuf.bumpRepeatedLoadErr).
-func (a *accumulator) handleLoadErrorKgo(now sim.Time, part int32, out []Effect) []Effect {
-	first := a.partitions[part].oldestBatch()
+func (a *accumulator) handleLoadErrorKgo(now sim.Time, partition int32, out []Effect) []Effect {
+	first := a.partitions[partition].oldestBatch()
 	if first == NoBatch {
 		return out
 	}
-	a.batches[first].attempts++
+	a.batches[first].failedAttempts++
 	if outcome := a.failureOutcomeKgo(now, first); outcome != 0 {
-		return a.failAllKgo(now, part, outcome, ProduceLeaderNotAvailable, out)
+		return a.failAllBatchesKgo(now, partition, outcome, ProduceLeaderNotAvailable, out)
 	}
 	return out
 }

@@ -14,16 +14,16 @@ const kgoMinMetadataInterval = 10 * time.Millisecond
 
 // producerMetadata tracks when metadata was last requested and when it may be requested again.
 type producerMetadata struct {
-	received           bool           // at least one response has arrived
-	needsUpdate        bool           // an update is needed
-	inFlight           bool           // a metadata request is in flight
-	failures           int32          // consecutive failed requests
-	unchangedResponses int32          // Java: consecutive responses without a newer leader epoch
-	lastSuccessAt      sim.Time       // time of the last response
-	backoffUntil       sim.Time       // earliest time for the next request
-	initialAge         time.Duration  // age that the first response is assumed to have
-	node               kafka.BrokerID // Java: broker that has the request; NoBroker for a bootstrap server
-	awaitingConnection bool           // Java: the request is waiting for a connection attempt to finish
+	hasReceivedMetadata    bool           // at least one response has arrived
+	needsUpdate            bool           // an update is needed
+	inFlight               bool           // a metadata request is in flight
+	consecutiveFailures    int32          // consecutive failed requests
+	unchangedResponseCount int32          // Java: consecutive responses without a newer leader epoch
+	lastSuccessAt          sim.Time       // time of the last response
+	backoffUntil           sim.Time       // earliest time for the next request
+	initialAge             time.Duration  // age that the first response is assumed to have
+	requestBroker          kafka.BrokerID // Java: broker that the request in flight was sent to; NoBroker for a bootstrap server
+	awaitingConnection     bool           // Java: the request is waiting for a connection attempt to finish
 }
 
 // nextUpdateAt returns when the next metadata request is due, or Never while one is in flight
@@ -34,31 +34,31 @@ func (m *producerMetadata) nextUpdateAt(now sim.Time, maxAge time.Duration) sim.
 		return sim.Never
 	case m.needsUpdate:
 		return max(now, m.backoffUntil)
-	case !m.received:
+	case !m.hasReceivedMetadata:
 		return sim.Never
 	}
 	return max(now, m.backoffUntil, m.lastSuccessAt.Add(maxAge))
 }
 
-// refreshMetadata requests metadata if an update is due. A Java client needs one as long as a
-// partition with records has no leader (Sender.sendProducerData), and kgo after a response with a
-// leaderless partition.
+// refreshMetadata requests metadata if an update is due. A Java client needs an update as long as a
+// partition with queued records has no leader (Sender.sendProducerData). franz-go (kgo) needs one
+// after a response that lists a leaderless partition.
 func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	m := &p.metadata
 	m.awaitingConnection = false
-	if p.client == scenario.Java && m.received && !m.needsUpdate && p.acc.nonEmpty.intersects(p.acc.leaderless) {
+	if p.client == scenario.Java && m.hasReceivedMetadata && !m.needsUpdate && p.acc.nonEmptyPartitions.intersects(p.acc.leaderlessPartitions) {
 		m.needsUpdate = true
 	}
 	if p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge) > now {
 		return out
 	}
 	node := kafka.NoBroker
-	if p.client == scenario.Java && m.received {
+	if p.client == scenario.Java && m.hasReceivedMetadata {
 		if node, out = p.chooseMetadataNode(now, out); m.awaitingConnection {
 			return out
 		}
 	}
-	m.inFlight, m.node = true, node
+	m.inFlight, m.requestBroker = true, node
 	if p.client == scenario.FranzGo {
 		m.needsUpdate = false // a trigger during this request causes another update
 	}
@@ -71,14 +71,14 @@ func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 // (DefaultMetadataUpdater.maybeUpdate, rebootstrap).
 func (p *Producer) chooseMetadataNode(now sim.Time, out []Effect) (kafka.BrokerID, []Effect) {
 	n := len(p.connections.brokers) - 1
-	at := kafka.LeastLoadedNode(n, p.rng.IntN(n), func(i int) kafka.NodeView {
+	at := kafka.LeastLoadedNode(n, p.rng.IntN(n), func(i int) kafka.NodeConnectionState {
 		b := &p.connections.brokers[i+1]
 		if b.missingFromMetadata {
-			return kafka.NodeView{Unavailable: true}
+			return kafka.NodeConnectionState{Unavailable: true}
 		}
-		return kafka.NodeView{
-			Ready: b.state == connectionOpen && b.inFlight < b.maxInFlight, Connecting: b.state == connectionPending,
-			InFlight: b.inFlight, LastAttempt: b.lastAttemptAt, Unavailable: b.state == connectionOpen || now < b.notBefore,
+		return kafka.NodeConnectionState{
+			Ready: b.state == connectionOpen && b.inFlightRequestCount < b.maxInFlight, Connecting: b.state == connectionPending,
+			InFlightRequests: b.inFlightRequestCount, LastConnectAttempt: b.lastAttemptAt, Unavailable: b.state == connectionOpen || now < b.backoffUntil,
 		}
 	})
 	if at < 0 {
@@ -107,14 +107,14 @@ func (p *Producer) OnMetadataFailed(now sim.Time, out []Effect) []Effect {
 	if p.crashed || !m.inFlight {
 		return out
 	}
-	p.acc.freeRetiredBatches()
-	if m.node == kafka.NoBroker {
+	p.acc.recycleBatches()
+	if m.requestBroker == kafka.NoBroker {
 		p.recordMetadataFailure(now)
 	} else {
-		out = append(out, Effect{Kind: DisconnectFrom, Broker: m.node})
-		out = p.dropConnection(now, m.node, ProduceTimedOut, out)
+		out = append(out, Effect{Kind: DisconnectFrom, Broker: m.requestBroker})
+		out = p.dropConnection(now, m.requestBroker, ProduceTimedOut, out)
 	}
-	return p.advance(now, out)
+	return p.runDueActions(now, out)
 }
 
 // recordMetadataFailure records a failed metadata request and starts the backoff
@@ -122,84 +122,84 @@ func (p *Producer) OnMetadataFailed(now sim.Time, out []Effect) []Effect {
 func (p *Producer) recordMetadataFailure(now sim.Time) {
 	m := &p.metadata
 	m.inFlight, m.needsUpdate = false, true
-	m.failures++
-	m.unchangedResponses = 0
-	backOff := p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, m.failures-1)
+	m.consecutiveFailures++
+	m.unchangedResponseCount = 0
+	backOff := p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, m.consecutiveFailures-1)
 	if p.client == scenario.FranzGo {
 		backOff = max(backOff, p.config.MetadataMinAge, kgoMinMetadataInterval)
 	}
 	m.backoffUntil = now.Add(backOff)
 }
 
-// OnMetadata delivers the response to RequestMetadata. view has one entry for each partition that
-// currently exists, and is not retained after the call.
-func (p *Producer) OnMetadata(now sim.Time, view []PartitionMetadata, out []Effect) []Effect {
+// OnMetadata delivers the response to RequestMetadata. partitions has one entry for each partition
+// that currently exists, and is not retained after the call.
+func (p *Producer) OnMetadata(now sim.Time, partitions []PartitionMetadata, out []Effect) []Effect {
 	m := &p.metadata
 	if p.crashed {
 		return out
 	}
-	if len(view) < p.knownPartitions || len(view) > len(p.acc.partitions) {
+	if len(partitions) < p.knownPartitionCount || len(partitions) > len(p.acc.partitions) {
 		panic("producer: a metadata view has a number of partitions that the topic never has")
 	}
-	p.acc.freeRetiredBatches()
-	m.received, m.inFlight, m.failures = true, false, 0
+	p.acc.recycleBatches()
+	m.hasReceivedMetadata, m.inFlight, m.consecutiveFailures = true, false, 0
 	m.lastSuccessAt = now.Add(-m.initialAge)
 	m.initialAge = 0
-	p.knownPartitions = len(view)
+	p.knownPartitionCount = len(partitions)
 	if p.client == scenario.FranzGo {
 		m.backoffUntil = now.Add(max(p.config.MetadataMinAge, kgoMinMetadataInterval))
-		out = p.applyMetadataKgo(now, view, out)
+		out = p.applyMetadataKgo(now, partitions, out)
 	} else {
 		m.needsUpdate = false
-		p.applyMetadataJava(now, view)
+		p.applyMetadataJava(now, partitions)
 	}
-	return p.advance(now, out)
+	return p.runDueActions(now, out)
 }
 
 // applyMetadataJava applies a metadata response as the Java client does (Metadata.update). The next
 // request waits for retry.backoff.ms, and longer after each response with nothing new (the
 // equivalent responses of KIP-580).
-func (p *Producer) applyMetadataJava(now sim.Time, view []PartitionMetadata) {
+func (p *Producer) applyMetadataJava(now sim.Time, partitions []PartitionMetadata) {
 	m := &p.metadata
-	m.unchangedResponses++
-	for i := range view {
-		part, v := int32(i), &view[i]
-		q := &p.acc.partitions[part]
+	m.unchangedResponseCount++
+	for i := range partitions {
+		partition, v := int32(i), &partitions[i]
+		q := &p.acc.partitions[partition]
 		if v.Epoch < q.leaderEpoch {
 			continue // stale metadata from a lagging broker
 		}
 		if v.Epoch > q.leaderEpoch {
-			m.unchangedResponses = 0
+			m.unchangedResponseCount = 0
 		}
-		q.leaderEpoch, q.inSync = v.Epoch, v.InSync
-		p.acc.setLeader(part, v.Leader)
-		p.acc.updateReadiness(now, part)
+		q.leaderEpoch, q.allReplicasInSync = v.Epoch, v.AllReplicasInSync
+		p.acc.setLeader(partition, v.Leader)
+		p.acc.updateReadiness(now, partition)
 	}
-	m.backoffUntil = now.Add(p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, max(0, m.unchangedResponses-1)))
+	m.backoffUntil = now.Add(p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, max(0, m.unchangedResponseCount-1)))
 }
 
 // applyMetadataKgo applies a metadata response as kgo does (mergeTopicPartitions). A leaderless
 // partition keeps its old leader and state, and all other partitions may send again.
-func (p *Producer) applyMetadataKgo(now sim.Time, view []PartitionMetadata, out []Effect) []Effect {
-	for i := range view {
-		part, v := int32(i), &view[i]
-		q := &p.acc.partitions[part]
+func (p *Producer) applyMetadataKgo(now sim.Time, partitions []PartitionMetadata, out []Effect) []Effect {
+	for i := range partitions {
+		partition, v := int32(i), &partitions[i]
+		q := &p.acc.partitions[partition]
 		if v.Leader == kafka.NoBroker || v.Epoch < q.leaderEpoch {
 			if v.Leader == kafka.NoBroker {
-				q.loadError = true
-				q.inSync = v.InSync
-				out = p.acc.handleLoadErrorKgo(now, part, out)
+				q.hasMetadataLoadError = true
+				q.allReplicasInSync = v.AllReplicasInSync
+				out = p.acc.handleLoadErrorKgo(now, partition, out)
 			}
 			p.metadata.needsUpdate = true
 			continue
 		}
-		q.loadError, q.inSync = false, v.InSync
+		q.hasMetadataLoadError, q.allReplicasInSync = false, v.AllReplicasInSync
 		if v.Leader != q.leader || v.Epoch != q.leaderEpoch {
 			q.lastSendSucceeded = false
 		}
 		q.leaderEpoch = v.Epoch
-		p.acc.setLeader(part, v.Leader)
-		p.acc.clearFailing(now, part)
+		p.acc.setLeader(partition, v.Leader)
+		p.acc.clearAwaitingMetadata(now, partition)
 	}
 	return out
 }

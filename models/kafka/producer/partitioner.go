@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// kgoStickyBytes is how much kgo writes to a partition before it picks again
+// kgoBytesPerStickyPartition is how much kgo writes to a partition before it picks again
 // (config.go defaultCfg: UniformBytesPartitioner(64<<10, true, true, nil)).
-const kgoStickyBytes = 64 * unit.KiB
+const kgoBytesPerStickyPartition = 64 * unit.KiB
 
 // A stickyPartition is the current destination of records without a key.
 type stickyPartition struct {
@@ -23,104 +23,106 @@ type stickyPartition struct {
 // A partitionPicker chooses the partition of a record without a key, based on the client's current
 // view of partitions and brokers. It updates only the sticky partition.
 type partitionPicker struct {
-	now             sim.Time
-	client          scenario.Client
-	partitioner     scenario.Partitioner
-	config          *scenario.ProducerConfig
-	knownPartitions int
-	acc             *accumulator
-	connections     *connections
-	sticky          *stickyPartition
-	rng             *rng.Stream
+	now                 sim.Time
+	client              scenario.Client
+	partitioner         scenario.Partitioner
+	config              *scenario.ProducerConfig
+	knownPartitionCount int
+	acc                 *accumulator
+	connections         *connections
+	sticky              *stickyPartition
+	rng                 *rng.Stream
 }
 
-func (p *Producer) newPicker(now sim.Time) *partitionPicker {
-	return &partitionPicker{now, p.client, p.partitioner, p.config, p.knownPartitions, &p.acc, &p.connections, &p.sticky, &p.rng}
+func (p *Producer) newPartitionPicker(now sim.Time) *partitionPicker {
+	return &partitionPicker{now, p.client, p.partitioner, p.config, p.knownPartitionCount, &p.acc, &p.connections, &p.sticky, &p.rng}
 }
 
 // stickyPartitionJava returns the Java client's partition for the next record without a key
 // (BuiltInPartitioner.peekCurrentPartitionInfo).
-func (k *partitionPicker) stickyPartitionJava() int32 {
-	if k.sticky.partition == AnyPartition || k.shouldSwitchEarly(k.sticky.partition) {
-		*k.sticky = stickyPartition{partition: k.pickJava()}
+func (p *partitionPicker) stickyPartitionJava() int32 {
+	if p.sticky.partition == AnyPartition || p.shouldSwitchEarly(p.sticky.partition) {
+		*p.sticky = stickyPartition{partition: p.pickPartitionJava()}
 	}
-	return k.sticky.partition
+	return p.sticky.partition
 }
 
-// advanceSticky counts bytes written to the sticky partition and reports whether a new partition
-// was picked. That happens after batch.size bytes if the last batch is complete, and always after
-// twice as many (BuiltInPartitioner.updatePartitionInfo).
-func (k *partitionPicker) advanceSticky(appended unit.Bytes, complete bool) bool {
-	k.sticky.producedBytes += appended
-	size := k.config.BatchSize
-	if k.sticky.producedBytes >= size && complete || k.sticky.producedBytes >= 2*size {
-		*k.sticky = stickyPartition{partition: k.pickJava()}
+// updateStickyPartition counts bytes written to the sticky partition and reports whether a new
+// partition was picked. The partition changes after batch.size bytes if its last batch is full, and
+// after 2 × batch.size bytes in any case (BuiltInPartitioner.updatePartitionInfo).
+func (p *partitionPicker) updateStickyPartition(appended unit.Bytes, complete bool) bool {
+	p.sticky.producedBytes += appended
+	size := p.config.BatchSize
+	if p.sticky.producedBytes >= size && complete || p.sticky.producedBytes >= 2*size {
+		*p.sticky = stickyPartition{partition: p.pickPartitionJava()}
 		return true
 	}
 	return false
 }
 
-// pickJava chooses the next partition: uniformly until every partition has had a batch, and then
+// pickPartitionJava chooses the next partition: uniformly until every partition has had a batch, and then
 // with a weight of (longest queue + 1 − its own queue), counted in batches
 // (BuiltInPartitioner.nextPartition, updatePartitionLoadStats). Kafka uses the queue lengths last
 // seen by its sender thread, whereas the model uses the current ones.
-func (k *partitionPicker) pickJava() int32 {
-	best := k.bestRank()
-	adaptive := k.config.AdaptivePartitioner && k.acc.usedPartitions >= k.knownPartitions && k.acc.usedPartitions > 1
-	count, longest, queued := k.queueStats(best, adaptive)
-	if count == 0 { // every candidate partition is slow
+func (p *partitionPicker) pickPartitionJava() int32 {
+	best := p.bestPreferenceRank()
+	adaptive := p.config.AdaptivePartitioner && p.acc.usedPartitionCount >= p.knownPartitionCount && p.acc.usedPartitionCount > 1
+	count, longest, queued := p.queueStats(best, adaptive)
+	if count == 0 { // every candidate partition exceeds partitioner.availability.timeout.ms
 		adaptive = false
-		count, longest, queued = k.queueStats(best, adaptive)
+		count, longest, queued = p.queueStats(best, adaptive)
 	}
 	total := count
 	if adaptive {
 		total = count*(longest+1) - queued
 	}
-	drawn := k.rng.IntN(total)
-	for part := range k.knownPartitions {
-		if k.rank(int32(part)) != best || adaptive && k.isSlow(int32(part)) {
+	drawn := p.rng.IntN(total)
+	for partition := range p.knownPartitionCount {
+		if p.preferenceRank(int32(partition)) != best || adaptive && p.exceedsAvailabilityTimeout(int32(partition)) {
 			continue
 		}
 		weight := 1
 		if adaptive {
-			weight = longest + 1 - int(k.acc.partitions[part].queuedBatches)
+			weight = longest + 1 - int(p.acc.partitions[partition].queuedBatchCount)
 		}
 		if drawn -= weight; drawn < 0 {
-			return int32(part)
+			return int32(partition)
 		}
 	}
 	panic("producer: no partition was picked")
 }
 
-// queueStats returns the number of partitions with the given rank, their longest queue and their
-// total queue length, in batches. If adaptive is set, it skips slow partitions.
-func (k *partitionPicker) queueStats(rank int, adaptive bool) (count, longest, queued int) {
-	for part := range k.knownPartitions {
-		if k.rank(int32(part)) != rank || adaptive && k.isSlow(int32(part)) {
+// queueStats returns the number of partitions with the given preference rank, their longest queue
+// and their total queue length, in batches. If adaptive is set, it skips partitions that exceed
+// partitioner.availability.timeout.ms.
+func (p *partitionPicker) queueStats(rank int, adaptive bool) (count, longest, queued int) {
+	for partition := range p.knownPartitionCount {
+		if p.preferenceRank(int32(partition)) != rank || adaptive && p.exceedsAvailabilityTimeout(int32(partition)) {
 			continue
 		}
 		count++
-		longest = max(longest, int(k.acc.partitions[part].queuedBatches))
-		queued += int(k.acc.partitions[part].queuedBatches)
+		longest = max(longest, int(p.acc.partitions[partition].queuedBatchCount))
+		queued += int(p.acc.partitions[partition].queuedBatchCount)
 	}
 	return count, longest, queued
 }
 
-// isSlow reports whether partitioner.availability.timeout.ms excludes a partition: the last time
-// that a batch was ready for its leader, the leader had accepted nothing for longer than the
-// timeout (RecordAccumulator.partitionReady, updateNodeLatencyStats). As in Kafka, preceding idle
-// time counts.
-func (k *partitionPicker) isSlow(part int32) bool {
-	leader := k.acc.partitions[part].leader
-	if k.config.AvailabilityTimeout == scenario.Forever || leader == kafka.NoBroker {
+// exceedsAvailabilityTimeout reports whether partitioner.availability.timeout.ms excludes a
+// partition. It compares the timeout with the gap between two times: when a batch was last ready
+// for the partition's leader, and when a batch could last be sent to that leader
+// (RecordAccumulator.partitionReady, updateNodeLatencyStats). As in Kafka, the gap includes time in
+// which the producer was idle.
+func (p *partitionPicker) exceedsAvailabilityTimeout(partition int32) bool {
+	leader := p.acc.partitions[partition].leader
+	if p.config.AvailabilityTimeout == scenario.Forever || leader == kafka.NoBroker {
 		return false
 	}
-	b := &k.connections.brokers[leader]
-	last := b.readyAt
-	if !k.acc.dirtyBrokers.has(int32(leader)) && k.acc.ready.intersects(k.acc.ledBy(leader)) {
-		last = k.now // a send was attempted and the broker accepted nothing
+	b := &p.connections.brokers[leader]
+	last := b.lastReadyAt
+	if !p.acc.brokersToDrain.has(int32(leader)) && p.acc.readyPartitions.intersects(p.acc.partitionsLedBy(leader)) {
+		last = p.now // a send was attempted and the broker accepted nothing
 	}
-	return last.Sub(b.drainedAt) > k.config.AvailabilityTimeout
+	return last.Sub(b.lastDrainedAt) > p.config.AvailabilityTimeout
 }
 
 // stickyPartitionKgo returns kgo's partition for a record of the given size without a key. It picks
@@ -128,34 +130,34 @@ func (k *partitionPicker) isSlow(part int32) bool {
 // PartitionByBackup). kgo stores an index into the writable partitions, so its choice shifts when
 // any partition becomes writable or unwritable. The model keeps its choice unless the chosen
 // partition itself becomes unwritable.
-func (k *partitionPicker) stickyPartitionKgo(size unit.Bytes) int32 {
-	s := k.sticky
+func (p *partitionPicker) stickyPartitionKgo(size unit.Bytes) int32 {
+	s := p.sticky
 	s.producedBytes += size
-	if s.producedBytes >= kgoStickyBytes {
+	if s.producedBytes >= kgoBytesPerStickyPartition {
 		*s = stickyPartition{partition: AnyPartition, producedBytes: size}
 	}
-	if s.partition == AnyPartition || k.shouldSwitchEarly(s.partition) {
-		s.partition = k.pickKgo()
+	if s.partition == AnyPartition || p.shouldSwitchEarly(s.partition) {
+		s.partition = p.pickPartitionKgo()
 	}
 	return s.partition
 }
 
-func (k *partitionPicker) pickKgo() int32 {
-	best := k.bestRank()
+func (p *partitionPicker) pickPartitionKgo() int32 {
+	best := p.bestPreferenceRank()
 	total := 0.0
-	for part := range k.knownPartitions {
-		if k.rank(int32(part)) == best {
-			total += 1 / float64(k.acc.partitions[part].bufferedRecords+1)
+	for partition := range p.knownPartitionCount {
+		if p.preferenceRank(int32(partition)) == best {
+			total += 1 / float64(p.acc.partitions[partition].bufferedRecordCount+1)
 		}
 	}
-	drawn := k.rng.Float64() * total
+	drawn := p.rng.Float64() * total
 	last := AnyPartition
-	for part := range k.knownPartitions {
-		if k.rank(int32(part)) != best {
+	for partition := range p.knownPartitionCount {
+		if p.preferenceRank(int32(partition)) != best {
 			continue
 		}
-		last = int32(part)
-		if drawn -= 1 / float64(k.acc.partitions[part].bufferedRecords+1); drawn <= 0 {
+		last = int32(partition)
+		if drawn -= 1 / float64(p.acc.partitions[partition].bufferedRecordCount+1); drawn <= 0 {
 			break
 		}
 	}
@@ -163,9 +165,9 @@ func (k *partitionPicker) pickKgo() int32 {
 }
 
 // isWritable reports whether the client considers a partition writable.
-func (k *partitionPicker) isWritable(part int32) bool {
-	q := &k.acc.partitions[part]
-	return q.leader != kafka.NoBroker && !q.loadError
+func (p *partitionPicker) isWritable(partition int32) bool {
+	q := &p.acc.partitions[partition]
+	return q.leader != kafka.NoBroker && !q.hasMetadataLoadError
 }
 
 // unresponsiveThreshold is how long a request may go unanswered before the custom partitioners
@@ -173,47 +175,48 @@ func (k *partitionPicker) isWritable(part int32) bool {
 // response time of the hardware profiles and below the shortest failover (7 s).
 const unresponsiveThreshold = 500 * time.Millisecond
 
-// maxPreferredQueueLength is the number of queued batches above which avoid_under_replicated
-// prefers another in-sync partition. It allows only the batch being filled.
+// maxPreferredQueueLength is the number of queued batches above which the avoid_under_replicated
+// partitioner prefers another fully replicated partition. A value of 1 allows only the batch that
+// is being filled.
 const maxPreferredQueueLength = 1
 
 // isAvailable reports whether the client expects a prompt response for a record sent to the
 // partition now: the partition has a leader, none of its batches is being retried, and the leader
 // is neither unreachable nor unresponsive.
-func (k *partitionPicker) isAvailable(part int32) bool {
-	q := &k.acc.partitions[part]
-	if !k.isWritable(part) || q.awaitingMetadata {
+func (p *partitionPicker) isAvailable(partition int32) bool {
+	q := &p.acc.partitions[partition]
+	if !p.isWritable(partition) || q.awaitingMetadata {
 		return false
 	}
-	if head := q.queue.head; head != NoBatch && k.acc.batches[head].attempts > 0 {
+	if head := q.queue.head; head != NoBatch && p.acc.batches[head].failedAttempts > 0 {
 		return false
 	}
-	return !k.connections.brokers[q.leader].isUnreachable() && k.connections.oldestRequestAge(k.now, q.leader) <= unresponsiveThreshold
+	return !p.connections.brokers[q.leader].isUnreachable() && p.connections.oldestRequestAge(p.now, q.leader) <= unresponsiveThreshold
 }
 
-// rank returns the partitioner's preference for a partition, where 0 is best. A record goes to one
+// preferenceRank returns the partitioner's preference for a partition, where 0 is best. A record goes to one
 // of the partitions with the best rank.
-func (k *partitionPicker) rank(part int32) int {
+func (p *partitionPicker) preferenceRank(partition int32) int {
 	leaderless := 0
-	if !k.isWritable(part) {
+	if !p.isWritable(partition) {
 		leaderless = 1
 	}
-	switch k.partitioner {
+	switch p.partitioner {
 	case scenario.DefaultPartitioner:
 		return leaderless
 	case scenario.AvoidUnavailable:
-		if k.isAvailable(part) {
+		if p.isAvailable(partition) {
 			return 0
 		}
 		return 1 + leaderless
 	case scenario.AvoidUnderReplicated:
-		q := &k.acc.partitions[part]
+		q := &p.acc.partitions[partition]
 		switch {
-		case !k.isAvailable(part):
+		case !p.isAvailable(partition):
 			return 3 + leaderless
-		case !q.inSync:
+		case !q.allReplicasInSync:
 			return 2
-		case q.queuedBatches > maxPreferredQueueLength:
+		case q.queuedBatchCount > maxPreferredQueueLength:
 			return 1
 		}
 		return 0
@@ -221,10 +224,10 @@ func (k *partitionPicker) rank(part int32) int {
 	panic("producer: unknown partitioner")
 }
 
-func (k *partitionPicker) bestRank() int {
-	best := k.rank(0)
-	for part := 1; part < k.knownPartitions && best > 0; part++ {
-		best = min(best, k.rank(int32(part)))
+func (p *partitionPicker) bestPreferenceRank() int {
+	best := p.preferenceRank(0)
+	for partition := 1; partition < p.knownPartitionCount && best > 0; partition++ {
+		best = min(best, p.preferenceRank(int32(partition)))
 	}
 	return best
 }
@@ -232,10 +235,10 @@ func (k *partitionPicker) bestRank() int {
 // shouldSwitchEarly reports whether to leave the sticky partition before its byte limit. A custom
 // partitioner switches to a better-ranked partition, kgo switches to one with a leader, and Java's
 // default never switches.
-func (k *partitionPicker) shouldSwitchEarly(part int32) bool {
-	if k.client == scenario.Java && k.partitioner == scenario.DefaultPartitioner {
+func (p *partitionPicker) shouldSwitchEarly(partition int32) bool {
+	if p.client == scenario.Java && p.partitioner == scenario.DefaultPartitioner {
 		return false
 	}
-	rank := k.rank(part)
-	return rank > 0 && k.bestRank() < rank
+	rank := p.preferenceRank(partition)
+	return rank > 0 && p.bestPreferenceRank() < rank
 }

@@ -15,7 +15,7 @@ func newProducerWithQueues(t *testing.T, client scenario.Client, queues []int32)
 	t.Helper()
 	o := Options{
 		Client: client, Partitioner: scenario.DefaultPartitioner, Config: javaConfig(),
-		Partitions: len(queues), Brokers: 1, ID: 1, Stream: rng.New(3, "partitioner", "choices"),
+		PartitionCount: len(queues), BrokerCount: 1, ProducerID: 1, RandomStream: rng.New(3, "partitioner", "choices"),
 	}
 	if client == scenario.FranzGo {
 		o.Config = kgoConfig()
@@ -28,17 +28,17 @@ func newProducerWithQueues(t *testing.T, client scenario.Client, queues []int32)
 	p.Start(0, nil)
 	p.OnMetadata(0, view, nil)
 	for part, n := range queues {
-		p.acc.partitions[part].queuedBatches = n
-		p.acc.partitions[part].bufferedRecords = int64(n)
+		p.acc.partitions[part].queuedBatchCount = n
+		p.acc.partitions[part].bufferedRecordCount = int64(n)
 		p.acc.partitions[part].hasHadBatch = true
-		p.acc.usedPartitions++
+		p.acc.usedPartitionCount++
 	}
 	return p
 }
 
-// checkShares calls pick repeatedly and checks that each partition is chosen with its expected
-// share.
-func checkShares(t *testing.T, pick func() int32, shares []float64) {
+// checkPickFrequencies calls pick repeatedly and checks that each partition is chosen with the
+// probability given in shares.
+func checkPickFrequencies(t *testing.T, pick func() int32, shares []float64) {
 	t.Helper()
 	const draws = 200_000
 	seen := make([]float64, len(shares))
@@ -55,28 +55,28 @@ func checkShares(t *testing.T, pick func() int32, shares []float64) {
 
 // This test uses the example in BuiltInPartitioner.updatePartitionLoadStats: queue lengths of 0, 3
 // and 1 give weights of 4, 1 and 3.
-func TestJavaPicksByQueueLength(t *testing.T) {
+func TestJavaPartitionerPrefersShorterQueues(t *testing.T) {
 	t.Parallel()
 	p := newProducerWithQueues(t, scenario.Java, []int32{0, 3, 1})
-	checkShares(t, func() int32 { return p.newPicker(0).pickJava() }, []float64{4. / 8, 1. / 8, 3. / 8})
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{4. / 8, 1. / 8, 3. / 8})
 
 	p.acc.setLeader(0, kafka.NoBroker) // the remaining queue lengths 3 and 1 give weights 1 and 3
-	checkShares(t, func() int32 { return p.newPicker(0).pickJava() }, []float64{0, 1. / 4, 3. / 4})
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{0, 1. / 4, 3. / 4})
 
 	p = newProducerWithQueues(t, scenario.Java, []int32{0, 3, 1})
-	p.acc.usedPartitions = 2 // one partition has had no batch yet
-	checkShares(t, func() int32 { return p.newPicker(0).pickJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
+	p.acc.usedPartitionCount = 2 // one partition has had no batch yet
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
 
-	p.config.AdaptivePartitioner, p.acc.usedPartitions = false, 3
-	checkShares(t, func() int32 { return p.newPicker(0).pickJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
+	p.config.AdaptivePartitioner, p.acc.usedPartitionCount = false, 3
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
 }
 
-func TestKgoPicksByInverseBacklog(t *testing.T) {
+func TestKgoPartitionerWeightsByInverseBacklog(t *testing.T) {
 	t.Parallel()
-	p := newProducerWithQueues(t, scenario.FranzGo, []int32{0, 3, 1}) // weights 1, 1/4, 1/2
-	checkShares(t, func() int32 { return p.newPicker(0).pickKgo() }, []float64{4. / 7, 1. / 7, 2. / 7})
-	p.acc.partitions[0].loadError = true
-	checkShares(t, func() int32 { return p.newPicker(0).pickKgo() }, []float64{0, 1. / 3, 2. / 3})
+	p := newProducerWithQueues(t, scenario.FranzGo, []int32{0, 3, 1}) // backlogs of 0, 3 and 1 records give weights 1, 1/4 and 1/2
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionKgo() }, []float64{4. / 7, 1. / 7, 2. / 7})
+	p.acc.partitions[0].hasMetadataLoadError = true
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionKgo() }, []float64{0, 1. / 3, 2. / 3})
 }
 
 func TestIndexSet(t *testing.T) {
@@ -91,25 +91,25 @@ func TestIndexSet(t *testing.T) {
 	}
 	i := int32(-1)
 	for _, want := range members {
-		if i = s.next(all, i+1); i != want || !s.has(i) {
+		if i = s.nextCommonMember(all, i+1); i != want || !s.has(i) {
 			t.Errorf("next member is %d, want %d", i, want)
 		}
 	}
-	if got := s.next(all, 192); got != -1 {
+	if got := s.nextCommonMember(all, 192); got != -1 {
 		t.Errorf("behind the last member comes %d", got)
 	}
 	for k, i := range members {
 		want := members[(k+len(members)-1)%len(members)]
-		if got := s.previous(i); got != want {
+		if got := s.previousMemberCyclic(i); got != want {
 			t.Errorf("before %d comes %d, want %d", i, got, want)
 		}
 	}
 	s.remove(64)
-	if got := s.previous(130); got != 63 || s.has(64) {
+	if got := s.previousMemberCyclic(130); got != 63 || s.has(64) {
 		t.Errorf("before 130 comes %d once 64 is gone, want 63", got)
 	}
 	s.clear()
-	if s.previous(5) != -1 || s.intersects(all) {
+	if s.previousMemberCyclic(5) != -1 || s.intersects(all) {
 		t.Error("an empty set has members")
 	}
 }

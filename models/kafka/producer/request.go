@@ -13,7 +13,7 @@ const noRequest int32 = -1
 
 // A producerRequest is one produce request in flight.
 type producerRequest struct {
-	id                    ProduceRequestID // the low 32 bits are the request's slot
+	id                    ProduceRequestID // the low 32 bits are the request's index in connections.requests
 	inFlight              bool
 	broker                kafka.BrokerID
 	firstBatch            BatchID
@@ -24,61 +24,61 @@ type producerRequest struct {
 	prev, next            int32    // links in the broker's request list, in send order
 }
 
-// openRequest registers a request that is being sent to a broker. With acks=0 the request is not
+// addInFlightRequest registers a request that is being sent to a broker. With acks=0 the request is not
 // tracked as in flight, because it gets no response.
-func (c *connections) openRequest(now sim.Time, id kafka.BrokerID, d *drainedBatches) ProduceRequestID {
-	slot := c.freeRequest
-	if slot != noRequest {
-		c.freeRequest = c.requests[slot].next
+func (c *connections) addInFlightRequest(now sim.Time, id kafka.BrokerID, d *drainedBatches) ProduceRequestID {
+	index := c.firstFreeRequestIndex
+	if index != noRequest {
+		c.firstFreeRequestIndex = c.requests[index].next
 	} else {
-		slot = int32(len(c.requests))
+		index = int32(len(c.requests))
 		c.requests = append(c.requests, producerRequest{})
 	}
-	c.requestSerial++
-	r := &c.requests[slot]
+	c.lastRequestSerial++
+	r := &c.requests[index]
 	*r = producerRequest{
-		id: ProduceRequestID(c.requestSerial<<32 | int64(slot)), broker: id, firstBatch: d.first, batchCount: d.count, sentAt: now,
-		prev: noRequest, next: c.freeRequest,
+		id: ProduceRequestID(c.lastRequestSerial<<32 | int64(index)), broker: id, firstBatch: d.first, batchCount: d.count, sentAt: now,
+		prev: noRequest, next: c.firstFreeRequestIndex,
 	}
 	if c.config.Acks == scenario.AcksNone {
-		c.freeRequest = slot
+		c.firstFreeRequestIndex = index
 		return r.id
 	}
 	r.inFlight = true
 	b := &c.brokers[id]
 	r.createdWhileThrottled = now < b.throttledUntil
 	r.deadline = max(now, b.throttledUntil).Add(c.config.RequestTimeout).Add(c.config.RequestOverhead)
-	r.prev, r.next = b.requestTail, noRequest
-	if b.requestTail == noRequest {
-		b.requestHead = slot
+	r.prev, r.next = b.newestRequestIndex, noRequest
+	if b.newestRequestIndex == noRequest {
+		b.oldestRequestIndex = index
 	} else {
-		c.requests[b.requestTail].next = slot
+		c.requests[b.newestRequestIndex].next = index
 	}
-	b.requestTail = slot
-	b.inFlight++
+	b.newestRequestIndex = index
+	b.inFlightRequestCount++
 	return r.id
 }
 
-// findRequest returns the slot of a request in flight, or noRequest.
+// findRequest returns the index in c.requests of a request in flight, or noRequest.
 func (c *connections) findRequest(id ProduceRequestID) int32 {
-	slot := int64(id) & 0xffffffff
-	if id < 0 || slot >= int64(len(c.requests)) || !c.requests[slot].inFlight || c.requests[slot].id != id {
+	index := int64(id) & 0xffffffff
+	if id < 0 || index >= int64(len(c.requests)) || !c.requests[index].inFlight || c.requests[index].id != id {
 		return noRequest
 	}
-	return int32(slot)
+	return int32(index)
 }
 
-// closeRequest removes a request from the in-flight list and returns its first batch.
-func (c *connections) closeRequest(now sim.Time, slot int32) BatchID {
-	r := &c.requests[slot]
+// removeInFlightRequest removes a request from the in-flight list and returns its first batch.
+func (c *connections) removeInFlightRequest(now sim.Time, index int32) BatchID {
+	r := &c.requests[index]
 	b := &c.brokers[r.broker]
 	if r.prev == noRequest {
-		b.requestHead = r.next
+		b.oldestRequestIndex = r.next
 	} else {
 		c.requests[r.prev].next = r.next
 	}
 	if r.next == noRequest {
-		b.requestTail = r.prev
+		b.newestRequestIndex = r.prev
 	} else {
 		c.requests[r.next].prev = r.prev
 		if r.prev == noRequest && c.client == scenario.FranzGo {
@@ -91,17 +91,17 @@ func (c *connections) closeRequest(now sim.Time, slot int32) BatchID {
 			next.deadline = timeoutStart.Add(c.config.RequestTimeout).Add(c.config.RequestOverhead)
 		}
 	}
-	b.inFlight--
+	b.inFlightRequestCount--
 	r.inFlight = false
-	r.next = c.freeRequest
-	c.freeRequest = slot
+	r.next = c.firstFreeRequestIndex
+	c.firstFreeRequestIndex = index
 	return r.firstBatch
 }
 
 // oldestRequestAge returns how long the oldest request to broker b has been in flight, or 0 if
 // there is none.
 func (c *connections) oldestRequestAge(now sim.Time, b kafka.BrokerID) time.Duration {
-	head := c.brokers[b].requestHead
+	head := c.brokers[b].oldestRequestIndex
 	if head == noRequest {
 		return 0
 	}

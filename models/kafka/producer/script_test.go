@@ -48,7 +48,7 @@ func TestProducerScripts(t *testing.T) {
 				} else {
 					s.run(t, d)
 				}
-				return s.flush()
+				return s.takeOutput()
 			})
 		})
 	}
@@ -56,22 +56,22 @@ func TestProducerScripts(t *testing.T) {
 
 // A producerScript holds the producer that a script drives, and its output since the last command.
 type producerScript struct {
-	p            *Producer
-	now          sim.Time
-	wakeAt       sim.Time
-	view         []PartitionMetadata
-	nextRecordID int32
-	sizes        []unit.Bytes // size of each record, needed to split a batch that is too large
-	nextInBatch  []int32      // for each record, the next record in its batch
-	output       strings.Builder
-	quiet        bool
+	producer          *Producer
+	now               sim.Time
+	wakeAt            sim.Time
+	partitionMetadata []PartitionMetadata
+	nextRecordID      int32
+	recordSizes       []unit.Bytes // size of each record, needed to split a batch that is too large
+	nextInBatch       []int32      // for each record, the next record in its batch
+	output            strings.Builder
+	suppressOutput    bool
 }
 
 func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 	t.Helper()
 	o := Options{
 		Client: scenario.Java, Partitioner: scenario.DefaultPartitioner, Config: javaConfig(),
-		Partitions: 2, Brokers: 2, ID: 100, Stream: rng.New(1, "script", "choices"),
+		PartitionCount: 2, BrokerCount: 2, ProducerID: 100, RandomStream: rng.New(1, "script", "choices"),
 	}
 	if d.HasArg("client") {
 		var client string
@@ -91,9 +91,9 @@ func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 		case "cold":
 			cold = true
 		case "partitions":
-			o.Partitions = kafkatest.ParseInt(t, value)
+			o.PartitionCount = kafkatest.ParseInt(t, value)
 		case "brokers":
-			o.Brokers = kafkatest.ParseInt(t, value)
+			o.BrokerCount = kafkatest.ParseInt(t, value)
 		case "partitioner":
 			o.Partitioner = map[string]scenario.Partitioner{
 				"default": scenario.DefaultPartitioner, "avoid_unavailable": scenario.AvoidUnavailable,
@@ -103,19 +103,19 @@ func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 			applySetting(t, &o.Config, a.Key, value)
 		}
 	}
-	s := &producerScript{p: New(o), wakeAt: sim.Never, view: make([]PartitionMetadata, o.Partitions)}
-	for part := range s.view {
-		s.view[part] = PartitionMetadata{Leader: kafka.BrokerID(1 + part%o.Brokers), InSync: true}
+	s := &producerScript{producer: New(o), wakeAt: sim.Never, partitionMetadata: make([]PartitionMetadata, o.PartitionCount)}
+	for part := range s.partitionMetadata {
+		s.partitionMetadata[part] = PartitionMetadata{Leader: kafka.BrokerID(1 + part%o.BrokerCount), AllReplicasInSync: true}
 	}
-	s.quiet = !cold
-	s.printEffects(s.p.Start(0, nil))
+	s.suppressOutput = !cold
+	s.printEffects(s.producer.Start(0, nil))
 	if !cold {
-		s.printEffects(s.p.OnMetadata(0, s.view, nil))
-		for b := 1; b <= o.Brokers; b++ {
-			s.p.connections.brokers[b].state = connectionOpen
+		s.printEffects(s.producer.OnMetadata(0, s.partitionMetadata, nil))
+		for b := 1; b <= o.BrokerCount; b++ {
+			s.producer.connections.brokers[b].state = connectionOpen
 		}
 	}
-	s.quiet = false
+	s.suppressOutput = false
 	return s
 }
 
@@ -165,7 +165,7 @@ func applySetting(t *testing.T, c *scenario.ProducerConfig, key, value string) {
 func (s *producerScript) run(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	if d.HasArg("at") {
-		s.advance(sim.Time(kafkatest.DurationArg(t, d, "at", 0)))
+		s.advanceTimeTo(sim.Time(kafkatest.DurationArg(t, d, "at", 0)))
 	}
 	broker := 0
 	d.MaybeScanArgs(t, "broker", &broker)
@@ -177,33 +177,33 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) {
 	case "answer":
 		s.respond(t, d)
 	case "lose":
-		s.printEffects(s.p.OnDisconnected(s.now, b, nil))
+		s.printEffects(s.producer.OnDisconnected(s.now, b, nil))
 	case "open":
-		s.printEffects(s.p.OnConnected(s.now, b, nil))
+		s.printEffects(s.producer.OnConnected(s.now, b, nil))
 	case "refuse":
-		s.printEffects(s.p.OnConnectFailed(s.now, b, ConnectionRefused, nil))
+		s.printEffects(s.producer.OnConnectFailed(s.now, b, ConnectionRefused, nil))
 	case "hang":
-		s.printEffects(s.p.OnConnectFailed(s.now, b, ConnectionTimedOut, nil))
+		s.printEffects(s.producer.OnConnectFailed(s.now, b, ConnectionTimedOut, nil))
 	case "metadata":
 		s.deliverMetadata(t, d)
 	case "metadata-fails":
-		s.printEffects(s.p.OnMetadataFailed(s.now, nil))
+		s.printEffects(s.producer.OnMetadataFailed(s.now, nil))
 	case "crash":
-		s.printEffects(s.p.Crash(s.now, nil))
+		s.printEffects(s.producer.Crash(s.now, nil))
 	case "restart":
-		s.printEffects(s.p.Restart(s.now, s.p.sequences.producerID+1, nil))
+		s.printEffects(s.producer.Restart(s.now, s.producer.sequences.producerID+1, nil))
 	case "buffer":
-		records, memory := s.p.Buffered()
-		fmt.Fprintf(&s.output, "%d records in batches, %d bytes taken, %d waiting\n", records, memory, s.p.WaitingCount())
+		records, memory := s.producer.BufferUsage()
+		fmt.Fprintf(&s.output, "%d records in batches, %d bytes taken, %d waiting\n", records, memory, s.producer.WaitingRecordCount())
 	default:
 		t.Fatalf("unknown command %q", d.Cmd)
 	}
 }
 
-func (s *producerScript) advance(to sim.Time) {
+func (s *producerScript) advanceTimeTo(to sim.Time) {
 	for s.wakeAt <= to {
 		s.now, s.wakeAt = s.wakeAt, sim.Never
-		s.printEffects(s.p.OnWake(s.now, nil))
+		s.printEffects(s.producer.OnWake(s.now, nil))
 	}
 	s.now = to
 }
@@ -214,31 +214,31 @@ func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 	d.MaybeScanArgs(t, "n", &n)
 	d.MaybeScanArgs(t, "partition", &part)
 	d.MaybeScanArgs(t, "size", &size)
-	type run struct {
-		what        string
+	type recordRange struct {
+		status      string
 		first, last int32
 		effects     []Effect
 	}
-	var runs []run
+	var runs []recordRange
 	for range n {
-		placed, batch, previous, effects := s.p.Record(s.now, Record{ID: s.nextRecordID, Partition: int32(part), Size: unit.Bytes(size)}, nil)
-		s.sizes, s.nextInBatch = append(s.sizes, unit.Bytes(size)), append(s.nextInBatch, NoRecord)
+		placed, batch, previous, effects := s.producer.SendRecord(s.now, Record{ID: s.nextRecordID, Partition: int32(part), Size: unit.Bytes(size)}, nil)
+		s.recordSizes, s.nextInBatch = append(s.recordSizes, unit.Bytes(size)), append(s.nextInBatch, NoRecord)
 		if previous != NoRecord {
 			s.nextInBatch[previous] = s.nextRecordID
 		}
-		what := "refused"
+		status := "refused"
 		switch placed {
 		case RecordAppended:
-			what = fmt.Sprintf("in batch %d of partition %d", batch, s.p.Batch(batch).Partition)
+			status = fmt.Sprintf("in batch %d of partition %d", batch, s.producer.Batch(batch).Partition)
 		case RecordWaiting:
-			what = "waiting"
+			status = "waiting"
 		case RecordRejected:
 		}
-		if last := len(runs) - 1; last >= 0 && runs[last].what == what && len(withoutWakeUps(runs[last].effects)) == 0 {
+		if last := len(runs) - 1; last >= 0 && runs[last].status == status && len(withoutWakeUps(runs[last].effects)) == 0 {
 			runs[last].last = s.nextRecordID
 			runs[last].effects = append(runs[last].effects, effects...)
 		} else {
-			runs = append(runs, run{what, s.nextRecordID, s.nextRecordID, effects})
+			runs = append(runs, recordRange{status, s.nextRecordID, s.nextRecordID, effects})
 		}
 		s.nextRecordID++
 	}
@@ -247,7 +247,7 @@ func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 		if r.last > r.first {
 			name = fmt.Sprintf("records %d-%d", r.first, r.last)
 		}
-		s.logf("%s %s", name, r.what)
+		s.logf("%s %s", name, r.status)
 		s.printEffects(r.effects)
 	}
 }
@@ -256,7 +256,7 @@ func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 func withoutWakeUps(effects []Effect) []Effect {
 	var out []Effect
 	for _, e := range effects {
-		if e.Kind != WakeAt {
+		if e.Kind != ScheduleWakeUp {
 			out = append(out, e)
 		}
 	}
@@ -268,8 +268,8 @@ func (s *producerScript) respond(t *testing.T, d *datadriven.TestData) {
 	serial := 0
 	d.ScanArgs(t, "request", &serial)
 	id := ProduceRequestID(-1)
-	for i := range s.p.connections.requests {
-		if r := &s.p.connections.requests[i]; r.inFlight && int64(r.id)>>32 == int64(serial) {
+	for i := range s.producer.connections.requests {
+		if r := &s.producer.connections.requests[i]; r.inFlight && int64(r.id)>>32 == int64(serial) {
 			id = r.id
 		}
 	}
@@ -277,9 +277,9 @@ func (s *producerScript) respond(t *testing.T, d *datadriven.TestData) {
 		s.logf("no request %d is in flight", serial)
 		return
 	}
-	results := make([]BatchResult, s.p.connections.requests[s.p.connections.findRequest(id)].batchCount)
+	results := make([]BatchResult, s.producer.connections.requests[s.producer.connections.findRequest(id)].batchCount)
 	for i := range results {
-		results[i].Leader = kafka.NoBroker
+		results[i].CurrentLeader = kafka.NoBroker
 		results[i].Offset = 10
 	}
 	i := 0
@@ -297,37 +297,37 @@ func (s *producerScript) respond(t *testing.T, d *datadriven.TestData) {
 		if code == ProduceOK && name != "ok" {
 			t.Fatalf("unknown error %q", name)
 		}
-		results[i] = BatchResult{Error: code, Offset: -1, Leader: kafka.NoBroker}
+		results[i] = BatchResult{Error: code, Offset: -1, CurrentLeader: kafka.NoBroker}
 		if code == ProduceMessageTooLarge {
-			b := s.p.Batch(s.batchOf(id, i))
-			for r := b.First; len(results[i].Records) < int(b.Count); r = s.nextInBatch[r] {
-				results[i].Records = append(results[i].Records, Record{ID: r, Size: s.sizes[r]})
+			b := s.producer.Batch(s.batchInRequest(id, i))
+			for r := b.FirstRecordID; len(results[i].RecordsToSplit) < int(b.RecordCount); r = s.nextInBatch[r] {
+				results[i].RecordsToSplit = append(results[i].RecordsToSplit, Record{ID: r, Size: s.recordSizes[r]})
 			}
 		}
 		if hinted {
-			q := &s.p.acc.partitions[s.p.Batch(s.batchOf(id, i)).Partition]
-			results[i].Leader, results[i].Epoch = kafka.BrokerID(kafkatest.ParseInt(t, leader)), q.leaderEpoch
-			if results[i].Leader != q.leader {
-				results[i].Epoch++
+			q := &s.producer.acc.partitions[s.producer.Batch(s.batchInRequest(id, i)).Partition]
+			results[i].CurrentLeader, results[i].CurrentLeaderEpoch = kafka.BrokerID(kafkatest.ParseInt(t, leader)), q.leaderEpoch
+			if results[i].CurrentLeader != q.leader {
+				results[i].CurrentLeaderEpoch++
 			}
 		}
 		i++
 	}
-	s.printEffects(s.p.OnProduceResponse(s.now, id, results, nil))
+	s.printEffects(s.producer.OnProduceResponse(s.now, id, results, nil))
 }
 
-func (s *producerScript) batchOf(id ProduceRequestID, i int) BatchID {
-	b := s.p.RequestBatches(id)
+func (s *producerScript) batchInRequest(id ProduceRequestID, i int) BatchID {
+	b := s.producer.FirstBatchOfRequest(id)
 	for range i {
-		b = s.p.Batch(b).Next
+		b = s.producer.Batch(b).NextInRequest
 	}
 	return b
 }
 
 func (s *producerScript) deliverMetadata(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
-	for part := range s.view {
-		s.view[part].InSync = true
+	for part := range s.partitionMetadata {
+		s.partitionMetadata[part].AllReplicasInSync = true
 	}
 	for _, a := range d.CmdArgs {
 		switch a.Key {
@@ -337,21 +337,21 @@ func (s *producerScript) deliverMetadata(t *testing.T, d *datadriven.TestData) {
 				if leader == 0 {
 					leader = kafka.NoBroker
 				}
-				if leader != s.view[part].Leader {
-					s.view[part].Leader = leader
-					s.view[part].Epoch = max(s.view[part].Epoch, s.p.acc.partitions[part].leaderEpoch) + 1
+				if leader != s.partitionMetadata[part].Leader {
+					s.partitionMetadata[part].Leader = leader
+					s.partitionMetadata[part].Epoch = max(s.partitionMetadata[part].Epoch, s.producer.acc.partitions[part].leaderEpoch) + 1
 				}
 			}
 		case "lagging":
 			for _, text := range a.Vals {
-				s.view[kafkatest.ParseInt(t, text)].InSync = false
+				s.partitionMetadata[kafkatest.ParseInt(t, text)].AllReplicasInSync = false
 			}
 		case "at":
 		default:
 			t.Fatalf("metadata knows no %q", a.Key)
 		}
 	}
-	s.printEffects(s.p.OnMetadata(s.now, s.view, nil))
+	s.printEffects(s.producer.OnMetadata(s.now, s.partitionMetadata, nil))
 }
 
 type errorName struct {
@@ -380,8 +380,8 @@ func errorNames() []errorName {
 func (s *producerScript) printEffects(effects []Effect) {
 	for _, e := range effects {
 		switch e.Kind {
-		case WakeAt:
-			s.wakeAt = e.At
+		case ScheduleWakeUp:
+			s.wakeAt = e.WakeAt
 		case SendProduce:
 			s.logf("request %d to broker %d:%s", int64(e.Request)>>32, e.Broker, s.formatBatches(e.Batch))
 		case RequestMetadata:
@@ -391,14 +391,14 @@ func (s *producerScript) printEffects(effects []Effect) {
 				s.logf("asks broker %d for metadata", e.Broker)
 			}
 		case SplitBatchCreated:
-			b := s.p.Batch(e.Batch)
-			s.logf("records %d-%d in batch %d", b.First, b.Last, e.Batch)
+			b := s.producer.Batch(e.Batch)
+			s.logf("records %d-%d in batch %d", b.FirstRecordID, b.LastRecordID, e.Batch)
 		case BatchDone:
 			s.logf("batch %d %s%s", e.Batch, outcomeName(e.Outcome), s.errorSuffix(e))
 		case RecordAdmitted:
-			s.logf("record %d, which waited, in batch %d", e.Record, e.Batch)
+			s.logf("record %d, which waited, in batch %d", e.RecordID, e.Batch)
 		case RecordDropped:
-			s.logf("record %d lost: %s", e.Record, outcomeName(e.Outcome))
+			s.logf("record %d lost: %s", e.RecordID, outcomeName(e.Outcome))
 		case ConnectTo:
 			s.logf("connects to broker %d", e.Broker)
 		case DisconnectFrom:
@@ -418,19 +418,19 @@ func (s *producerScript) errorSuffix(e Effect) string {
 
 func (s *producerScript) formatBatches(first BatchID) string {
 	var text strings.Builder
-	for id := first; id != NoBatch; id = s.p.Batch(id).Next {
-		b := s.p.Batch(id)
-		fmt.Fprintf(&text, " batch %d of partition %d, %d records", id, b.Partition, b.Count)
-		if b.Sequence >= 0 {
-			fmt.Fprintf(&text, " from %d/%d", b.Epoch, b.Sequence)
+	for id := first; id != NoBatch; id = s.producer.Batch(id).NextInRequest {
+		b := s.producer.Batch(id)
+		fmt.Fprintf(&text, " batch %d of partition %d, %d records", id, b.Partition, b.RecordCount)
+		if b.BaseSequence >= 0 {
+			fmt.Fprintf(&text, " from %d/%d", b.ProducerEpoch, b.BaseSequence)
 		}
 		text.WriteString(";")
 	}
 	return strings.TrimSuffix(text.String(), ";")
 }
 
-func outcomeName(o Outcome) string {
-	return map[Outcome]string{
+func outcomeName(o DeliveryOutcome) string {
+	return map[DeliveryOutcome]string{
 		OutcomeAcked: "acknowledged", OutcomeExpired: "expired", OutcomeRetriesExhausted: "out of retries",
 		OutcomeFatal: "failed", OutcomeBufferFull: "buffer full", OutcomeNoMetadata: "no metadata",
 		OutcomeTooLarge: "too large", OutcomeCrashed: "crashed", OutcomeSplit: "split",
@@ -438,12 +438,12 @@ func outcomeName(o Outcome) string {
 }
 
 func (s *producerScript) logf(format string, args ...any) {
-	if !s.quiet {
+	if !s.suppressOutput {
 		fmt.Fprintf(&s.output, "%9s  %s\n", time.Duration(s.now).Round(100*time.Microsecond), fmt.Sprintf(format, args...))
 	}
 }
 
-func (s *producerScript) flush() string {
+func (s *producerScript) takeOutput() string {
 	text := s.output.String()
 	s.output.Reset()
 	if text == "" {

@@ -6,29 +6,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// sendAll sends ready batches to all brokers marked by markBrokerDirty.
-func (p *Producer) sendAll(now sim.Time, out []Effect) []Effect {
-	p.acc.anyDirty = false
-	for b := p.acc.dirtyBrokers.next(p.acc.dirtyBrokers, 0); b >= 0; b = p.acc.dirtyBrokers.next(p.acc.dirtyBrokers, b+1) {
-		p.acc.dirtyBrokers.remove(b)
-		out = p.sendTo(now, kafka.BrokerID(b), out)
+// sendReadyBatches sends ready batches to all brokers marked by markBrokerForDrain.
+func (p *Producer) sendReadyBatches(now sim.Time, out []Effect) []Effect {
+	p.acc.hasBrokersToDrain = false
+	for b := p.acc.brokersToDrain.nextCommonMember(p.acc.brokersToDrain, 0); b >= 0; b = p.acc.brokersToDrain.nextCommonMember(p.acc.brokersToDrain, b+1) {
+		p.acc.brokersToDrain.remove(b)
+		out = p.sendToBroker(now, kafka.BrokerID(b), out)
 	}
 	return out
 }
 
-// sendTo sends requests to a broker as long as it can accept them and a partition is ready. A
+// sendToBroker sends requests to a broker as long as it can accept them and a partition is ready. A
 // request also carries the first batch of every other partition queued for that broker
 // (RecordAccumulator.drain; kgo sink.createReq).
-func (p *Producer) sendTo(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
+func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	led := p.acc.ledBy(id)
-	for p.acc.ready.intersects(led) {
+	led := p.acc.partitionsLedBy(id)
+	for p.acc.readyPartitions.intersects(led) {
 		if !b.hasLatencyStats {
-			b.hasLatencyStats, b.drainedAt = true, now
+			b.hasLatencyStats, b.lastDrainedAt = true, now
 		}
-		b.readyAt = now
-		if now < b.notBefore {
-			b.waitUntil = b.notBefore
+		b.lastReadyAt = now
+		if now < b.backoffUntil {
+			b.backoffWakeAt = b.backoffUntil
 			return out
 		}
 		switch b.state {
@@ -38,10 +38,10 @@ func (p *Producer) sendTo(now sim.Time, id kafka.BrokerID, out []Effect) []Effec
 			return out
 		case connectionOpen:
 		}
-		if b.inFlight >= b.maxInFlight || b.hasUnreadRequest {
+		if b.inFlightRequestCount >= b.maxInFlight || b.hasUnreadRequest {
 			return out
 		}
-		b.drainedAt = now
+		b.lastDrainedAt = now
 		var drained drainedBatches
 		if p.client == scenario.FranzGo {
 			drained, out = p.drainKgo(now, id, out)
@@ -63,39 +63,39 @@ func (p *Producer) sendTo(now sim.Time, id kafka.BrokerID, out []Effect) []Effec
 func (p *Producer) drainJava(now sim.Time, id kafka.BrokerID) drainedBatches {
 	b := &p.connections.brokers[id]
 	d := drainedBatches{first: NoBatch, last: NoBatch}
-	start := p.acc.drainStart(id, b.drainFrom)
-	for part := range p.acc.partitionsToDrain(id, start) {
-		q := &p.acc.partitions[part]
+	start := p.acc.firstPartitionToDrain(id, b.nextDrainPartition)
+	for partition := range p.acc.partitionsToDrain(id, start) {
+		q := &p.acc.partitions[partition]
 		head := q.queue.head
 		if q.muted || p.acc.batches[head].retryAt > now {
 			continue
 		}
 		if d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize || p.sequences.shouldStopDrain(&p.acc, q, head) {
-			b.drainFrom = part
+			b.nextDrainPartition = partition
 			return d
 		}
 		p.acc.maybeUpdateLeaderEpoch(q, &p.acc.batches[head])
 		p.acc.drainBatch(&d, head)
 		p.sequences.assignSequence(&p.acc, q, head)
 		q.muted = p.config.MaxInFlight == 1 && p.config.Acks != scenario.AcksNone
-		p.acc.updateReadiness(now, part)
+		p.acc.updateReadiness(now, partition)
 	}
-	b.drainFrom = p.acc.ledBy(id).previous(start)
+	b.nextDrainPartition = p.acc.partitionsLedBy(id).previousMemberCyclic(start)
 	return d
 }
 
 // sendRequest emits a produce request for the drained batches and marks them as in flight.
 func (p *Producer) sendRequest(now sim.Time, id kafka.BrokerID, d drainedBatches, out []Effect) []Effect {
 	out = append(out, Effect{
-		Kind: SendProduce, Broker: id, Request: p.connections.openRequest(now, id, &d), Batch: d.first, Count: d.count,
-		Bytes: d.bytes, Timeout: p.config.RequestTimeout,
+		Kind: SendProduce, Broker: id, Request: p.connections.addInFlightRequest(now, id, &d), Batch: d.first, BatchCount: d.count,
+		RequestBytes: d.bytes, Timeout: p.config.RequestTimeout,
 	})
 	if p.config.Acks == scenario.AcksNone {
-		return p.acc.assumeDelivered(d.first, out)
+		return p.acc.completeAcksZeroBatches(d.first, out)
 	}
-	for batch := d.first; batch != NoBatch; batch = p.acc.batches[batch].Next {
+	for batch := d.first; batch != NoBatch; batch = p.acc.batches[batch].NextInRequest {
 		p.acc.batches[batch].flags |= batchInFlight
-		p.acc.partitions[p.acc.batches[batch].Partition].inFlight++
+		p.acc.partitions[p.acc.batches[batch].Partition].inFlightRequestCount++
 	}
 	return out
 }
@@ -110,14 +110,14 @@ func (p *Producer) OnProduceResponse(now sim.Time, r ProduceRequestID, results [
 	if len(results) != int(p.connections.requests[slot].batchCount) {
 		panic("producer: a produce answer has another number of results than its request has batches")
 	}
-	p.acc.freeRetiredBatches()
+	p.acc.recycleBatches()
 	broker := p.connections.requests[slot].broker
-	first := p.connections.closeRequest(now, slot)
+	first := p.connections.removeInFlightRequest(now, slot)
 	if p.client == scenario.FranzGo {
 		out = p.handleResponseKgo(now, broker, first, results, out)
 	} else {
 		out = p.handleResponseJava(now, first, results, out)
 	}
-	p.acc.markBrokerDirty(broker)
-	return p.advance(now, out)
+	p.acc.markBrokerForDrain(broker)
+	return p.runDueActions(now, out)
 }

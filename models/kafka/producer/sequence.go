@@ -10,11 +10,11 @@ import (
 
 // A sequenceTracker assigns sequence numbers to the batches of an idempotent producer.
 type sequenceTracker struct {
-	enabled              bool // true for an idempotent Java producer
-	producerID           int64
-	epoch                int16
-	needsEpochBump       bool // Java: bump the epoch before the next send
-	unresolvedPartitions int  // number of partitions with an unresolved sequence
+	enabled                  bool // true for an idempotent Java producer
+	producerID               int64
+	epoch                    int16
+	needsEpochBump           bool // Java: bump the epoch before the next send
+	unresolvedPartitionCount int  // number of partitions with an unresolved sequence
 }
 
 // shouldStopDrain reports whether the partition's first batch must wait for earlier batches
@@ -24,49 +24,50 @@ func (s *sequenceTracker) shouldStopDrain(a *accumulator, q *producerPartition, 
 		return false
 	}
 	b := &a.batches[head]
-	first := q.unacked.head
-	if b.flags&batchSequenced == 0 {
-		// A new batch waits until batches of an older epoch have completed and sequences are
-		// resolved.
-		return first != NoBatch && q.sequenceEpoch != s.epoch || q.unresolvedSequence >= 0
+	first := q.unackedBatches.head
+	if b.flags&batchHasSequence == 0 {
+		// A new batch waits until the batches of an older producer epoch have completed, and until
+		// it is known whether the broker appended any expired batches.
+		return first != NoBatch && q.producerEpoch != s.epoch || q.unresolvedSequence >= 0
 	}
 	// Retries are sent one at a time, starting with the oldest unacknowledged batch.
-	return first != NoBatch && b.Sequence != a.batches[first].Sequence
+	return first != NoBatch && b.BaseSequence != a.batches[first].BaseSequence
 }
 
-// assignSequence prepares a batch for sending: a new batch gets its sequence, and a rewritten one
-// no longer counts as rewritten (RecordAccumulator.drainBatchesForOneNode, ProducerBatch.close).
+// assignSequence prepares a batch for sending. It clears the flag that marks a sequence rewritten
+// by an epoch bump, and gives a new batch its sequence number
+// (RecordAccumulator.drainBatchesForOneNode, ProducerBatch.close).
 func (s *sequenceTracker) assignSequence(a *accumulator, q *producerPartition, id BatchID) {
 	b := &a.batches[id]
 	b.flags &^= batchSequenceReset
-	if !s.enabled || b.flags&batchSequenced != 0 {
+	if !s.enabled || b.flags&batchHasSequence != 0 {
 		return
 	}
-	if q.sequenceEpoch != s.epoch && q.unacked.head == NoBatch {
+	if q.producerEpoch != s.epoch && q.unackedBatches.head == NoBatch {
 		s.restartSequences(a, q)
 	}
-	b.flags |= batchSequenced
-	b.ProducerID, b.Epoch, b.Sequence = s.producerID, s.epoch, q.nextSequence
-	q.nextSequence = replication.AddSequence(q.nextSequence, b.Count)
-	a.pushBack(&q.unacked, unackedLinks, id)
+	b.flags |= batchHasSequence
+	b.ProducerID, b.ProducerEpoch, b.BaseSequence = s.producerID, s.epoch, q.nextSequence
+	q.nextSequence = replication.IncrementSequence(q.nextSequence, b.RecordCount)
+	a.pushBack(&q.unackedBatches, unackedBatchList, id)
 }
 
 // untrackBatch removes a completing batch from its partition's list of unacknowledged batches.
 func (s *sequenceTracker) untrackBatch(a *accumulator, q *producerPartition, id BatchID) {
-	if s.enabled && a.batches[id].flags&batchSequenced != 0 {
-		a.unlink(&q.unacked, unackedLinks, id)
+	if s.enabled && a.batches[id].flags&batchHasSequence != 0 {
+		a.unlink(&q.unackedBatches, unackedBatchList, id)
 	}
 }
 
 // restartSequences renumbers the partition's unacknowledged batches from sequence 0 in the current
 // epoch (TxnPartitionEntry.startSequencesAtBeginning).
 func (s *sequenceTracker) restartSequences(a *accumulator, q *producerPartition) {
-	q.nextSequence, q.lastAckedSequence, q.sequenceEpoch = 0, -1, s.epoch
-	for id := q.unacked.head; id != NoBatch; id = a.batches[id].links[unackedLinks].next {
+	q.nextSequence, q.lastAckedSequence, q.producerEpoch = 0, -1, s.epoch
+	for id := q.unackedBatches.head; id != NoBatch; id = a.batches[id].linksByList[unackedBatchList].next {
 		b := &a.batches[id]
-		b.ProducerID, b.Epoch, b.Sequence = s.producerID, s.epoch, q.nextSequence
+		b.ProducerID, b.ProducerEpoch, b.BaseSequence = s.producerID, s.epoch, q.nextSequence
 		b.flags |= batchSequenceReset
-		q.nextSequence = replication.AddSequence(q.nextSequence, b.Count)
+		q.nextSequence = replication.IncrementSequence(q.nextSequence, b.RecordCount)
 	}
 }
 
@@ -77,13 +78,13 @@ func (s *sequenceTracker) requestEpochBump(q *producerPartition) {
 	s.needsEpochBump = true
 }
 
-// markUnresolved records that a retried batch expired, so it is unknown whether the broker has its
+// markSequenceUnresolved records that a retried batch expired, so it is unknown whether the broker has its
 // sequence.
-func (s *sequenceTracker) markUnresolved(q *producerPartition, b *Batch) {
+func (s *sequenceTracker) markSequenceUnresolved(q *producerPartition, b *Batch) {
 	if q.unresolvedSequence < 0 {
-		s.unresolvedPartitions++
+		s.unresolvedPartitionCount++
 	}
-	q.unresolvedSequence = max(q.unresolvedSequence, replication.AddSequence(b.Sequence, b.Count))
+	q.unresolvedSequence = max(q.unresolvedSequence, replication.IncrementSequence(b.BaseSequence, b.RecordCount))
 }
 
 // isNextSequence reports whether sequence directly follows the last acknowledged one
@@ -92,9 +93,9 @@ func (q *producerPartition) isNextSequence(sequence int32) bool {
 	return sequence-q.lastAckedSequence == 1
 }
 
-// canRetrySequence reports whether an idempotent, non-transactional producer retries b after the
+// canRetryIdempotent reports whether an idempotent, non-transactional producer retries b after the
 // given error, and requests an epoch bump if one is needed (TransactionManager.canRetry).
-func (s *sequenceTracker) canRetrySequence(q *producerPartition, b *Batch, code ProduceError) bool {
+func (s *sequenceTracker) canRetryIdempotent(q *producerPartition, b *Batch, code ProduceError) bool {
 	if code == ProduceUnknownProducer {
 		if b.flags&batchSequenceReset == 0 {
 			s.requestEpochBump(q)
@@ -104,11 +105,11 @@ func (s *sequenceTracker) canRetrySequence(q *producerPartition, b *Batch, code 
 	if code != ProduceOutOfOrderSequence {
 		return code.IsRetriable()
 	}
-	if q.unresolvedSequence < 0 && (b.flags&batchSequenceReset != 0 || !q.isNextSequence(b.Sequence)) {
+	if q.unresolvedSequence < 0 && (b.flags&batchSequenceReset != 0 || !q.isNextSequence(b.BaseSequence)) {
 		return true // an earlier batch is still awaiting its response
 	}
-	if q.unresolvedSequence < 0 || b.Sequence == q.unresolvedSequence {
-		s.requestEpochBump(q) // there is a gap in the log
+	if q.unresolvedSequence < 0 || b.BaseSequence == q.unresolvedSequence {
+		s.requestEpochBump(q) // the broker is missing an earlier sequence number
 	}
 	return true
 }
@@ -117,18 +118,18 @@ func (s *sequenceTracker) canRetrySequence(q *producerPartition, b *Batch, code 
 // sender does before each send (maybeResolveSequences, bumpIdempotentEpochAndResetIdIfNeeded). A
 // run never exhausts the epochs; in Kafka, 2¹⁵ bumps lead to a new producer id.
 func (s *sequenceTracker) resolveAndBumpEpoch(a *accumulator, now sim.Time) {
-	if s.unresolvedPartitions > 0 {
-		for part := range a.partitions {
-			q := &a.partitions[part]
-			if q.unresolvedSequence < 0 || q.unacked.head != NoBatch {
+	if s.unresolvedPartitionCount > 0 {
+		for partition := range a.partitions {
+			q := &a.partitions[partition]
+			if q.unresolvedSequence < 0 || q.unackedBatches.head != NoBatch {
 				continue
 			}
 			if !q.isNextSequence(q.nextSequence) {
 				s.requestEpochBump(q) // all batches that were in flight have expired
 			}
 			q.unresolvedSequence = -1
-			s.unresolvedPartitions--
-			a.updateReadiness(now, int32(part))
+			s.unresolvedPartitionCount--
+			a.updateReadiness(now, int32(partition))
 		}
 	}
 	if !s.needsEpochBump {
@@ -136,17 +137,17 @@ func (s *sequenceTracker) resolveAndBumpEpoch(a *accumulator, now sim.Time) {
 	}
 	s.needsEpochBump = false
 	s.epoch++
-	for part := range a.partitions {
-		q := &a.partitions[part]
+	for partition := range a.partitions {
+		q := &a.partitions[partition]
 		if !q.needsSequenceRewrite {
 			continue
 		}
 		q.needsSequenceRewrite = false
 		if q.unresolvedSequence >= 0 {
 			q.unresolvedSequence = -1
-			s.unresolvedPartitions--
+			s.unresolvedPartitionCount--
 		}
 		s.restartSequences(a, q)
-		a.updateReadiness(now, int32(part))
+		a.updateReadiness(now, int32(partition))
 	}
 }

@@ -7,29 +7,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// splitJava splits a batch that the broker rejected as too large. The new batches keep its creation
+// splitBatchJava splits a batch that the broker rejected as too large. The new batches keep its creation
 // time and sequence numbers, start with zero attempts, and use no buffer.memory
 // (Sender.completeBatch, RecordAccumulator.splitAndReenqueue, ProducerBatch.split).
-func (p *Producer) splitJava(q *producerPartition, id BatchID, records []Record, out []Effect) []Effect {
-	big := p.acc.batches[id]
-	if len(records) != int(big.Count) {
-		panic(fmt.Sprintf("producer: a batch of %d records is split, and the answer lists %d", big.Count, len(records)))
+func (p *Producer) splitBatchJava(q *producerPartition, id BatchID, records []Record, out []Effect) []Effect {
+	oversized := p.acc.batches[id]
+	if len(records) != int(oversized.RecordCount) {
+		panic(fmt.Sprintf("producer: a batch of %d records is split, and the answer lists %d", oversized.RecordCount, len(records)))
 	}
-	size := p.acc.splitSize(&big, records)
-	piece, older, before := NoBatch, id, p.acc.requeuePredecessor(q, &big)
+	size := p.acc.splitTargetSize(&oversized, records)
+	piece, older, before := NoBatch, id, p.acc.requeuePredecessor(q, &oversized)
 	room := unit.Bytes(0)
 	for i, r := range records {
 		if piece == NoBatch || p.acc.estimateSplitBatchSize(p.acc.batches[piece].uncompressedBytes)+r.Size > room {
 			room = max(size, javaBatchOverhead+r.Size)
-			piece = p.acc.allocateBatch(big.Partition, big.Created)
-			p.acc.insertAfter(&p.acc.incomplete, incompleteLinks, older, piece)
+			piece = p.acc.allocateBatch(oversized.Partition, oversized.CreatedAt)
+			p.acc.insertAfter(&p.acc.incompleteBatches, incompleteBatchList, older, piece)
 			p.acc.enqueue(q, before, piece)
 			p.acc.batches[piece].flags |= batchClosed | batchFromSplit
-			if big.flags&batchSequenced != 0 {
+			if oversized.flags&batchHasSequence != 0 {
 				b := &p.acc.batches[piece]
-				b.flags |= batchSequenced
-				b.ProducerID, b.Epoch, b.Sequence = big.ProducerID, big.Epoch, replication.AddSequence(big.Sequence, int32(i))
-				p.acc.insertAfter(&q.unacked, unackedLinks, older, piece)
+				b.flags |= batchHasSequence
+				b.ProducerID, b.ProducerEpoch, b.BaseSequence = oversized.ProducerID, oversized.ProducerEpoch, replication.IncrementSequence(oversized.BaseSequence, int32(i))
+				p.acc.insertAfter(&q.unackedBatches, unackedBatchList, older, piece)
 			}
 			older, before = piece, piece
 			out = append(out, Effect{Kind: SplitBatchCreated, Batch: piece})
@@ -40,9 +40,9 @@ func (p *Producer) splitJava(q *producerPartition, id BatchID, records []Record,
 	return p.acc.completeBatch(id, OutcomeSplit, ProduceMessageTooLarge, -1, out)
 }
 
-// splitSize returns the target size for the pieces of b. It is batch.size for the first split. If b
+// splitTargetSize returns the target size for the pieces of b. It is batch.size for the first split. If b
 // itself came from a split, it is half of b's size, but at least enough for its largest record.
-func (a *accumulator) splitSize(b *Batch, records []Record) unit.Bytes {
+func (a *accumulator) splitTargetSize(b *Batch, records []Record) unit.Bytes {
 	if b.flags&batchFromSplit == 0 {
 		return a.config.BatchSize
 	}
@@ -53,13 +53,14 @@ func (a *accumulator) splitSize(b *Batch, records []Record) unit.Bytes {
 	return size
 }
 
-// estimateSplitBatchSize returns the estimated size of a split batch with raw bytes of records.
-// After a batch was too large, the client assumes no compression. The real client then relearns the
-// ratio from later batches (CompressionRatioEstimator.java); the model skips this and keeps later
-// batches at their previous size.
-func (a *accumulator) estimateSplitBatchSize(raw unit.Bytes) unit.Bytes {
+// estimateSplitBatchSize returns the estimated size of a batch created by a split, given the
+// uncompressed size of its records. After a batch was too large, the client assumes no compression.
+// The real client then relearns the compression ratio from later batches
+// (CompressionRatioEstimator.java); the model skips this and keeps later batches at their previous
+// size.
+func (a *accumulator) estimateSplitBatchSize(uncompressed unit.Bytes) unit.Bytes {
 	if a.config.CompressionRatio != 1 {
-		raw = unit.Bytes(float64(raw) * javaCompressionSafetyFactor)
+		uncompressed = unit.Bytes(float64(uncompressed) * javaCompressionSafetyFactor)
 	}
-	return javaBatchOverhead + raw
+	return javaBatchOverhead + uncompressed
 }

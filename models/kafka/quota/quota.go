@@ -17,10 +17,10 @@ import (
 
 // A Manager tracks client quota usage on all brokers of a cluster.
 type Manager struct {
-	windows       windowConfig
-	brokerCount   int
-	usages        [][]brokerUsage // indexed by quota entity, then by broker
-	indexByEntity map[string]int  // maps a quota entity to its index in usages
+	windows                windowConfig
+	brokerCount            int
+	usageByEntityAndBroker [][]brokerUsage // indexed by quota entity, then by broker
+	indexByEntity          map[string]int  // maps a quota entity to its index in usageByEntityAndBroker
 }
 
 // brokerUsage holds the rates that one broker has measured for one quota entity.
@@ -33,9 +33,9 @@ func NewManager(c *scenario.Cluster) *Manager {
 
 // ResetBroker clears the usage measured by a broker whose process has restarted. Brokers are
 // numbered from 0.
-func (b *Manager) ResetBroker(broker int) {
-	for _, account := range b.usages {
-		account[broker] = brokerUsage{}
+func (m *Manager) ResetBroker(broker int) {
+	for _, usageByBroker := range m.usageByEntityAndBroker {
+		usageByBroker[broker] = brokerUsage{}
 	}
 }
 
@@ -44,30 +44,30 @@ func (b *Manager) ResetBroker(broker int) {
 type Client struct {
 	limits         *scenario.Quota
 	windows        windowConfig
-	usage          []brokerUsage
+	usageByBroker  []brokerUsage
 	throttledUntil sim.Time      // latest end of a throttle by any broker
 	totalThrottled time.Duration // total throttled time up to throttledUntil
 }
 
 // NewClient returns a client that is subject to q. Clients with the same quota entity share their
 // usage.
-func (b *Manager) NewClient(q *scenario.Quota) *Client {
-	at, known := b.indexByEntity[q.Of]
+func (m *Manager) NewClient(q *scenario.Quota) *Client {
+	at, known := m.indexByEntity[q.Of]
 	if !known {
-		at, b.usages = len(b.usages), append(b.usages, make([]brokerUsage, b.brokerCount))
-		b.indexByEntity[q.Of] = at
+		at, m.usageByEntityAndBroker = len(m.usageByEntityAndBroker), append(m.usageByEntityAndBroker, make([]brokerUsage, m.brokerCount))
+		m.indexByEntity[q.Of] = at
 	}
-	return &Client{limits: q, windows: b.windows, usage: b.usages[at]}
+	return &Client{limits: q, windows: m.windows, usageByBroker: m.usageByEntityAndBroker[at]}
 }
 
-// Entity returns the name of the quota entity to which the client belongs.
-func (c *Client) Entity() string { return c.limits.Of }
+// QuotaEntity returns the name of the quota entity to which the client belongs.
+func (c *Client) QuotaEntity() string { return c.limits.Of }
 
 // RecordProduce records the bytes and broker thread time of a completed produce request, and
 // returns the throttle time. A request without a response (acks=0) is not throttled for thread
 // time.
 func (c *Client) RecordProduce(now sim.Time, broker int, bytes int64, threadTime time.Duration, hasResponse bool) time.Duration {
-	a := &c.usage[broker]
+	a := &c.usageByBroker[broker]
 	throttle := c.recordAndThrottle(now, &a.produceRate, float64(bytes), float64(c.limits.Produce))
 	if hasResponse {
 		throttle = max(throttle, c.recordRequestTime(now, a, threadTime))
@@ -79,37 +79,37 @@ func (c *Client) RecordProduce(now sim.Time, broker int, bytes int64, threadTime
 // throttle time. If the client is throttled, the broker sends an empty response instead, and the
 // bytes are not counted.
 func (c *Client) RecordFetch(now sim.Time, broker int, bytes int64, threadTime func(bytes int64) time.Duration) time.Duration {
-	a := &c.usage[broker]
+	a := &c.usageByBroker[broker]
 	throttle := max(c.recordRequestTime(now, a, threadTime(0)), c.recordAndThrottle(now, &a.fetchRate, float64(bytes), float64(c.limits.Fetch)))
 	switch {
 	case throttle > 0 && c.limits.Fetch > 0:
-		a.fetchRate.record(now, c.windows, -float64(bytes))
+		a.fetchRate.addValue(now, c.windows, -float64(bytes))
 	case throttle == 0 && c.limits.Request > 0: // network thread time counts only if the bytes are actually sent
-		a.requestTimeRate.record(now, c.windows, 100*(threadTime(bytes)-threadTime(0)).Seconds())
+		a.requestTimeRate.addValue(now, c.windows, 100*(threadTime(bytes)-threadTime(0)).Seconds())
 	}
 	return c.applyThrottle(now, throttle)
 }
 
-// FetchLimit returns the maximum size of one fetch response in bytes, since a larger one would
+// MaxFetchResponseBytes returns the maximum size of one fetch response in bytes, since a larger one would
 // always be throttled (getMaxValueInQuotaWindow).
-func (c *Client) FetchLimit() int64 {
+func (c *Client) MaxFetchResponseBytes() int64 {
 	if c == nil || c.limits.Fetch == 0 {
 		return math.MaxInt64
 	}
-	return int64(min(float64(c.limits.Fetch)*float64(c.windows.count-1)*c.windows.length.Seconds(), math.MaxInt32))
+	return int64(min(float64(c.limits.Fetch)*float64(c.windows.windowCount-1)*c.windows.windowLength.Seconds(), math.MaxInt32))
 }
 
 // recordRequestTime records broker thread time against the request quota and returns the throttle
 // time, which is at most one window.
 func (c *Client) recordRequestTime(now sim.Time, a *brokerUsage, threadTime time.Duration) time.Duration {
-	return min(c.recordAndThrottle(now, &a.requestTimeRate, 100*threadTime.Seconds(), c.limits.Request), c.windows.length)
+	return min(c.recordAndThrottle(now, &a.requestTimeRate, 100*threadTime.Seconds(), c.limits.Request), c.windows.windowLength)
 }
 
 func (c *Client) recordAndThrottle(now sim.Time, r *sampledRate, amount, bound float64) time.Duration {
 	if bound == 0 {
 		return 0
 	}
-	r.record(now, c.windows, amount)
+	r.addValue(now, c.windows, amount)
 	return r.throttleTime(now, c.windows, bound)
 }
 

@@ -50,8 +50,8 @@ func TestProduceIsThrottledBeyondBurstAllowance(t *testing.T) {
 func TestThrottledFetchBytesAreNotCounted(t *testing.T) {
 	c := newTestManager().NewClient(&scenario.Quota{Of: "group g", Fetch: 1000})
 	got := [...]time.Duration{c.RecordFetch(0, 0, 8000, noThreadTime), c.RecordFetch(0, 0, 5000, noThreadTime), c.RecordFetch(0, 0, 2000, noThreadTime)}
-	if got != [...]time.Duration{0, 3 * time.Second, 0} || c.FetchLimit() != 10_000 {
-		t.Errorf("throttled for %v; an answer has %d bytes at most", got, c.FetchLimit())
+	if got != [...]time.Duration{0, 3 * time.Second, 0} || c.MaxFetchResponseBytes() != 10_000 {
+		t.Errorf("throttled for %v; an answer has %d bytes at most", got, c.MaxFetchResponseBytes())
 	}
 }
 

@@ -11,44 +11,45 @@ import (
 //
 // Sources: clients/.../common/metrics/stats/{Rate, SampledStat}.java.
 type sampledRate struct {
-	samples []sample
-	current int
+	samples            []windowSample
+	currentSampleIndex int
 }
 
-type sample struct {
+type windowSample struct {
 	startedAt, lastRecordedAt sim.Time
 	sum                       float64
 }
 
 // windowConfig holds the number and length of the windows over which a rate is measured.
 type windowConfig struct {
-	count  int
-	length time.Duration
+	windowCount  int
+	windowLength time.Duration
 }
 
-// record adds amount to the current window. It keeps w.count + 1 windows, because the oldest one
-// partly overlaps the measured period.
-func (r *sampledRate) record(now sim.Time, w windowConfig, amount float64) {
+// addValue adds amount to the current window. It keeps w.windowCount + 1 windows, because the
+// oldest one partly overlaps the measured period.
+func (r *sampledRate) addValue(now sim.Time, w windowConfig, amount float64) {
 	switch {
 	case len(r.samples) == 0:
-		r.samples = append(r.samples, sample{startedAt: now})
-	case now.Sub(r.samples[r.current].startedAt) >= w.length:
-		if r.current = (r.current + 1) % (w.count + 1); r.current == len(r.samples) {
-			r.samples = append(r.samples, sample{})
+		r.samples = append(r.samples, windowSample{startedAt: now})
+	case now.Sub(r.samples[r.currentSampleIndex].startedAt) >= w.windowLength:
+		if r.currentSampleIndex = (r.currentSampleIndex + 1) % (w.windowCount + 1); r.currentSampleIndex == len(r.samples) {
+			r.samples = append(r.samples, windowSample{})
 		}
-		r.samples[r.current] = sample{startedAt: now}
+		r.samples[r.currentSampleIndex] = windowSample{startedAt: now}
 	}
-	s := &r.samples[r.current]
+	s := &r.samples[r.currentSampleIndex]
 	s.sum, s.lastRecordedAt = s.sum+amount, now
 }
 
-// total returns the sum of the unexpired samples and the time since the oldest one started.
-func (r *sampledRate) total(now sim.Time, w windowConfig) (sum float64, elapsed time.Duration) {
+// sumAndElapsed returns the sum of the values in all unexpired windows, and the time since the
+// oldest of those windows started.
+func (r *sampledRate) sumAndElapsed(now sim.Time, w windowConfig) (sum float64, elapsed time.Duration) {
 	oldest := now
 	for i := range r.samples {
 		s := &r.samples[i]
-		if now.Sub(s.lastRecordedAt) >= time.Duration(w.count)*w.length {
-			*s = sample{startedAt: now, lastRecordedAt: now}
+		if now.Sub(s.lastRecordedAt) >= time.Duration(w.windowCount)*w.windowLength {
+			*s = windowSample{startedAt: now, lastRecordedAt: now}
 		}
 		sum, oldest = sum+s.sum, min(oldest, s.startedAt)
 	}
@@ -57,11 +58,11 @@ func (r *sampledRate) total(now sim.Time, w windowConfig) (sum float64, elapsed 
 
 // throttleTime returns how long the client must pause for the rate to fall back to bound: (rate −
 // bound) / bound × the measured period, in whole milliseconds (server/.../quota/QuotaUtils.java).
-// The period is at least w.count − 1 windows, so a client that has been idle may burst that many
-// windows' worth of its quota.
+// The period is at least w.windowCount − 1 windows, so a client that has been idle may burst that
+// many windows' worth of its quota.
 func (r *sampledRate) throttleTime(now sim.Time, w windowConfig, bound float64) time.Duration {
-	sum, elapsed := r.total(now, w)
-	elapsed += time.Duration(max(0, w.count-1-int(elapsed/w.length))) * w.length
+	sum, elapsed := r.sumAndElapsed(now, w)
+	elapsed += time.Duration(max(0, w.windowCount-1-int(elapsed/w.windowLength))) * w.windowLength
 	wait := min(sum/bound-max(elapsed, time.Millisecond).Seconds(), maxThrottleTime.Seconds())
 	return time.Duration(max(0, wait) * float64(time.Second)).Round(time.Millisecond)
 }

@@ -7,24 +7,26 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Throttle measures the recent rate at which a broker has sent or fetched data of throttled
+// A ReplicationThrottle measures the recent rate at which a broker has sent or fetched data of throttled
 // replicas (ReplicationQuotaManager). The zero value is ready to use.
-type Throttle struct{ byteRate sampledRate }
+type ReplicationThrottle struct{ byteRate sampledRate }
 
 // replicationWindows returns the defaults of replication.quota.window.num and
 // replication.quota.window.size.seconds.
-func replicationWindows() windowConfig { return windowConfig{count: 11, length: time.Second} }
+func replicationWindows() windowConfig {
+	return windowConfig{windowCount: 11, windowLength: time.Second}
+}
 
-// Record adds bytes of throttled replication traffic.
-func (t *Throttle) Record(now sim.Time, bytes int64) {
-	t.byteRate.record(now, replicationWindows(), float64(bytes))
+// RecordBytes adds bytes of throttled replication traffic.
+func (t *ReplicationThrottle) RecordBytes(now sim.Time, bytes int64) {
+	t.byteRate.addValue(now, replicationWindows(), float64(bytes))
 }
 
 // IsExceeded reports whether the measured rate is above bound (isQuotaExceeded). Unlike a client's
 // rate, it is measured over the time since the oldest sample, and at least one window (SimpleRate),
 // so idle time before a reassignment does not allow a burst.
-func (t *Throttle) IsExceeded(now sim.Time, bound unit.ByteRate) bool {
+func (t *ReplicationThrottle) IsExceeded(now sim.Time, bound unit.ByteRate) bool {
 	w := replicationWindows()
-	sum, over := t.byteRate.total(now, w)
-	return sum > float64(bound)*max(over, w.length).Seconds()
+	sum, elapsed := t.byteRate.sumAndElapsed(now, w)
+	return sum > float64(bound)*max(elapsed, w.windowLength).Seconds()
 }

@@ -7,20 +7,20 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// retainedBatches is how many batches a broker remembers of each producer and
+// retainedBatchCount is how many batches a broker remembers of each producer and
 // partition (storage/.../ProducerStateEntry.NUM_BATCHES_TO_RETAIN).
-const retainedBatches = 5
+const retainedBatchCount = 5
 
 // NoProducerEpoch means that there is no producer epoch (RecordBatch.NO_PRODUCER_EPOCH).
 const NoProducerEpoch int16 = -1
 
-// DedupVerdict is a partition leader's decision on a batch from an idempotent producer.
-type DedupVerdict uint8
+// SequenceCheckResult is a partition leader's decision on a batch from an idempotent producer.
+type SequenceCheckResult uint8
 
-// Results of ProducerState.Check.
+// Results of ProducerState.CheckSequence.
 const (
 	// DedupAppend means that the batch is next in sequence and can be appended.
-	DedupAppend DedupVerdict = iota + 1
+	DedupAppend SequenceCheckResult = iota + 1
 	// DedupDuplicate means that the batch was already appended. The leader responds with ProduceOK
 	// and the original offset.
 	DedupDuplicate
@@ -39,9 +39,9 @@ const (
 // Source: storage/.../ProducerStateEntry.java, ProducerAppendInfo.java,
 // UnifiedLog.analyzeAndValidateProducerState.
 type ProducerState struct {
-	batchCount uint8                          // entries used in batches; 0 for an unknown producer
-	epoch      int16                          // producer epoch of the retained batches
-	batches    [retainedBatches]appendedBatch // oldest first
+	batchCount uint8                             // entries used in batches; 0 for an unknown producer
+	epoch      int16                             // producer epoch of the retained batches
+	batches    [retainedBatchCount]appendedBatch // oldest first
 }
 
 // appendedBatch holds the sequences and offset of one retained batch.
@@ -50,13 +50,13 @@ type appendedBatch struct {
 	firstOffset                 kafka.Offset
 }
 
-// Check validates the epoch and sequences of a client's batch. Sequences wrap from 2³¹−1 to 0. For
+// CheckSequence validates the epoch and sequences of a client's batch. Sequences wrap from 2³¹−1 to 0. For
 // DedupDuplicate, offset is the first offset of the original batch.
 //
 // A partition accepts any sequence from an unknown producer (ProducerAppendInfo.checkSequence).
 // After a truncation or an unclean election, a retry can therefore be appended even though an
 // earlier batch is missing.
-func (s *ProducerState) Check(epoch int16, firstSequence, lastSequence int32) (verdict DedupVerdict, offset kafka.Offset) {
+func (s *ProducerState) CheckSequence(epoch int16, firstSequence, lastSequence int32) (verdict SequenceCheckResult, offset kafka.Offset) {
 	if s.batchCount == 0 {
 		return DedupAppend, -1
 	}
@@ -69,7 +69,7 @@ func (s *ProducerState) Check(epoch int16, firstSequence, lastSequence int32) (v
 	}
 	expected := int32(0) // a new epoch starts at sequence 0
 	if epoch == s.epoch {
-		expected = AddSequence(s.batches[s.batchCount-1].lastSequence, 1)
+		expected = IncrementSequence(s.batches[s.batchCount-1].lastSequence, 1)
 	}
 	switch {
 	case epoch < s.epoch:
@@ -81,13 +81,13 @@ func (s *ProducerState) Check(epoch int16, firstSequence, lastSequence int32) (v
 	}
 }
 
-// Append records a batch that passed Check or arrived through replication, which is not checked. A
-// new epoch discards the batches of the old one.
-func (s *ProducerState) Append(epoch int16, firstSequence, lastSequence int32, firstOffset kafka.Offset) {
+// AddBatch records a batch that passed CheckSequence, or that a follower received through
+// replication without a check. A new producer epoch discards the batches of the old epoch.
+func (s *ProducerState) AddBatch(epoch int16, firstSequence, lastSequence int32, firstOffset kafka.Offset) {
 	if epoch != s.epoch {
 		*s = ProducerState{epoch: epoch}
 	}
-	if s.batchCount == retainedBatches {
+	if s.batchCount == retainedBatchCount {
 		copy(s.batches[:], s.batches[1:])
 		s.batchCount--
 	}
@@ -128,6 +128,6 @@ func (s *ProducerStates) GetOrCreate(id int64) *ProducerState {
 // Clear removes the state of all producers.
 func (s *ProducerStates) Clear() { s.producers = s.producers[:0] }
 
-// AddSequence returns the sequence number n records after s, for n ≥ 0. It wraps from 2³¹−1 to 0
+// IncrementSequence returns the sequence number n records after s, for n ≥ 0. It wraps from 2³¹−1 to 0
 // (DefaultRecordBatch.incrementSequence).
-func AddSequence(s, n int32) int32 { return int32((int64(s) + int64(n)) & 0x7fffffff) }
+func IncrementSequence(s, n int32) int32 { return int32((int64(s) + int64(n)) & 0x7fffffff) }

@@ -24,10 +24,10 @@ func TestDedupScripts(t *testing.T) {
 				d.ScanArgs(t, "epoch", &epoch)
 				d.ScanArgs(t, "first", &first)
 				d.ScanArgs(t, "last", &last)
-				verdict, offset := state.Check(int16(epoch), int32(first), int32(last))
+				verdict, offset := state.CheckSequence(int16(epoch), int32(first), int32(last))
 				switch verdict {
 				case DedupAppend:
-					state.Append(int16(epoch), int32(first), int32(last), end)
+					state.AddBatch(int16(epoch), int32(first), int32(last), end)
 					count := kafka.Offset(int32(last)-int32(first)) & 0x7fffffff
 					end += count + 1
 					return fmt.Sprintf("appended at %d\n", end-count-1)
@@ -54,18 +54,18 @@ func TestProducerStatesAreIndependent(t *testing.T) {
 	t.Parallel()
 	var s ProducerStates
 	for at, id := range []int64{7, 2, 9, 4} {
-		s.GetOrCreate(id).Append(0, 0, int32(id), kafka.Offset(at))
+		s.GetOrCreate(id).AddBatch(0, 0, int32(id), kafka.Offset(at))
 	}
 	for at, id := range []int64{7, 2, 9, 4} {
-		if verdict, offset := s.GetOrCreate(id).Check(0, 0, int32(id)); verdict != DedupDuplicate || offset != kafka.Offset(at) {
+		if verdict, offset := s.GetOrCreate(id).CheckSequence(0, 0, int32(id)); verdict != DedupDuplicate || offset != kafka.Offset(at) {
 			t.Errorf("the batch of producer %d again: verdict %d at %d, want a duplicate of the one at %d", id, verdict, offset, at)
 		}
 	}
-	if verdict, _ := s.GetOrCreate(3).Check(0, 5, 5); verdict != DedupAppend {
+	if verdict, _ := s.GetOrCreate(3).CheckSequence(0, 5, 5); verdict != DedupAppend {
 		t.Errorf("a producer that has not written: verdict %d, want an append", verdict)
 	}
 	s.Clear()
-	if verdict, _ := s.GetOrCreate(7).Check(0, 5, 5); verdict != DedupAppend {
+	if verdict, _ := s.GetOrCreate(7).CheckSequence(0, 5, 5); verdict != DedupAppend {
 		t.Errorf("after all were forgotten: verdict %d, want an append", verdict)
 	}
 }

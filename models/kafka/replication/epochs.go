@@ -7,16 +7,16 @@ import (
 // NoEpoch is an undefined leader epoch. It is -1 in the Kafka protocol.
 const NoEpoch kafka.LeaderEpoch = -1
 
-// An EpochStart records the offset at which a leader epoch began in one log.
-type EpochStart struct {
-	Epoch kafka.LeaderEpoch
-	Start kafka.Offset
+// An EpochEntry records the offset at which a leader epoch began in one log.
+type EpochEntry struct {
+	Epoch       kafka.LeaderEpoch
+	StartOffset kafka.Offset
 }
 
 // An EpochCache holds a log's leader epochs. Both epochs and offsets are strictly increasing
 // (storage/.../epoch/LeaderEpochFileCache.java).
 type EpochCache struct {
-	Entries []EpochStart
+	Entries []EpochEntry
 }
 
 // Assign records that epoch begins at offset start, because a batch of that epoch was appended
@@ -25,13 +25,13 @@ type EpochCache struct {
 // (LeaderEpochFileCache.assign, maybeTruncateNonMonotonicEntries).
 func (c *EpochCache) Assign(epoch kafka.LeaderEpoch, start kafka.Offset) {
 	n := len(c.Entries)
-	if n > 0 && c.Entries[n-1].Epoch == epoch && c.Entries[n-1].Start <= start {
+	if n > 0 && c.Entries[n-1].Epoch == epoch && c.Entries[n-1].StartOffset <= start {
 		return
 	}
-	for n > 0 && (c.Entries[n-1].Epoch >= epoch || c.Entries[n-1].Start >= start) {
+	for n > 0 && (c.Entries[n-1].Epoch >= epoch || c.Entries[n-1].StartOffset >= start) {
 		n--
 	}
-	c.Entries = append(c.Entries[:n], EpochStart{epoch, start})
+	c.Entries = append(c.Entries[:n], EpochEntry{epoch, start})
 }
 
 // Latest returns the newest epoch, whether or not it has any batches yet, or NoEpoch if the cache
@@ -58,7 +58,7 @@ func (c *EpochCache) EndOffset(requested kafka.LeaderEpoch, logEnd kafka.Offset)
 		if e.Epoch <= requested {
 			return e.Epoch, end
 		}
-		end = e.Start
+		end = e.StartOffset
 	}
 	return requested, end
 }
@@ -67,7 +67,7 @@ func (c *EpochCache) EndOffset(requested kafka.LeaderEpoch, logEnd kafka.Offset)
 // (LeaderEpochFileCache.truncateFromEnd).
 func (c *EpochCache) TruncateFromEnd(logEnd kafka.Offset) {
 	n := len(c.Entries)
-	for n > 0 && c.Entries[n-1].Start >= logEnd {
+	for n > 0 && c.Entries[n-1].StartOffset >= logEnd {
 		n--
 	}
 	c.Entries = c.Entries[:n]
@@ -77,53 +77,57 @@ func (c *EpochCache) TruncateFromEnd(logEnd kafka.Offset) {
 // of the epoch that contains it up to logStart (LeaderEpochFileCache.truncateFromStart).
 func (c *EpochCache) TruncateFromStart(logStart kafka.Offset) {
 	dropped := 0
-	for dropped < len(c.Entries) && c.Entries[dropped].Start <= logStart {
+	for dropped < len(c.Entries) && c.Entries[dropped].StartOffset <= logStart {
 		dropped++
 	}
 	if dropped == 0 {
 		return
 	}
-	c.Entries[dropped-1].Start = logStart
+	c.Entries[dropped-1].StartOffset = logStart
 	c.Entries = append(c.Entries[:0], c.Entries[dropped-1:]...)
 }
 
-// A Divergence is the point at which a follower's log stops matching its leader's.
-type Divergence struct {
-	Epoch kafka.LeaderEpoch
-	End   kafka.Offset
+// A DivergingEpoch describes where a follower's log stops matching its leader's. It holds the
+// leader's largest epoch that is at most the follower's last epoch, and the end offset of that
+// epoch on the leader.
+type DivergingEpoch struct {
+	Epoch     kafka.LeaderEpoch
+	EndOffset kafka.Offset
 }
 
-// FetchVerdict is the result of a leader's validation of a fetch position.
-type FetchVerdict uint8
+// FetchCheckResult is the result of a leader's validation of a fetch position.
+type FetchCheckResult uint8
 
 // Results of EpochCache.CheckFetch.
 const (
 	// FetchInRange means that the fetch can be served.
-	FetchInRange FetchVerdict = iota + 1
-	// FetchDiverges means that the fetcher must first truncate its log according to the Divergence.
+	FetchInRange FetchCheckResult = iota + 1
+	// FetchDiverges means that the fetcher must first truncate its log according to the returned
+	// DivergingEpoch.
 	FetchDiverges
 	// FetchOutOfRange means that the leader responds with OFFSET_OUT_OF_RANGE.
 	FetchOutOfRange
 )
 
-// CheckFetch validates a fetch at offset from, whose preceding batch has lastEpoch, against a
-// leader's log with offsets [start, end) (Partition.readRecords, LocalLog.read). The logs diverge
-// if that epoch ends before from on the leader, or if the leader has only an older epoch. A
-// lastEpoch of NoEpoch skips the divergence check.
-func (c *EpochCache) CheckFetch(lastEpoch kafka.LeaderEpoch, from, start, end kafka.Offset) (FetchVerdict, Divergence) {
+// CheckFetch validates a fetch position against a leader's log with offsets [start, end)
+// (Partition.readRecords, LocalLog.read). from is the fetch offset, and lastEpoch is the leader
+// epoch of the fetcher's last batch. The logs diverge if lastEpoch ends before the fetch offset on
+// the leader, or if the leader has only an older epoch. A lastEpoch of NoEpoch skips the divergence
+// check.
+func (c *EpochCache) CheckFetch(lastEpoch kafka.LeaderEpoch, from, start, end kafka.Offset) (FetchCheckResult, DivergingEpoch) {
 	if lastEpoch != NoEpoch {
 		epoch, epochEnd := c.EndOffset(lastEpoch, end)
 		switch {
 		case epoch == NoEpoch || from < start:
-			return FetchOutOfRange, Divergence{}
+			return FetchOutOfRange, DivergingEpoch{}
 		case epoch < lastEpoch || epochEnd < from:
-			return FetchDiverges, Divergence{epoch, epochEnd}
+			return FetchDiverges, DivergingEpoch{epoch, epochEnd}
 		}
 	}
 	if from < start || from > end {
-		return FetchOutOfRange, Divergence{}
+		return FetchOutOfRange, DivergingEpoch{}
 	}
-	return FetchInRange, Divergence{}
+	return FetchInRange, DivergingEpoch{}
 }
 
 // TruncationOffset returns the offset to which a follower whose log ends at logEnd truncates after
@@ -131,13 +135,13 @@ func (c *EpochCache) CheckFetch(lastEpoch kafka.LeaderEpoch, from, start, end ka
 // end offsets for the epoch. If the follower does not have that epoch, it truncates to the end of
 // its largest older epoch and fetches again (KIP-279). The result may be below the follower's log
 // start.
-func (c *EpochCache) TruncationOffset(d Divergence, logEnd kafka.Offset) kafka.Offset {
+func (c *EpochCache) TruncationOffset(d DivergingEpoch, logEnd kafka.Offset) kafka.Offset {
 	epoch, end := c.EndOffset(d.Epoch, logEnd)
 	switch epoch {
 	case NoEpoch: // the follower has no end offset for this epoch
-		return min(d.End, logEnd)
+		return min(d.EndOffset, logEnd)
 	case d.Epoch:
-		return min(end, d.End, logEnd)
+		return min(end, d.EndOffset, logEnd)
 	default:
 		return min(end, logEnd)
 	}

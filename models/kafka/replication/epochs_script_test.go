@@ -37,17 +37,17 @@ func TestEpochScripts(t *testing.T) {
 // A testLog is a log of single-record batches, each represented by its leader epoch, together with
 // its epoch cache. Records with the same epoch and offset are identical.
 type testLog struct {
-	start   kafka.Offset
-	records []kafka.LeaderEpoch
-	cache   EpochCache
-	epoch   kafka.LeaderEpoch // epoch in which this log's replica is the leader
+	start        kafka.Offset
+	recordEpochs []kafka.LeaderEpoch
+	cache        EpochCache
+	epoch        kafka.LeaderEpoch // epoch in which this log's replica is the leader
 }
 
-func (l *testLog) end() kafka.Offset { return l.start + kafka.Offset(len(l.records)) }
+func (l *testLog) end() kafka.Offset { return l.start + kafka.Offset(len(l.recordEpochs)) }
 
 func (l *testLog) append(epoch kafka.LeaderEpoch) {
 	l.cache.Assign(epoch, l.end())
-	l.records = append(l.records, epoch)
+	l.recordEpochs = append(l.recordEpochs, epoch)
 }
 
 // becomeLeader starts a leader epoch at the log end.
@@ -63,21 +63,21 @@ func (l *testLog) truncate(to kafka.Offset) {
 		return
 	}
 	to = min(to, l.end())
-	l.records = l.records[:to-l.start]
+	l.recordEpochs = l.recordEpochs[:to-l.start]
 	l.cache.TruncateFromEnd(to)
 }
 
 func (l *testLog) reset(start kafka.Offset) { *l = testLog{start: start} }
 
 func (l *testLog) deleteBefore(from kafka.Offset) {
-	l.records = l.records[from-l.start:]
+	l.recordEpochs = l.recordEpochs[from-l.start:]
 	l.start = from
 	l.cache.TruncateFromStart(from)
 }
 
-// fetchRound performs one fetch of at most count records from leader and applies the response to l
+// fetchOnce performs one fetch of at most count records from leader and applies the response to l
 // (AbstractFetcherThread).
-func (l *testLog) fetchRound(leader *testLog, count int) (verdict FetchVerdict, divergence Divergence, from kafka.Offset) {
+func (l *testLog) fetchOnce(leader *testLog, count int) (verdict FetchCheckResult, divergence DivergingEpoch, from kafka.Offset) {
 	from = l.end()
 	verdict, divergence = leader.cache.CheckFetch(l.cache.Latest(), from, leader.start, leader.end())
 	switch verdict {
@@ -92,7 +92,7 @@ func (l *testLog) fetchRound(leader *testLog, count int) (verdict FetchVerdict, 
 		}
 	case FetchInRange:
 		for ; count > 0 && l.end() < leader.end(); count-- {
-			l.append(leader.records[l.end()-leader.start])
+			l.append(leader.recordEpochs[l.end()-leader.start])
 		}
 	}
 	return verdict, divergence, from
@@ -133,7 +133,7 @@ func (s *epochScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "check":
 		verdict, divergence := s.cache.CheckFetch(kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", -1)), kafka.Offset(kafkatest.NumberArg(t, d, "from", 0)),
 			kafka.Offset(kafkatest.NumberArg(t, d, "start", 0)), kafka.Offset(kafkatest.NumberArg(t, d, "log-end", 0)))
-		return formatVerdict(verdict, divergence) + "\n"
+		return formatFetchCheckResult(verdict, divergence) + "\n"
 	default:
 		return s.runLogCommand(t, d)
 	}
@@ -191,8 +191,8 @@ func (s *epochScript) fetch(t *testing.T, d *datadriven.TestData) string {
 	var text strings.Builder
 	for range kafkatest.NumberArg(t, d, "rounds", 10) {
 		latest := follower.cache.Latest()
-		verdict, divergence, from := follower.fetchRound(leader, 100)
-		fmt.Fprintf(&text, "from %d, last epoch %d: %s\n", from, latest, formatVerdict(verdict, divergence))
+		verdict, divergence, from := follower.fetchOnce(leader, 100)
+		fmt.Fprintf(&text, "from %d, last epoch %d: %s\n", from, latest, formatFetchCheckResult(verdict, divergence))
 		text.WriteString("  " + follower.format())
 		if verdict == FetchInRange && follower.end() == leader.end() {
 			break
@@ -201,12 +201,12 @@ func (s *epochScript) fetch(t *testing.T, d *datadriven.TestData) string {
 	return text.String()
 }
 
-func formatVerdict(verdict FetchVerdict, divergence Divergence) string {
+func formatFetchCheckResult(verdict FetchCheckResult, divergence DivergingEpoch) string {
 	switch verdict {
 	case FetchInRange:
 		return "served"
 	case FetchDiverges:
-		return fmt.Sprintf("diverges, epoch %d ends at %d", divergence.Epoch, divergence.End)
+		return fmt.Sprintf("diverges, epoch %d ends at %d", divergence.Epoch, divergence.EndOffset)
 	case FetchOutOfRange:
 		return "OFFSET_OUT_OF_RANGE"
 	default:
@@ -217,7 +217,7 @@ func formatVerdict(verdict FetchVerdict, divergence Divergence) string {
 func (c *EpochCache) format() string {
 	text := ""
 	for _, e := range c.Entries {
-		text += fmt.Sprintf("%d from %d\n", e.Epoch, e.Start)
+		text += fmt.Sprintf("%d from %d\n", e.Epoch, e.StartOffset)
 	}
 	if text == "" {
 		return "empty\n"
@@ -225,18 +225,19 @@ func (c *EpochCache) format() string {
 	return text
 }
 
-// format prints the log's records, and its latest epoch if that has no records yet.
+// format returns the log's records as text, followed by its latest epoch if that epoch has no
+// records yet.
 func (l *testLog) format() string {
 	text := fmt.Sprintf("%d:", l.start)
-	for i := 0; i < len(l.records); {
+	for i := 0; i < len(l.recordEpochs); {
 		n := i
-		for n < len(l.records) && l.records[n] == l.records[i] {
+		for n < len(l.recordEpochs) && l.recordEpochs[n] == l.recordEpochs[i] {
 			n++
 		}
-		text += fmt.Sprintf(" %d*%d", l.records[i], n-i)
+		text += fmt.Sprintf(" %d*%d", l.recordEpochs[i], n-i)
 		i = n
 	}
-	if n := len(l.cache.Entries); n > 0 && l.cache.Entries[n-1].Start == l.end() {
+	if n := len(l.cache.Entries); n > 0 && l.cache.Entries[n-1].StartOffset == l.end() {
 		text += fmt.Sprintf(" (epoch %d begins)", l.cache.Entries[n-1].Epoch)
 	}
 	return text + "\n"

@@ -14,15 +14,15 @@ func TestProposalKeepsBrokerEpochAcrossFollowerRestart(t *testing.T) {
 	l.StartEpoch(0, 0, kafka.PartitionState{ISR: kafka.ReplicaSet(0).With(0)}, 100, true)
 	f := &l.Followers[1]
 	f.OnFetch(1, 100, 100, before)
-	l.Propose(l.ISR.Committed.With(1))
+	l.ProposeISR(l.ISR.Committed.With(1))
 	f.OnFetch(2, 20, 100, after)
-	if f.ProposedEpoch != before {
-		t.Errorf("the proposal names broker epoch %d, and was made for %d", f.ProposedEpoch, before)
+	if f.BrokerEpochAtISRProposal != before {
+		t.Errorf("the proposal names broker epoch %d, and was made for %d", f.BrokerEpochAtISRProposal, before)
 	}
-	l.OnProposalRejected(Proposal{l.ISR.Pending, l.ISR.PartitionEpoch})
+	l.OnProposalRejected(ISRProposal{l.ISR.Pending, l.ISR.PartitionEpoch})
 	f.OnFetch(3, 100, 100, after)
-	l.Propose(l.ISR.Committed.With(1))
-	if f.ProposedEpoch != after {
-		t.Errorf("the next proposal names broker epoch %d, want %d", f.ProposedEpoch, after)
+	l.ProposeISR(l.ISR.Committed.With(1))
+	if f.BrokerEpochAtISRProposal != after {
+		t.Errorf("the next proposal names broker epoch %d, want %d", f.BrokerEpochAtISRProposal, after)
 	}
 }

@@ -21,20 +21,20 @@ const UnknownBrokerEpoch kafka.BrokerEpoch = -2
 // A Follower is the leader's state for one follower replica (server/.../replica/ReplicaState.java).
 type Follower struct {
 	LogEnd kafka.Offset // UnknownOffset until the follower has fetched in this leader epoch
-	// LastCaughtUp is the last time at which the follower had the leader's entire log.
-	LastCaughtUp sim.Time
-	// LastFetch is the time of the previous fetch, and LeaderEndAtLastFetch the leader's log end at
-	// that time. A later fetch at or beyond that offset proves that the follower was caught up at
-	// LastFetch.
-	LastFetch            sim.Time
+	// LastCaughtUpTime is the last time at which the follower had the leader's entire log.
+	LastCaughtUpTime sim.Time
+	// LastFetchTime is the time of the previous fetch, and LeaderEndAtLastFetch is the leader's log
+	// end at that time. A later fetch at or beyond that offset proves that the follower was caught
+	// up at LastFetchTime.
+	LastFetchTime        sim.Time
 	LeaderEndAtLastFetch kafka.Offset
 	// BrokerEpoch is the broker epoch in the follower's last fetch. It is NoBrokerEpoch if the
 	// process has not registered yet, and UnknownBrokerEpoch before the first fetch.
 	BrokerEpoch kafka.BrokerEpoch
-	// ProposedEpoch is the value of BrokerEpoch when the last ISR change was proposed. A resent
+	// BrokerEpochAtISRProposal is the value of BrokerEpoch when the last ISR change was proposed. A resent
 	// proposal still carries it (Partition.addBrokerEpochToIsr), so a follower that has restarted
 	// in the meantime is rejected.
-	ProposedEpoch kafka.BrokerEpoch
+	BrokerEpochAtISRProposal kafka.BrokerEpoch
 }
 
 // OnFetch records a fetch at offset from, which shows that the follower has all earlier records.
@@ -42,12 +42,12 @@ type Follower struct {
 func (f *Follower) OnFetch(now sim.Time, from, leaderEnd kafka.Offset, epoch kafka.BrokerEpoch) {
 	switch {
 	case from >= leaderEnd:
-		f.LastCaughtUp = max(f.LastCaughtUp, now)
+		f.LastCaughtUpTime = max(f.LastCaughtUpTime, now)
 	case from >= f.LeaderEndAtLastFetch:
-		f.LastCaughtUp = max(f.LastCaughtUp, f.LastFetch)
+		f.LastCaughtUpTime = max(f.LastCaughtUpTime, f.LastFetchTime)
 	}
 	f.LogEnd = from
-	f.LastFetch = now
+	f.LastFetchTime = now
 	f.LeaderEndAtLastFetch = max(f.LeaderEndAtLastFetch, leaderEnd)
 	f.BrokerEpoch = epoch
 }
@@ -55,25 +55,25 @@ func (f *Follower) OnFetch(now sim.Time, from, leaderEnd kafka.Offset, epoch kaf
 // IsCaughtUp reports whether the follower counts as in sync: it has the whole log, or had it at
 // most lagTimeMax ago (ReplicaState.isCaughtUp).
 func (f *Follower) IsCaughtUp(now sim.Time, leaderEnd kafka.Offset, lagTimeMax time.Duration) bool {
-	return f.LogEnd == leaderEnd || now.Sub(f.LastCaughtUp) <= lagTimeMax
+	return f.LogEnd == leaderEnd || now.Sub(f.LastCaughtUpTime) <= lagTimeMax
 }
 
 // Reset initializes the follower state for a new leader epoch. An ISR member gets a full lagTimeMax
 // to catch up. A new leader discards everything else, while a re-elected leader that never lost
 // leadership keeps the follower's log end (Partition.makeLeader, Replica.resetReplicaState).
 func (f *Follower) Reset(now sim.Time, leaderEnd kafka.Offset, newLeader, inISR bool) {
-	since := neverCaughtUp
+	lastCaughtUp := neverCaughtUp
 	if inISR {
-		since = now
+		lastCaughtUp = now
 	}
 	if newLeader {
 		*f = Follower{
 			LogEnd: UnknownOffset, LeaderEndAtLastFetch: UnknownOffset, BrokerEpoch: UnknownBrokerEpoch,
-			LastCaughtUp: since, LastFetch: neverCaughtUp,
+			LastCaughtUpTime: lastCaughtUp, LastFetchTime: neverCaughtUp,
 		}
 		return
 	}
-	f.LeaderEndAtLastFetch, f.LastFetch, f.LastCaughtUp = leaderEnd, since, since
+	f.LeaderEndAtLastFetch, f.LastFetchTime, f.LastCaughtUpTime = leaderEnd, lastCaughtUp, lastCaughtUp
 }
 
 // neverCaughtUp is a time so far in the past that it exceeds any lag limit.
@@ -83,17 +83,17 @@ const neverCaughtUp sim.Time = -1 << 62
 // proposed set that is awaiting a response (core/.../cluster/Partition.scala, PartitionState and
 // its Pending forms).
 type ISRState struct {
-	Committed      kafka.ReplicaSet
-	Pending        kafka.ReplicaSet // valid only while InFlight
-	InFlight       bool
-	PartitionEpoch kafka.PartitionEpoch
+	Committed        kafka.ReplicaSet
+	Pending          kafka.ReplicaSet // the proposed ISR; valid only while HasPendingChange is set
+	HasPendingChange bool
+	PartitionEpoch   kafka.PartitionEpoch
 }
 
 // Maximal returns the replicas that the high watermark waits for: the committed ISR plus any
 // pending additions. A pending shrink takes effect only once it is committed (Partition.scala,
 // "maximal ISR").
 func (s ISRState) Maximal() kafka.ReplicaSet {
-	if s.InFlight {
+	if s.HasPendingChange {
 		return s.Committed | s.Pending
 	}
 	return s.Committed
@@ -102,13 +102,13 @@ func (s ISRState) Maximal() kafka.ReplicaSet {
 // A Leader is the leader's side of replication for one partition and one
 // leader epoch.
 type Leader struct {
-	Self       kafka.ReplicaIndex
-	Epoch      kafka.LeaderEpoch
-	EpochStart kafka.Offset // the log end when the epoch began
-	HW         kafka.Offset // high watermark
-	MinISR     int          // effective: min(min.insync.replicas, replication factor)
-	ISR        ISRState
-	Followers  []Follower // by replica index; the leader's own slot is unused
+	OwnReplicaIndex  kafka.ReplicaIndex
+	Epoch            kafka.LeaderEpoch
+	EpochStartOffset kafka.Offset // the log end when the epoch began
+	HW               kafka.Offset // high watermark
+	MinISR           int          // effective: min(min.insync.replicas, replication factor)
+	ISR              ISRState
+	Followers        []Follower // indexed by replica; the leader's own entry is unused
 }
 
 // StartEpoch starts a leader epoch (Partition.makeLeader). The replica keeps its high watermark, a
@@ -116,9 +116,9 @@ type Leader struct {
 // newLeader is false if the replica stays leader in a new epoch without having seen another leader
 // in between.
 func (l *Leader) StartEpoch(now sim.Time, self kafka.ReplicaIndex, state kafka.PartitionState, logEnd kafka.Offset, newLeader bool) {
-	l.Self = self
+	l.OwnReplicaIndex = self
 	l.Epoch = state.LeaderEpoch
-	l.EpochStart = logEnd
+	l.EpochStartOffset = logEnd
 	l.ISR = ISRState{Committed: state.ISR, PartitionEpoch: state.PartitionEpoch}
 	for i := range l.Followers {
 		l.Followers[i].Reset(now, logEnd, newLeader, state.ISR.Has(kafka.ReplicaIndex(i)))
@@ -130,14 +130,14 @@ func (l *Leader) StartEpoch(now sim.Time, self kafka.ReplicaIndex, state kafka.P
 // (Partition.appendRecordsToLeader, NotEnoughReplicasException).
 func (l *Leader) HasMinISR() bool { return l.ISR.Committed.Len() >= l.MinISR }
 
-// HighWatermark computes the high watermark from the replicas' log ends
+// ComputeHighWatermark computes the high watermark from the replicas' log ends
 // (Partition.maybeIncrementLeaderHW). It never decreases, and does not advance while the committed
 // ISR is smaller than min ISR (KAFKA-15583). Otherwise it is the smallest log end among the leader,
 // the maximal ISR, and any other caught-up replica that is eligible to join the ISR.
 //
 // eligible holds the replicas that may join: those that are unfenced, not shutting down, and
 // fetching with their registered broker epoch.
-func (l *Leader) HighWatermark(now sim.Time, logEnd kafka.Offset, eligible kafka.ReplicaSet, lagTimeMax time.Duration) kafka.Offset {
+func (l *Leader) ComputeHighWatermark(now sim.Time, logEnd kafka.Offset, eligible kafka.ReplicaSet, lagTimeMax time.Duration) kafka.Offset {
 	if !l.HasMinISR() {
 		return l.HW
 	}
@@ -145,7 +145,7 @@ func (l *Leader) HighWatermark(now sim.Time, logEnd kafka.Offset, eligible kafka
 	hw := logEnd
 	for i := range l.Followers {
 		index := kafka.ReplicaIndex(i)
-		if index == l.Self {
+		if index == l.OwnReplicaIndex {
 			continue
 		}
 		f := &l.Followers[i]
@@ -162,51 +162,51 @@ func (l *Leader) HighWatermark(now sim.Time, logEnd kafka.Offset, eligible kafka
 // OutOfSyncReplicas returns the ISR members that have lagged for longer than lagTimeMax
 // (Partition.getOutOfSyncReplicas). It returns none while an AlterPartition is in flight.
 func (l *Leader) OutOfSyncReplicas(now sim.Time, logEnd kafka.Offset, lagTimeMax time.Duration) kafka.ReplicaSet {
-	if l.ISR.InFlight {
+	if l.ISR.HasPendingChange {
 		return 0
 	}
 	var out kafka.ReplicaSet
 	for i := range l.Followers {
 		index := kafka.ReplicaIndex(i)
-		if index != l.Self && l.ISR.Committed.Has(index) && !l.Followers[i].IsCaughtUp(now, logEnd, lagTimeMax) {
+		if index != l.OwnReplicaIndex && l.ISR.Committed.Has(index) && !l.Followers[i].IsCaughtUp(now, logEnd, lagTimeMax) {
 			out = out.With(index)
 		}
 	}
 	return out
 }
 
-// CanExpand reports whether follower i may be proposed for the ISR: it is not a member, no proposal
+// CanAddToISR reports whether follower i may be proposed for the ISR: it is not a member, no proposal
 // is in flight, and its log end has reached both the high watermark and the start of this leader
 // epoch (Partition.isFollowerInSync, needsExpandIsr). The caller must check that the broker is
 // unfenced and has the right broker epoch.
-func (l *Leader) CanExpand(i kafka.ReplicaIndex) bool {
+func (l *Leader) CanAddToISR(i kafka.ReplicaIndex) bool {
 	f := &l.Followers[i]
-	return !l.ISR.InFlight && !l.ISR.Committed.Has(i) && f.LogEnd >= l.HW && f.LogEnd >= l.EpochStart
+	return !l.ISR.HasPendingChange && !l.ISR.Committed.Has(i) && f.LogEnd >= l.HW && f.LogEnd >= l.EpochStartOffset
 }
 
-// A Proposal identifies one AlterPartition request, so that its response can be matched to it.
-type Proposal struct {
+// A ISRProposal identifies one AlterPartition request, so that its response can be matched to it.
+type ISRProposal struct {
 	ISR            kafka.ReplicaSet
 	PartitionEpoch kafka.PartitionEpoch
 }
 
-// Propose marks an AlterPartition as in flight.
-func (l *Leader) Propose(isr kafka.ReplicaSet) {
+// ProposeISR marks an AlterPartition as in flight.
+func (l *Leader) ProposeISR(isr kafka.ReplicaSet) {
 	l.ISR.Pending = isr
-	l.ISR.InFlight = true
+	l.ISR.HasPendingChange = true
 	for i := range l.Followers {
-		l.Followers[i].ProposedEpoch = l.Followers[i].BrokerEpoch
+		l.Followers[i].BrokerEpochAtISRProposal = l.Followers[i].BrokerEpoch
 	}
 }
 
 // PendingProposal returns the AlterPartition request in flight, or false if there is none.
-func (l *Leader) PendingProposal() (Proposal, bool) {
-	return Proposal{l.ISR.Pending, l.ISR.PartitionEpoch}, l.ISR.InFlight
+func (l *Leader) PendingProposal() (ISRProposal, bool) {
+	return ISRProposal{l.ISR.Pending, l.ISR.PartitionEpoch}, l.ISR.HasPendingChange
 }
 
-// IsAwaiting reports whether p is still the pending proposal. A metadata update, a new leader epoch
+// IsProposalPending reports whether p is still the pending proposal. A metadata update, a new leader epoch
 // or another proposal may have superseded it (Partition.submitAlterPartition).
-func (l *Leader) IsAwaiting(p Proposal) bool {
+func (l *Leader) IsProposalPending(p ISRProposal) bool {
 	current, pending := l.PendingProposal()
 	return pending && current == p
 }
@@ -214,8 +214,8 @@ func (l *Leader) IsAwaiting(p Proposal) bool {
 // OnProposalAccepted applies the ISR in the controller's response to p, and returns false if the
 // response is stale. The partition epoch is unchanged if the ISR already had that value
 // (Partition.handleAlterPartitionUpdate).
-func (l *Leader) OnProposalAccepted(p Proposal, isr kafka.ReplicaSet, epoch kafka.PartitionEpoch) bool {
-	if !l.IsAwaiting(p) || epoch < l.ISR.PartitionEpoch {
+func (l *Leader) OnProposalAccepted(p ISRProposal, isr kafka.ReplicaSet, epoch kafka.PartitionEpoch) bool {
+	if !l.IsProposalPending(p) || epoch < l.ISR.PartitionEpoch {
 		return false
 	}
 	l.ISR = ISRState{Committed: isr, PartitionEpoch: epoch}
@@ -226,22 +226,22 @@ func (l *Leader) OnProposalAccepted(p Proposal, isr kafka.ReplicaSet, epoch kafk
 // changed: INELIGIBLE_REPLICA or OPERATION_NOT_ATTEMPTED. After any other error the proposal, and
 // with it the maximal ISR, stays pending until metadata arrives
 // (Partition.handleAlterPartitionError). It returns false if the response is stale.
-func (l *Leader) OnProposalRejected(p Proposal) bool {
-	if !l.IsAwaiting(p) {
+func (l *Leader) OnProposalRejected(p ISRProposal) bool {
+	if !l.IsProposalPending(p) {
 		return false
 	}
-	l.ISR.InFlight, l.ISR.Pending = false, 0
+	l.ISR.HasPendingChange, l.ISR.Pending = false, 0
 	return true
 }
 
-// OnMetadataISR applies an ISR from the metadata log if its partition epoch is newer than the
+// ApplyISRFromMetadata applies an ISR from the metadata log if its partition epoch is newer than the
 // leader's, and reports whether it did.
 //
 // Kafka also applies an ISR with the same partition epoch. That discards any proposal made since
 // the response with that epoch arrived; the proposal's response is then ignored, and metadata
 // delivers the result tens of milliseconds later. The model keeps the proposal, which is the safer
 // choice.
-func (l *Leader) OnMetadataISR(isr kafka.ReplicaSet, epoch kafka.PartitionEpoch) bool {
+func (l *Leader) ApplyISRFromMetadata(isr kafka.ReplicaSet, epoch kafka.PartitionEpoch) bool {
 	if epoch <= l.ISR.PartitionEpoch {
 		return false
 	}

@@ -22,9 +22,9 @@ func referenceHighWatermark(l *Leader, now sim.Time, end kafka.Offset, eligible 
 		for i := range l.Followers {
 			index := kafka.ReplicaIndex(i)
 			f := &l.Followers[i]
-			counts := l.ISR.Committed.Has(index) || (l.ISR.InFlight && l.ISR.Pending.Has(index)) ||
-				(eligible.Has(index) && (f.LogEnd == end || now.Sub(f.LastCaughtUp) <= lagTimeMax))
-			if index != l.Self && counts && f.LogEnd < hw {
+			counts := l.ISR.Committed.Has(index) || (l.ISR.HasPendingChange && l.ISR.Pending.Has(index)) ||
+				(eligible.Has(index) && (f.LogEnd == end || now.Sub(f.LastCaughtUpTime) <= lagTimeMax))
+			if index != l.OwnReplicaIndex && counts && f.LogEnd < hw {
 				reached = false
 			}
 		}
@@ -41,15 +41,15 @@ func TestHighWatermarkMatchesReference(t *testing.T) {
 	for range 50_000 {
 		n := 1 + r.IntN(5)
 		draw := func() kafka.ReplicaSet { return kafka.ReplicaSet(r.Uint32()) & kafka.AllReplicas(n) }
-		l := Leader{Self: kafka.ReplicaIndex(r.IntN(n)), HW: kafka.Offset(r.IntN(8)), MinISR: 1 + r.IntN(3), Followers: make([]Follower, n)}
-		l.ISR = ISRState{Committed: draw().With(l.Self), Pending: draw().With(l.Self), InFlight: r.IntN(2) == 0}
+		l := Leader{OwnReplicaIndex: kafka.ReplicaIndex(r.IntN(n)), HW: kafka.Offset(r.IntN(8)), MinISR: 1 + r.IntN(3), Followers: make([]Follower, n)}
+		l.ISR = ISRState{Committed: draw().With(l.OwnReplicaIndex), Pending: draw().With(l.OwnReplicaIndex), HasPendingChange: r.IntN(2) == 0}
 		end := l.HW + kafka.Offset(r.IntN(8))
 		now := sim.Time(0).Add(100 * time.Second)
 		for i := range l.Followers {
-			l.Followers[i] = Follower{LogEnd: kafka.Offset(r.IntN(int(end)+2)) - 1, LastCaughtUp: sim.Time(0).Add(time.Duration(r.IntN(101)) * time.Second)}
+			l.Followers[i] = Follower{LogEnd: kafka.Offset(r.IntN(int(end)+2)) - 1, LastCaughtUpTime: sim.Time(0).Add(time.Duration(r.IntN(101)) * time.Second)}
 		}
 		eligible := draw()
-		got, want := l.HighWatermark(now, end, eligible, lagTimeMax), referenceHighWatermark(&l, now, end, eligible)
+		got, want := l.ComputeHighWatermark(now, end, eligible, lagTimeMax), referenceHighWatermark(&l, now, end, eligible)
 		if got != want {
 			t.Fatalf("high watermark %d, by definition %d, of %+v, log end %d, eligible %b", got, want, l, end, eligible)
 		}
@@ -65,7 +65,7 @@ func TestHighWatermarkMatchesReference(t *testing.T) {
 // divergenceOffset returns the first offset at which two logs differ, comparing record by record.
 func divergenceOffset(a, b *testLog) kafka.Offset {
 	at := max(a.start, b.start)
-	for at < min(a.end(), b.end()) && a.records[at-a.start] == b.records[at-b.start] {
+	for at < min(a.end(), b.end()) && a.recordEpochs[at-a.start] == b.recordEpochs[at-b.start] {
 		at++
 	}
 	return at
@@ -90,7 +90,7 @@ func TestFollowerTruncatesAtFirstDivergentRecord(t *testing.T) {
 			for range r.IntN(6) {
 				leader.append(leader.epoch)
 				if f := logs[r.IntN(len(logs))]; f != leader {
-					f.fetchRound(leader, r.IntN(4))
+					f.fetchOnce(leader, r.IntN(4))
 				}
 			}
 		}
@@ -103,7 +103,7 @@ func TestFollowerTruncatesAtFirstDivergentRecord(t *testing.T) {
 			before, want := f.end(), divergenceOffset(f, leader)
 			rounds := 0
 			for {
-				verdict, _, _ := f.fetchRound(leader, 0)
+				verdict, _, _ := f.fetchOnce(leader, 0)
 				if verdict == FetchInRange {
 					break
 				}
@@ -118,8 +118,8 @@ func TestFollowerTruncatesAtFirstDivergentRecord(t *testing.T) {
 				truncations++
 			}
 			maxRounds = max(maxRounds, rounds)
-			f.fetchRound(leader, len(leader.records))
-			if !slices.Equal(f.records, leader.records) {
+			f.fetchOnce(leader, len(leader.recordEpochs))
+			if !slices.Equal(f.recordEpochs, leader.recordEpochs) {
 				t.Fatalf("%s follows %s", f.format(), leader.format())
 			}
 		}
@@ -147,16 +147,16 @@ func TestFollowerConvergesAfterRetentionDeletesRecords(t *testing.T) {
 			for range r.IntN(6) {
 				leader.append(leader.epoch)
 				if r.IntN(4) == 0 {
-					follower.fetchRound(leader, r.IntN(4))
+					follower.fetchOnce(leader, r.IntN(4))
 				}
 			}
-			if n := len(leader.records); n > 0 && r.IntN(2) == 0 {
+			if n := len(leader.recordEpochs); n > 0 && r.IntN(2) == 0 {
 				leader.deleteBefore(leader.start + kafka.Offset(r.IntN(n)))
 			}
 		}
 		a.becomeLeader(epoch)
 		for rounds := 0; ; rounds++ {
-			verdict, _, _ := b.fetchRound(a, 5)
+			verdict, _, _ := b.fetchOnce(a, 5)
 			if verdict == FetchOutOfRange {
 				outOfRange++
 			}
@@ -179,16 +179,16 @@ func TestFollowerConvergesAfterRetentionDeletesRecords(t *testing.T) {
 // testCluster simulates a partition with three replicas. Its controller decides instantly, but
 // requests and metadata are delayed.
 type testCluster struct {
-	random         *rand.Rand
-	now            sim.Time
-	logs           [3]*testLog
-	hw             [3]kafka.Offset
-	leader         Leader
-	hasHadLeader   bool
-	isr            kafka.ReplicaSet
-	leaderEpoch    kafka.LeaderEpoch
-	partitionEpoch kafka.PartitionEpoch
-	committed      []kafka.LeaderEpoch // every record that was ever below a high watermark
+	random                *rand.Rand
+	now                   sim.Time
+	logs                  [3]*testLog
+	highWatermarks        [3]kafka.Offset
+	leader                Leader
+	hasHadLeader          bool
+	isr                   kafka.ReplicaSet
+	leaderEpoch           kafka.LeaderEpoch
+	partitionEpoch        kafka.PartitionEpoch
+	committedRecordEpochs []kafka.LeaderEpoch // every record that was ever below a high watermark
 }
 
 // With clean elections from the ISR and no lost logs, every record that was ever below a high
@@ -202,32 +202,32 @@ func TestCommittedRecordsSurviveCleanElections(t *testing.T) {
 			c.logs[i] = &testLog{}
 		}
 		c.leader.Followers = make([]Follower, 3)
-		c.elect(0)
+		c.electLeader(0)
 		for range 400 {
 			c.now = c.now.Add(time.Duration(c.random.IntN(4000)) * time.Millisecond)
-			if c.step() {
+			if c.performRandomAction() {
 				elections++
 			}
-			if lead := c.logs[c.leader.Self].records; len(lead) < len(c.committed) || !slices.Equal(lead[:len(c.committed)], c.committed) {
-				t.Fatalf("seed %d: leader %d has %s, committed is %v", seed, c.leader.Self, c.logs[c.leader.Self].format(), c.committed)
+			if lead := c.logs[c.leader.OwnReplicaIndex].recordEpochs; len(lead) < len(c.committedRecordEpochs) || !slices.Equal(lead[:len(c.committedRecordEpochs)], c.committedRecordEpochs) {
+				t.Fatalf("seed %d: leader %d has %s, committed is %v", seed, c.leader.OwnReplicaIndex, c.logs[c.leader.OwnReplicaIndex].format(), c.committedRecordEpochs)
 			}
 		}
-		total += len(c.committed)
+		total += len(c.committedRecordEpochs)
 	}
 	if total < 5000 || elections < 3000 {
 		t.Fatalf("%d committed records and %d elections: nothing was tried", total, elections)
 	}
 }
 
-// step performs one random action and reports whether it was an election.
-func (c *testCluster) step() bool {
-	self := c.leader.Self
+// performRandomAction performs one random action and reports whether it was an election.
+func (c *testCluster) performRandomAction() bool {
+	self := c.leader.OwnReplicaIndex
 	log := c.logs[self]
 	switch c.random.IntN(10) {
 	case 0:
 		for {
 			if i := kafka.ReplicaIndex(c.random.IntN(3)); c.isr.Has(i) {
-				c.elect(i)
+				c.electLeader(i)
 				return true
 			}
 		}
@@ -235,7 +235,7 @@ func (c *testCluster) step() bool {
 		log.append(log.epoch)
 	case 3:
 		if out := c.leader.OutOfSyncReplicas(c.now, log.end(), lagTimeMax); out != 0 {
-			c.leader.Propose(c.isr &^ out)
+			c.leader.ProposeISR(c.isr &^ out)
 		}
 	case 4:
 		if p, pending := c.leader.PendingProposal(); pending {
@@ -248,11 +248,11 @@ func (c *testCluster) step() bool {
 		if i == self {
 			break
 		}
-		if verdict, _, from := c.logs[i].fetchRound(log, c.random.IntN(3)); verdict == FetchInRange {
+		if verdict, _, from := c.logs[i].fetchOnce(log, c.random.IntN(3)); verdict == FetchInRange {
 			c.leader.Followers[i].OnFetch(c.now, from, log.end(), kafka.NoBrokerEpoch)
-			c.hw[i] = min(c.leader.HW, c.logs[i].end())
-			if c.leader.CanExpand(i) {
-				c.leader.Propose(c.isr.With(i))
+			c.highWatermarks[i] = min(c.leader.HW, c.logs[i].end())
+			if c.leader.CanAddToISR(i) {
+				c.leader.ProposeISR(c.isr.With(i))
 			}
 		}
 	}
@@ -260,21 +260,21 @@ func (c *testCluster) step() bool {
 	return false
 }
 
-func (c *testCluster) elect(i kafka.ReplicaIndex) {
+func (c *testCluster) electLeader(i kafka.ReplicaIndex) {
 	c.leaderEpoch++
 	c.partitionEpoch++
-	reelected := c.hasHadLeader && c.leader.Self == i
-	c.hw[c.leader.Self] = c.leader.HW
-	c.leader.HW, c.leader.MinISR, c.hasHadLeader = c.hw[i], 2, true
+	reelected := c.hasHadLeader && c.leader.OwnReplicaIndex == i
+	c.highWatermarks[c.leader.OwnReplicaIndex] = c.leader.HW
+	c.leader.HW, c.leader.MinISR, c.hasHadLeader = c.highWatermarks[i], 2, true
 	c.logs[i].becomeLeader(c.leaderEpoch)
 	c.leader.StartEpoch(c.now, i, kafka.PartitionState{ISR: c.isr, LeaderEpoch: c.leaderEpoch, PartitionEpoch: c.partitionEpoch}, c.logs[i].end(), !reelected)
 	c.updateHighWatermark()
 }
 
 func (c *testCluster) updateHighWatermark() {
-	log := c.logs[c.leader.Self]
-	c.leader.HW = c.leader.HighWatermark(c.now, log.end(), kafka.AllReplicas(3), lagTimeMax)
-	if n := int(c.leader.HW); n > len(c.committed) {
-		c.committed = append(c.committed[:0], log.records[:n]...)
+	log := c.logs[c.leader.OwnReplicaIndex]
+	c.leader.HW = c.leader.ComputeHighWatermark(c.now, log.end(), kafka.AllReplicas(3), lagTimeMax)
+	if n := int(c.leader.HW); n > len(c.committedRecordEpochs) {
+		c.committedRecordEpochs = append(c.committedRecordEpochs[:0], log.recordEpochs[:n]...)
 	}
 }

@@ -39,17 +39,17 @@ func TestReplicationScripts(t *testing.T) {
 // lagTimeMax is the replica.lag.time.max.ms used by the scripts, which is Kafka's default.
 const lagTimeMax = 30 * time.Second
 
-// registeredEpoch is every follower's broker epoch in the metadata.
-const registeredEpoch kafka.BrokerEpoch = 100
+// registeredBrokerEpoch is every follower's broker epoch in the metadata.
+const registeredBrokerEpoch kafka.BrokerEpoch = 100
 
 // leaderScript holds the leader that a script drives, its log end and its broker's metadata.
 type leaderScript struct {
-	leader   Leader
-	logEnd   kafka.Offset
-	now      sim.Time
-	alive    kafka.ReplicaSet // replicas that are unfenced and not shutting down
-	proposal Proposal
-	events   strings.Builder
+	leader         Leader
+	logEnd         kafka.Offset
+	now            sim.Time
+	activeReplicas kafka.ReplicaSet // replicas that are unfenced and not shutting down
+	proposal       ISRProposal
+	output         strings.Builder
 }
 
 func (s *leaderScript) run(t *testing.T, d *datadriven.TestData) string {
@@ -57,7 +57,7 @@ func (s *leaderScript) run(t *testing.T, d *datadriven.TestData) string {
 	if d.HasArg("at") {
 		s.now = sim.Time(0).Add(kafkatest.DurationArg(t, d, "at", 0))
 	}
-	s.events.Reset()
+	s.output.Reset()
 	switch d.Cmd {
 	case "lead":
 		s.becomeLeader(t, d)
@@ -67,19 +67,19 @@ func (s *leaderScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "fetch":
 		s.fetch(t, d)
 	case "eligible":
-		s.alive = replicasArg(t, d, "broker")
+		s.activeReplicas = replicasArg(t, d, "broker")
 	case "min":
 		s.leader.MinISR = kafkatest.NumberArg(t, d, "value", 1)
 		s.updateHighWatermark()
 	case "check":
 		if out := s.leader.OutOfSyncReplicas(s.now, s.logEnd, lagTimeMax); out != 0 {
-			fmt.Fprintf(&s.events, "out of sync: %s\n", formatBrokers(out))
+			fmt.Fprintf(&s.output, "out of sync: %s\n", formatBrokers(out))
 			s.propose(s.leader.ISR.Committed &^ out)
 		}
 	default:
 		s.runControllerCommand(t, d)
 	}
-	return s.events.String() + s.formatState()
+	return s.output.String() + s.formatState()
 }
 
 // runControllerCommand runs the script commands for ISR proposals, controller responses and
@@ -98,12 +98,12 @@ func (s *leaderScript) runControllerCommand(t *testing.T, d *datadriven.TestData
 	case "refused":
 		applied = s.leader.OnProposalRejected(s.proposal)
 	case "metadata":
-		applied = s.leader.OnMetadataISR(isr, epoch)
+		applied = s.leader.ApplyISRFromMetadata(isr, epoch)
 	default:
 		d.Fatalf(t, "unknown command %q", d.Cmd)
 	}
 	if !applied {
-		s.events.WriteString("ignored\n")
+		s.output.WriteString("ignored\n")
 	}
 	s.updateHighWatermark()
 }
@@ -112,7 +112,7 @@ func (s *leaderScript) becomeLeader(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	n := kafkatest.NumberArg(t, d, "replicas", len(s.leader.Followers))
 	if n != len(s.leader.Followers) {
-		*s = leaderScript{now: s.now, leader: Leader{Followers: make([]Follower, n)}, alive: kafka.AllReplicas(n)}
+		*s = leaderScript{now: s.now, leader: Leader{Followers: make([]Follower, n)}, activeReplicas: kafka.AllReplicas(n)}
 	}
 	s.leader.MinISR = kafkatest.NumberArg(t, d, "min", max(1, s.leader.MinISR))
 	s.leader.HW = kafka.Offset(kafkatest.NumberArg(t, d, "hw", int(s.leader.HW)))
@@ -130,8 +130,8 @@ func (s *leaderScript) fetch(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	i := kafka.ReplicaIndex(kafkatest.NumberArg(t, d, "from", 0) - 1)
 	f := &s.leader.Followers[i]
-	f.OnFetch(s.now, kafka.Offset(kafkatest.NumberArg(t, d, "offset", 0)), s.logEnd, kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "broker-epoch", int(registeredEpoch))))
-	if s.leader.CanExpand(i) && s.eligibleReplicas().Has(i) {
+	f.OnFetch(s.now, kafka.Offset(kafkatest.NumberArg(t, d, "offset", 0)), s.logEnd, kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "broker-epoch", int(registeredBrokerEpoch))))
+	if s.leader.CanAddToISR(i) && s.eligibleReplicas().Has(i) {
 		s.propose(s.leader.ISR.Committed.With(i))
 	}
 	s.updateHighWatermark()
@@ -142,7 +142,7 @@ func (s *leaderScript) eligibleReplicas() kafka.ReplicaSet {
 	var set kafka.ReplicaSet
 	for i := range s.leader.Followers {
 		epoch := s.leader.Followers[i].BrokerEpoch
-		if s.alive.Has(kafka.ReplicaIndex(i)) && (epoch == kafka.NoBrokerEpoch || epoch == registeredEpoch) {
+		if s.activeReplicas.Has(kafka.ReplicaIndex(i)) && (epoch == kafka.NoBrokerEpoch || epoch == registeredBrokerEpoch) {
 			set = set.With(kafka.ReplicaIndex(i))
 		}
 	}
@@ -150,19 +150,19 @@ func (s *leaderScript) eligibleReplicas() kafka.ReplicaSet {
 }
 
 func (s *leaderScript) propose(isr kafka.ReplicaSet) {
-	s.leader.Propose(isr)
+	s.leader.ProposeISR(isr)
 	s.proposal, _ = s.leader.PendingProposal()
-	fmt.Fprintf(&s.events, "asks for isr %s, partition epoch %d\n", formatBrokers(isr), s.proposal.PartitionEpoch)
+	fmt.Fprintf(&s.output, "asks for isr %s, partition epoch %d\n", formatBrokers(isr), s.proposal.PartitionEpoch)
 }
 
 func (s *leaderScript) updateHighWatermark() {
-	s.leader.HW = s.leader.HighWatermark(s.now, s.logEnd, s.eligibleReplicas(), lagTimeMax)
+	s.leader.HW = s.leader.ComputeHighWatermark(s.now, s.logEnd, s.eligibleReplicas(), lagTimeMax)
 }
 
 func (s *leaderScript) formatState() string {
 	l := &s.leader
 	text := fmt.Sprintf("hw %d, end %d, isr %s", l.HW, s.logEnd, formatBrokers(l.ISR.Committed))
-	if l.ISR.InFlight {
+	if l.ISR.HasPendingChange {
 		text += fmt.Sprintf(", maximal %s", formatBrokers(l.ISR.Maximal()))
 	}
 	for i := range l.Followers {
@@ -176,10 +176,10 @@ func (s *leaderScript) formatState() string {
 		} else {
 			text += fmt.Sprintf("end %d", f.LogEnd)
 		}
-		if f.LastCaughtUp == neverCaughtUp {
+		if f.LastCaughtUpTime == neverCaughtUp {
 			text += ", never caught up"
 		} else {
-			text += fmt.Sprintf(", caught up at %s", f.LastCaughtUp.Sub(0))
+			text += fmt.Sprintf(", caught up at %s", f.LastCaughtUpTime.Sub(0))
 		}
 	}
 	return text + "\n"

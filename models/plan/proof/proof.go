@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A Verification holds the simulation results of a planned cluster.
-type Verification struct {
+// A PlanVerification holds the simulation results of a planned cluster.
+type PlanVerification struct {
 	Plan               plan.Plan
 	Results            *result.Set
 	FailureReason      string // why the plan failed; empty if it passed
@@ -30,26 +30,26 @@ func PlanName(p *plan.Plan) string { return fmt.Sprintf("%d %s", p.Brokers, p.Ma
 // help, FindPassingPlan returns the smallest cluster with the reason for its failure. If a
 // simulation fails, it returns the error with the last completed verification, whose Results are
 // nil if there was none.
-func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.Set, error), larger func(*plan.Plan) plan.Plan) (Verification, error) {
-	var first, last Verification
+func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.Set, error), larger func(*plan.Plan) plan.Plan) (PlanVerification, error) {
+	var first, last PlanVerification
 	for {
 		set, err := simulate(&p)
 		if err != nil {
 			return last, err
 		}
-		current := Verification{Plan: p, Results: set, FailureReason: DescribeFailure(set)}
+		current := PlanVerification{Plan: p, Results: set, FailureReason: DescribeFailure(set)}
 		if last.Results != nil {
 			current.EarlierFailures = append(slices.Clone(last.EarlierFailures), PlanName(&last.Plan)+": "+last.FailureReason)
 		}
 		switch o := firstFailedObjective(set); {
 		case current.FailureReason == "":
 			return current, nil
-		case o != nil && dependsOnlyOnSettings(o) && !set.Overloaded():
-			return current.markUnfixable("settings decide that (acks, min.insync.replicas), and not how many brokers there are"), nil
+		case o != nil && dependsOnlyOnSettings(o) && !set.HasOverloadedBrokers():
+			return current.markUnfixableByScaling("settings decide that (acks, min.insync.replicas), and not how many brokers there are"), nil
 		case last.Results != nil && !isCloserToObjective(last.Results, set):
-			return last.markUnfixable("more brokers do not help"), nil
-		case len(current.EarlierFailures) == tries && tries > 0 && !set.Overloaded():
-			return first.markUnfixable(fmt.Sprintf("%d do not hold either", p.Brokers)), nil
+			return last.markUnfixableByScaling("more brokers do not help"), nil
+		case len(current.EarlierFailures) == tries && tries > 0 && !set.HasOverloadedBrokers():
+			return first.markUnfixableByScaling(fmt.Sprintf("%d do not hold either", p.Brokers)), nil
 		case len(current.EarlierFailures) == tries:
 			return current, nil
 		}
@@ -60,18 +60,18 @@ func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.
 	}
 }
 
-// markUnfixable returns the verification marked as a failure that more brokers do not fix.
-func (x Verification) markUnfixable(reason string) Verification {
-	x.FailureReason, x.ScalingDoesNotHelp = x.FailureReason+"; "+reason, true
-	return x
+// markUnfixableByScaling returns the verification marked as a failure that more brokers do not fix.
+func (pv PlanVerification) markUnfixableByScaling(reason string) PlanVerification {
+	pv.FailureReason, pv.ScalingDoesNotHelp = pv.FailureReason+"; "+reason, true
+	return pv
 }
 
-// BestIndex returns the index of the first passing plan, unless another passing plan is clearly
+// BestPassingPlanIndex returns the index of the first passing plan, unless another passing plan is clearly
 // cheaper.
-func BestIndex(all []Verification) int {
+func BestPassingPlanIndex(all []PlanVerification) int {
 	best := 0
 	for i := range all {
-		if x, b := &all[i], &all[best]; x.FailureReason == "" && (b.FailureReason != "" || x.Plan.Cost.Total()*plan.PriceTolerance < b.Plan.Cost.Total()) {
+		if x, b := &all[i], &all[best]; x.FailureReason == "" && (b.FailureReason != "" || x.Plan.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < b.Plan.Cost.Total()) {
 			best = i
 		}
 	}
@@ -81,7 +81,7 @@ func BestIndex(all []Verification) int {
 // dependsOnlyOnSettings reports whether an objective concerns the loss of acknowledged records,
 // which depends on settings and not on the number of brokers.
 func dependsOnlyOnSettings(o *result.ObjectiveResult) bool {
-	name, _ := result.SplitName(o.Metric)
+	name, _ := result.SplitMetricName(o.Metric)
 	return slices.Contains([]string{"records.lost.acked", "records.lost.unconfirmed", "records.truncated", "loss.bound.acked", "loss.probability", "durability.acked", "durability.acked.nines"}, name)
 }
 
@@ -119,8 +119,8 @@ func firstFailedObjective(set *result.Set) *result.ObjectiveResult {
 
 // PlannedEgressUtilization returns the planned utilization of a broker's outgoing network during
 // the tolerated outage.
-func (x *Verification) PlannedEgressUtilization(d *plan.Demand) float64 {
-	for _, u := range x.Plan.Usages {
+func (pv *PlanVerification) PlannedEgressUtilization(d *plan.Demand) float64 {
+	for _, u := range pv.Plan.ResourceUsages {
 		if u.Resource == plan.NetworkOut && u.State == d.ToleratedFailure {
 			return u.Utilization()
 		}
@@ -130,11 +130,11 @@ func (x *Verification) PlannedEgressUtilization(d *plan.Demand) float64 {
 
 // SimulatedEgressUtilization returns the highest utilization of any broker's outgoing network
 // during the simulated outage, using the mean over all runs.
-func (x *Verification) SimulatedEgressUtilization(d *plan.Demand) float64 {
+func (pv *PlanVerification) SimulatedEgressUtilization(d *plan.Demand) float64 {
 	from, to := d.OutageWindow()
-	grid, most := x.Results.Grid, math.NaN()
-	for b := 1; b <= x.Plan.Brokers; b++ {
-		series, found := x.Results.SeriesByName(fmt.Sprintf("network.out{broker=%d}", b))
+	grid, most := pv.Results.Grid, math.NaN()
+	for b := 1; b <= pv.Plan.Brokers; b++ {
+		series, found := pv.Results.SeriesByName(fmt.Sprintf("network.out{broker=%d}", b))
 		if !found {
 			return most
 		}
@@ -144,19 +144,19 @@ func (x *Verification) SimulatedEgressUtilization(d *plan.Demand) float64 {
 			}
 		}
 	}
-	broker := x.Plan.BrokerCapacity()
+	broker := pv.Plan.BrokerCapacity()
 	return most / float64(broker.NetworkRate)
 }
 
 // ResyncSeconds returns the number of seconds from the end of the outage until no partition is
 // under-replicated.
-func (x *Verification) ResyncSeconds(d *plan.Demand) float64 {
+func (pv *PlanVerification) ResyncSeconds(d *plan.Demand) float64 {
 	_, to := d.OutageWindow()
-	series, found := x.Results.SeriesByName("under_replicated")
+	series, found := pv.Results.SeriesByName("under_replicated")
 	if !found {
 		return math.NaN()
 	}
-	grid := x.Results.Grid
+	grid := pv.Results.Grid
 	for i, v := range series.Mean {
 		if at := grid.Start + grid.Step*time.Duration(i); at >= to && v == 0 {
 			return (at - to).Seconds()
@@ -167,8 +167,8 @@ func (x *Verification) ResyncSeconds(d *plan.Demand) float64 {
 
 // MonthlyConsumerCost returns the monthly cost of the simulated consumers, given the hourly price
 // of one consumer and the simulated duration.
-func (x *Verification) MonthlyConsumerCost(hourlyPrice float64, length time.Duration) float64 {
-	m, found := x.Results.Metric("consumers.time")
+func (pv *PlanVerification) MonthlyConsumerCost(hourlyPrice float64, length time.Duration) float64 {
+	m, found := pv.Results.Metric("consumers.time")
 	if !found {
 		return 0
 	}

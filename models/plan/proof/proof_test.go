@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// TestBrokersAreAddedOnlyIfTheyFixTheFailure checks that no brokers are added for records lost
-// because producers do not wait for replicas, for lag that does not improve, or for lag that
-// improves but never meets the objective.
+// TestBrokersAreAddedOnlyIfTheyFixTheFailure checks that the plan stays at its original size in
+// three cases: records are lost because producers do not wait for replicas, lag does not improve
+// with more brokers, or lag improves but never meets the objective.
 func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

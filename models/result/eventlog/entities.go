@@ -8,9 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Entities lists the brokers, controllers, partitions and clients of a replication. Nodes are
-// numbered from 0 in this order: brokers, dedicated controllers, producer instances, group members.
-// Events identify a producer or a member by its index in Producers or Members instead.
+// Entities lists the brokers, controllers, partitions and clients of a run. Nodes are numbered from
+// 0 in this order: brokers, dedicated controllers, producer instances, group members. Producer and
+// consumer events use an index into Producers or Members rather than a node number.
 type Entities struct {
 	BrokerCount     int32
 	ControllerCount int32 // number of dedicated controllers
@@ -34,13 +34,13 @@ type Partition struct {
 type Producer struct {
 	SpecIndex   int32 // index into Spec.Producers
 	Instance    int32 // instance number, from 0
-	IsForwarder bool  // whether the producer forwards the records that a group member consumes
+	IsForwarder bool  // whether the producer republishes the records that a consumer reads, as MirrorMaker does
 }
 
 // A Member is one member of a consumer group.
 type Member struct {
-	Group  int32 // index into Spec.Groups
-	Number int32 // position within the group, from 0
+	Group        int32 // index into Spec.Groups
+	IndexInGroup int32 // position within the group, from 0
 }
 
 // ProducerNode returns the node number of producer instance i.
@@ -62,7 +62,7 @@ func (l *Log) ProducerName(i int32) string {
 // MemberName returns the display name of group member i.
 func (l *Log) MemberName(i int32) string {
 	m := &l.Members[i]
-	return fmt.Sprintf("member %d of %s", m.Number+1, l.Spec.Groups[m.Group].Name)
+	return fmt.Sprintf("member %d of %s", m.IndexInGroup+1, l.Spec.Groups[m.Group].Name)
 }
 
 // NodeName returns the display name of node n.
@@ -81,8 +81,8 @@ func (l *Log) NodeName(n int32) string {
 	}
 }
 
-// FormatBrokers lists the brokers in a bit set of the partition's replicas, as in "1, 2".
-func (p *Partition) FormatBrokers(set uint32) string {
+// FormatReplicaSet lists the brokers in a bit set of the partition's replicas, as in "1, 2".
+func (p *Partition) FormatReplicaSet(set uint32) string {
 	var names []string
 	for i, b := range p.Replicas {
 		if set&(1<<uint(i)) != 0 {
@@ -95,8 +95,8 @@ func (p *Partition) FormatBrokers(set uint32) string {
 	return strings.Join(names, ", ")
 }
 
-// SetContains reports whether broker b is in a bit set of the partition's replicas.
-func (p *Partition) SetContains(set uint32, b int32) bool {
+// ReplicaSetContains reports whether broker b is in a bit set of the partition's replicas.
+func (p *Partition) ReplicaSetContains(set uint32, b int32) bool {
 	for i, r := range p.Replicas {
 		if r == b {
 			return set&(1<<uint(i)) != 0
@@ -105,8 +105,8 @@ func (p *Partition) SetContains(set uint32, b int32) bool {
 	return false
 }
 
-// StateAt returns the state of partition p in the controller's metadata at the given time.
-func (l *Log) StateAt(p int32, at time.Duration) PartitionState {
+// PartitionStateAt returns the state of partition p in the controller's metadata at the given time.
+func (l *Log) PartitionStateAt(p int32, at time.Duration) PartitionState {
 	state := l.Partitions[p].InitialState
 	for i := range l.PartitionChanges {
 		e := &l.PartitionChanges[i]

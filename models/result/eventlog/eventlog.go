@@ -1,6 +1,6 @@
-// Package eventlog holds the events of one replication. Traces and root cause explanations are
-// built from them. The model that runs the replication records the events; this package contains no
-// simulation logic.
+// Package eventlog holds the events of one simulation run. Traces and root cause explanations are
+// built from them. The simulation model records the events; this package contains no simulation
+// logic.
 package eventlog
 
 import (
@@ -10,43 +10,43 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// None is the index that denotes no node, batch or broker.
-const None int32 = -1
+// NoIndex is used in place of an index when there is no node, batch or broker.
+const NoIndex int32 = -1
 
-// A Log holds the events of one replication. Every list is in chronological order. Times are
+// A Log holds the events of one simulation run. Every list is in chronological order. Times are
 // relative to the scenario's time 0, so earlier events have negative times.
 type Log struct {
-	Spec        *scenario.Spec
-	Replication int
-	End         time.Duration // when the replication ended
-	Incomplete  bool          // the recorder reached its size limit, so some traffic events are missing
+	Spec       *scenario.Spec
+	RunIndex   int
+	EndTime    time.Duration // when the run ended
+	Incomplete bool          // the recorder reached its size limit, so some traffic events are missing
 
 	Entities
 
-	Records []Record // indexed by record ID, which is in order of creation
-	Batches []Batch
-	Stalls  []Stall // the longest stall of each partition, indexed by partition
+	Records                 []Record // indexed by record ID, which is in order of creation
+	Batches                 []Batch
+	LongestStallByPartition []ProduceStall // the longest stall of each partition, indexed by partition
 
-	Sends              []Send
-	ProduceResponses   []ProduceResponse
-	BatchCompletions   []BatchCompletion
-	Disconnects        []Disconnect
-	Throttles          []Throttle
-	Drops              []Drop
-	Appends            []Append
-	SequenceGaps       []SequenceGap
-	FollowerAppends    []FollowerAppend
-	HighWatermarks     []HighWatermark
-	Truncations        []Truncation
-	RetentionDeletions []RetentionDeletion
-	Fetches            []Fetch
-	Polls              []Poll
-	PollEnds           []PollEnd
-	ProcessedRecords   []ProcessedRecord
-	ProcessingFailures []ProcessingFailure
-	Commits            []Commit
-	PositionChanges    []PositionChange
-	OwnershipChanges   []OwnershipChange
+	Sends                 []BatchSend
+	ProduceResponses      []ProduceResponse
+	BatchCompletions      []BatchCompletion
+	Disconnects           []Disconnect
+	Throttles             []Throttle
+	DroppedRecords        []DroppedRecord
+	Appends               []LeaderAppend
+	SequenceGaps          []SequenceGap
+	FollowerAppends       []FollowerAppend
+	HighWatermarkAdvances []HighWatermarkAdvance
+	Truncations           []Truncation
+	RetentionDeletions    []RetentionDeletion
+	Fetches               []Fetch
+	Polls                 []Poll
+	PollEnds              []PollEnd
+	ProcessedRecords      []ProcessedRecord
+	ProcessingFailures    []ProcessingFailure
+	Commits               []OffsetCommit
+	PositionChanges       []PositionChange
+	OwnershipChanges      []OwnershipChange
 
 	Faults              []Fault
 	ProcessEvents       []ProcessEvent
@@ -55,7 +55,7 @@ type Log struct {
 	PartitionChanges    []PartitionChange // every committed change of a partition's metadata
 	RoleChanges         []RoleChange
 	ControllerChanges   []ControllerChange
-	Groups              []GroupState
+	GroupStateChanges   []GroupStateChange
 	ServiceSaturations  []ServiceSaturation
 	TransactionTimeouts []TransactionTimeout
 	FullDisks           []FullDisk
@@ -75,7 +75,8 @@ type TransactionTimeout struct {
 	Epoch    int32 // the producer epoch of the transaction
 }
 
-// A Throttle records a response that tells a client to stop sending to its broker for some time.
+// A Throttle records a broker response that makes a client stop sending for some time because it
+// exceeded a quota.
 type Throttle struct {
 	At, Duration time.Duration
 	Quota        string // identifies the quota that was exceeded
@@ -84,29 +85,30 @@ type Throttle struct {
 // A ServiceSaturation is a period in which a service had no free thread. Services are sampled every
 // 50 ms.
 type ServiceSaturation struct {
-	From, To       time.Duration
-	Service        int32 // index into Spec.Services
-	BlockedOn      int32 // service that the threads were waiting for at the start; None if they were not waiting for one
-	Instance       int32 // instance of BlockedOn (from 0) that most threads were waiting for; None if no single one stands out
-	BlockedOnKafka bool  // whether the threads were waiting for Kafka
+	From, To          time.Duration
+	Service           int32 // index into Spec.Services
+	BlockedOnService  int32 // index of the service that the threads were waiting for at the start; NoIndex if none
+	BlockedOnInstance int32 // instance (from 0) of the downstream service that most threads were waiting for; NoIndex if none stands out
+	BlockedOnKafka    bool  // whether the threads were waiting for Kafka
 }
 
 // A Record is one record that an application generated.
 type Record struct {
 	At                  time.Duration
 	Producer            int32 // index into Entities.Producers
-	Batch               int32 // index into Log.Batches; None if the record was never batched
-	Index               int32 // position within the batch
-	LostForwardedRecord int32 // ID of the forwarded copy whose loss determined this record's Outcome; 0 if none
+	Batch               int32 // index into Log.Batches; NoIndex if the record was never batched
+	IndexInBatch        int32 // position within the batch
+	LostForwardedCopyID int32 // if this record counts as lost because a consumer's forwarded copy was lost, the copy's ID; otherwise 0
 	Outcome             RecordOutcome
 }
 
-// RecordOutcome is the final status of a record in the ledger.
+// RecordOutcome is the final status of a record: delivered, still in flight, or lost in a
+// particular way.
 type RecordOutcome uint8
 
 // The values of RecordOutcome. The zero value means that the outcome was not determined.
 const (
-	Unsettled RecordOutcome = iota
+	OutcomeUndetermined RecordOutcome = iota
 	Delivered
 	InFlight
 	LostAcked
@@ -118,14 +120,15 @@ const (
 	LostSkipped
 )
 
-// LossOutcomes returns the outcomes that count as losses, in ledger order.
+// LossOutcomes returns the record outcomes that count as losses, in the order in which reports list
+// them.
 func LossOutcomes() []RecordOutcome {
 	return []RecordOutcome{LostAcked, LostBuffer, LostExpired, LostUnconfirmed, LostClientCrash, LostRetention, LostSkipped}
 }
 
-// Metric returns the name of the metric that counts records with this outcome, or "" if there is
+// MetricName returns the name of the metric that counts records with this outcome, or "" if there is
 // none.
-func (o RecordOutcome) Metric() string {
+func (o RecordOutcome) MetricName() string {
 	switch o {
 	case Delivered:
 		return "records.delivered"
@@ -145,32 +148,32 @@ func (o RecordOutcome) Metric() string {
 		return "records.lost.retention"
 	case LostSkipped:
 		return "records.lost.skipped"
-	case Unsettled:
+	case OutcomeUndetermined:
 	}
 	return ""
 }
 
 // A Batch is the final state of one batch of records or of offset commits.
 type Batch struct {
-	FirstRecord, Count int32 // ID of the first record (-1 for offset commits), and the number of records
-	Bytes              int32
-	Producer           int32 // index into Entities.Producers; None for a group's offset commits
-	Partition          int32
-	AppendCount        int32 // number of times that a leader appended the batch
-	FinalLogCount      int32 // number of copies of the batch in the authoritative log at the end of the run
-	TransactionEpoch   int32 // producer epoch of the batch's transaction
-	Acked              bool  // the producer reported success
-	DeletedByRetention bool
-	Aborted            bool // the batch's transaction was aborted
-	TimedOut           bool // the batch's transaction was aborted while the producer was still running
+	FirstRecordID, RecordCount int32 // ID of the first record (-1 for offset commits), and the number of records
+	Bytes                      int32
+	Producer                   int32 // index into Entities.Producers; NoIndex for a group's offset commits
+	Partition                  int32
+	AppendCount                int32 // number of times that a leader appended the batch
+	CopiesInFinalLog           int32 // number of copies of the batch in the authoritative log at the end of the run
+	TransactionEpoch           int32 // producer epoch of the batch's transaction
+	Acked                      bool  // the producer reported success
+	DeletedByRetention         bool
+	Aborted                    bool // the batch's transaction was aborted
+	TransactionTimedOut        bool // the batch's transaction was aborted while the producer was still running
 }
 
-// A Stall is the longest period in which a partition acknowledged nothing while a record was
+// A ProduceStall is the longest period in which a partition acknowledged nothing while a record was
 // waiting. From equals To if there was no stall.
-type Stall struct{ From, To time.Duration }
+type ProduceStall struct{ From, To time.Duration }
 
-// A Send records that a producer passed a batch to its connection.
-type Send struct {
+// A BatchSend records that a producer passed a batch to its connection.
+type BatchSend struct {
 	At                      time.Duration
 	Producer, Broker, Batch int32
 }
@@ -204,7 +207,7 @@ const (
 	NoMetadata
 	TooLarge
 	Crashed
-	Split // the batch was split, and its records continue in smaller batches
+	BatchSplit // the batch was split, and its records continue in smaller batches
 )
 
 // A Disconnect records that a producer's connection to a broker was closed. TimedOut is true if the
@@ -215,8 +218,8 @@ type Disconnect struct {
 	TimedOut         bool
 }
 
-// A Drop records that a producer discarded a record before adding it to a batch.
-type Drop struct {
+// A DroppedRecord describes a record that a producer discarded before adding it to a batch.
+type DroppedRecord struct {
 	At               time.Duration
 	Producer, Record int32
 	Reason           ProduceOutcome
@@ -224,17 +227,17 @@ type Drop struct {
 	BufferedBytes    int64 // size of the records in the producer's buffer
 }
 
-// An Append records that a leader appended a batch to its log at BaseOffset.
-type Append struct {
+// A LeaderAppend records that a leader appended a batch to its log at BaseOffset.
+type LeaderAppend struct {
 	At                       time.Duration
 	Broker, Partition, Batch int32
 	Epoch                    int32
 	BaseOffset               int64
 }
 
-// A SequenceGap records that a leader is about to append a batch from an idempotent producer for
-// which it has no state, although the batch is not the producer's first for the partition. From
-// then on, the leader rejects earlier batches that are still in flight.
+// A SequenceGap records that a leader accepts an idempotent producer's batch out of sequence. The
+// leader has no state for the producer, but the batch is not the producer's first for the
+// partition. From then on, the leader rejects earlier batches that are still in flight.
 type SequenceGap struct {
 	At                       time.Duration
 	Broker, Partition, Batch int32
@@ -248,19 +251,20 @@ type FollowerAppend struct {
 	BaseOffset, EndOffset     int64
 }
 
-// A HighWatermark records that a leader's high watermark advanced to an offset.
-type HighWatermark struct {
+// A HighWatermarkAdvance records that a leader's high watermark advanced to an offset.
+type HighWatermarkAdvance struct {
 	At                time.Duration
 	Broker, Partition int32
 	Offset            int64
 }
 
-// A Truncation records that a replica lost the offsets [From, To) at the end of its log.
+// A Truncation records that a replica lost the offsets [FromOffset, ToOffset) at the end of its
+// log.
 type Truncation struct {
-	At                time.Duration
-	Broker, Partition int32
-	Reason            TruncationReason
-	From, To          int64
+	At                   time.Duration
+	Broker, Partition    int32
+	Reason               TruncationReason
+	FromOffset, ToOffset int64
 }
 
 // TruncationReason is the reason why a replica lost the end of its log.
@@ -274,25 +278,28 @@ const (
 	DisksLost                           // the broker's disks were lost
 )
 
-// A RetentionDeletion records that retention deleted the offsets [From, To) at the start of a log.
+// A RetentionDeletion records that retention deleted the offsets [FromOffset, ToOffset) at the
+// start of a log.
 type RetentionDeletion struct {
-	At                time.Duration
-	Broker, Partition int32
-	From, To          int64
+	At                   time.Duration
+	Broker, Partition    int32
+	FromOffset, ToOffset int64
 }
 
-// A Fetch records that a group member fetched the offsets [From, To) from a broker.
+// A Fetch records that a consumer group member fetched the offsets [FromOffset, ToOffset) from a
+// broker.
 type Fetch struct {
 	At                        time.Duration
 	Member, Broker, Partition int32
-	From, To                  int64
+	FromOffset, ToOffset      int64
 }
 
-// A Poll records that a poll returned the offsets [From, To) to a member's application.
+// A Poll records that a consumer's poll returned the offsets [FromOffset, ToOffset) to the
+// application.
 type Poll struct {
-	At                time.Duration
-	Member, Partition int32
-	From, To          int64
+	At                   time.Duration
+	Member, Partition    int32
+	FromOffset, ToOffset int64
 }
 
 // A PollEnd records that a member's application finished processing its polled records, or
@@ -313,14 +320,14 @@ type ProcessedRecord struct {
 // A ProcessingFailure describes a record whose processing failed one or more times. Member is the
 // member that made the last attempt.
 type ProcessingFailure struct {
-	First, Last               time.Duration
-	Member, Record, Partition int32
-	Offset                    int64
-	Attempts                  int
+	FirstAttemptAt, LastAttemptAt time.Duration
+	Member, Record, Partition     int32
+	Offset                        int64
+	Attempts                      int
 }
 
-// A Commit records an attempt to commit a group's offset. Error is "" on success.
-type Commit struct {
+// An OffsetCommit records an attempt to commit a consumer group's offset. Error is "" on success.
+type OffsetCommit struct {
 	At                       time.Duration
 	Group, Member, Partition int32
 	Offset                   int64
@@ -340,44 +347,44 @@ type PositionSource uint8
 
 // The values of PositionSource.
 const (
-	_              PositionSource = iota
-	FromCommit                    // the group's committed offset
-	FromReset                     // auto.offset.reset, because the committed offset is missing or out of range
-	FromEarliest                  // the log start offset, chosen by auto.offset.reset
-	FromLatest                    // the high watermark, chosen by auto.offset.reset
-	FromTruncation                // the offset at which the log was truncated
-	FromLogStart                  // the log start offset, where franz-go resumes after retention deleted its position
-	FromDuration                  // the first record that is recent enough, chosen by auto.offset.reset
-	FromRewind                    // one minute before the last record read, where franz-go resumes if it cannot determine what was lost
+	_                    PositionSource = iota
+	FromCommittedOffset                 // the group's committed offset
+	FromAutoOffsetReset                 // auto.offset.reset, because the committed offset is missing or out of range
+	FromEarliest                        // the log start offset, chosen by auto.offset.reset
+	FromLatest                          // the high watermark, chosen by auto.offset.reset
+	FromTruncationOffset                // the offset at which the log was truncated
+	FromLogStart                        // the log start offset, where franz-go resumes after retention deleted its position
+	FromResetByDuration                 // the first record that is recent enough, chosen by auto.offset.reset
+	FromOneMinuteRewind                 // one minute before the last consumed record; franz-go resumes there if it cannot locate a data loss
 )
 
 // An OwnershipChange records that a partition was assigned to a group member or revoked from it.
 type OwnershipChange struct {
 	At                time.Duration
 	Member, Partition int32
-	Owns              bool
+	IsAssigned        bool
 }
 
-// A Fault records the start or the end of one of the scenario's faults on one node. Node is None if
-// the fault targets network links or a topic.
+// A Fault records the start or the end of an injected fault on one node. Node is NoIndex if the
+// fault targets network links or a topic.
 type Fault struct {
-	At      time.Duration
-	Index   int32 // index into Spec.Faults
-	Node    int32
-	IsStart bool
-	// Sides holds the nodes on the two sides of a network fault, in ascending order. A side that
+	At        time.Duration
+	SpecIndex int32 // index into Spec.Faults
+	Node      int32
+	IsStart   bool
+	// NodesBySide holds the nodes on the two sides of a network fault, in ascending order. A side that
 	// contains every client also lists AllClients.
-	Sides [2][]int32
+	NodesBySide [2][]int32
 }
 
-// AllClients represents all clients together in Fault.Sides.
+// AllClients represents all clients together in Fault.NodesBySide.
 const AllClients int32 = -2
 
 // AffectsLink reports whether a network fault affects the link between two nodes. Either node may
 // be AllClients.
 func (f *Fault) AffectsLink(a, b int32) bool {
 	has := func(side int, node int32) bool {
-		_, found := slices.BinarySearch(f.Sides[side], node)
+		_, found := slices.BinarySearch(f.NodesBySide[side], node)
 		return found
 	}
 	return has(0, a) && has(1, b) || has(0, b) && has(1, a)
@@ -443,7 +450,7 @@ type PartitionChange struct {
 // A PartitionState is the controller's metadata for a partition. ISR and ELR are bit sets indexed
 // by position in Partition.Replicas.
 type PartitionState struct {
-	Leader   int32 // broker index (from 0), or None if there is no leader
+	Leader   int32 // broker index (from 0), or NoIndex if there is no leader
 	Epoch    int32
 	ISR, ELR uint32
 }
@@ -470,15 +477,15 @@ type RoleChange struct {
 	LogEndOffset      int64
 }
 
-// A ControllerChange records that a node became the active controller. Node is None if there is no
-// active controller.
+// A ControllerChange records that a node became the active controller. Node is NoIndex if there is
+// no active controller.
 type ControllerChange struct {
 	At   time.Duration
 	Node int32
 }
 
-// A GroupState records that a consumer group entered a new state on its coordinator.
-type GroupState struct {
+// A GroupStateChange records that a consumer group entered a new state on its coordinator.
+type GroupStateChange struct {
 	At         time.Duration
 	Group      int32
 	State      string // Kafka's name for the group state

@@ -14,44 +14,44 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// partFile is the JSON form of a part. The leading members describe the part for people and
-// scripts. Data holds the content as gzipped gob values: the Run, the metric names, each
-// replication, and the incidents.
-type partFile struct {
-	Format       int    `json:"part"`
-	Version      string `json:"version"`
-	Model        string `json:"plane"`
-	Scenario     string `json:"scenario"`
-	SpecSHA256   string `json:"spec_sha256"`
-	Seed         uint64 `json:"seed"`
-	First        int    `json:"first"`
-	Last         int    `json:"last"`
-	Replications int    `json:"replications"` // number of stored replications; less than the span's length if Partial is set
-	Partial      bool   `json:"partial,omitempty"`
-	Command      string `json:"command"` // command that produces a part of this run, without --part and --json
-	Checksum     uint32 `json:"crc32"`   // CRC-32 of Data
-	Data         []byte `json:"data"`
+// partialResultJSON is the JSON form of a partial result file. The leading members describe the
+// file for people and scripts. Data holds the content as gzipped gob values: the Run, the metric
+// names, each replication, and the incidents.
+type partialResultJSON struct {
+	FormatVersion int    `json:"part"`
+	Version       string `json:"version"`
+	Model         string `json:"plane"`
+	Scenario      string `json:"scenario"`
+	SpecSHA256    string `json:"spec_sha256"`
+	Seed          uint64 `json:"seed"`
+	FirstRun      int    `json:"first"`
+	LastRun       int    `json:"last"`
+	CompletedRuns int    `json:"replications"` // number of stored runs; fewer than FirstRun to LastRun if Partial is set
+	Partial       bool   `json:"partial,omitempty"`
+	Command       string `json:"command"` // command line that repeats the simulation, without --part and --json
+	Checksum      uint32 `json:"crc32"`   // CRC-32 of Data
+	Data          []byte `json:"data"`
 }
 
-// A Recorder encodes the replications of a part and writes the part file.
+// A Recorder encodes the runs that one machine simulates, and writes them to a partial result file.
 type Recorder struct {
-	Incidents []result.Incident // incidents that the flow model sampled; set after all replications are added
+	Incidents []result.Incident // faults from which the flow model took outage durations; set after all runs are added
 
-	run        Run
-	span       Span
-	count      int
-	names      []string // observation and series names of the first replication
-	compressed bytes.Buffer
-	gzipWriter *gzip.Writer
-	encoder    *gob.Encoder
+	sharedRunInfo Run
+	runRange      RunRange
+	runCount      int
+	metricNames   []string // observation and series names of the first replication
+	compressed    bytes.Buffer
+	gzipWriter    *gzip.Writer
+	encoder       *gob.Encoder
 }
 
-// NewRecorder returns a Recorder for the given span of a run's replications.
-func NewRecorder(run Run, span Span) (*Recorder, error) {
-	r := &Recorder{run: run, span: span}
+// NewRecorder returns a Recorder for the given range of runs.
+func NewRecorder(run Run, span RunRange) (*Recorder, error) {
+	r := &Recorder{sharedRunInfo: run, runRange: span}
 	r.gzipWriter = gzip.NewWriter(&r.compressed)
 	r.encoder = gob.NewEncoder(r.gzipWriter)
-	return r, r.encode(&r.run)
+	return r, r.encode(&r.sharedRunInfo)
 }
 
 func (r *Recorder) encode(value any) error {
@@ -62,34 +62,34 @@ func (r *Recorder) encode(value any) error {
 }
 
 // Count returns the number of replications added so far.
-func (r *Recorder) Count() int { return r.count }
+func (r *Recorder) Count() int { return r.runCount }
 
-// Add encodes the next replication. Like result.Builder, it returns an error if records are not
-// conserved or if the observations differ from those of the first replication.
+// Add encodes the next run. Like result.Builder, it returns an error if the record outcomes do not
+// add up to the generated records, or if the run reports other metrics than the first run did.
 func (r *Recorder) Add(next result.Replication) error {
-	if err := result.CheckConservation(next); err != nil {
+	if err := result.CheckRecordConservation(next); err != nil {
 		return err
 	}
 	names := metricNames(&next)
-	if r.count == 0 {
-		r.names = names
+	if r.runCount == 0 {
+		r.metricNames = names
 		if err := r.encode(names); err != nil {
 			return err
 		}
 	}
-	if !slices.Equal(names, r.names) {
+	if !slices.Equal(names, r.metricNames) {
 		return fmt.Errorf("run %d observed something else than the first", next.Index+1)
 	}
 	if next.Index > 0 {
-		next.Decisions, next.Operator = nil, nil // a result keeps these only for its first replication
+		next.Decisions, next.Operator = nil, nil // a result keeps autoscaler decisions and the operator log only for its first run
 	}
-	setNames(&next, make([]string, len(names)))
-	r.count++
+	setMetricNames(&next, make([]string, len(names)))
+	r.runCount++
 	return r.encode(&next)
 }
 
-// Write finishes the part and writes it to w. command is the command line that produces a part of
-// the same run, without --part and --json.
+// Write finishes the partial result and writes it to w. command is the command line that repeats
+// the simulation, without --part and --json.
 func (r *Recorder) Write(w io.Writer, command string) error {
 	if err := r.encode(r.Incidents); err != nil {
 		return err
@@ -97,13 +97,13 @@ func (r *Recorder) Write(w io.Writer, command string) error {
 	if err := r.gzipWriter.Close(); err != nil {
 		return fmt.Errorf("packing a part: %w", err)
 	}
-	h := &r.run.Header
+	h := &r.sharedRunInfo.Header
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
-	if err := encoder.Encode(&partFile{
-		Format: FormatVersion, Version: h.Version, Model: h.Plane, Scenario: h.Scenario, SpecSHA256: h.SpecSHA256, Seed: h.Seed,
-		First: r.span.First, Last: r.span.Last, Replications: r.count, Partial: r.count < r.span.Count(), Command: command,
+	if err := encoder.Encode(&partialResultJSON{
+		FormatVersion: FormatVersion, Version: h.Version, Model: h.Plane, Scenario: h.Scenario, SpecSHA256: h.SpecSHA256, Seed: h.Seed,
+		FirstRun: r.runRange.First, LastRun: r.runRange.Last, CompletedRuns: r.runCount, Partial: r.runCount < r.runRange.Count(), Command: command,
 		Checksum: crc32.ChecksumIEEE(r.compressed.Bytes()), Data: r.compressed.Bytes(),
 	}); err != nil {
 		return fmt.Errorf("writing a part: %w", err)
@@ -124,9 +124,9 @@ func metricNames(r *result.Replication) []string {
 	return names
 }
 
-// setNames replaces the names of a replication's observations and series, in the order of
-// metricNames. It copies both slices first, so other holders of them are unaffected.
-func setNames(r *result.Replication, names []string) {
+// setMetricNames replaces the names of a run's observations and series, in the order of
+// metricNames. It copies both slices first, so the caller's original slices are not modified.
+func setMetricNames(r *result.Replication, names []string) {
 	r.Observations, r.Series = slices.Clone(r.Observations), slices.Clone(r.Series)
 	for i := range r.Observations {
 		r.Observations[i].Name = names[i]
@@ -136,76 +136,79 @@ func setNames(r *result.Replication, names []string) {
 	}
 }
 
-// A Part is a part file that has been read.
-type Part struct {
-	Name          string // file name
-	Run           Run
-	Span          Span
-	Command       string
-	completedRuns int
-	data          []byte
+// A PartialResult is the content of a file that `kafkasim run --part` wrote: a range of the runs of
+// one scenario.
+type PartialResult struct {
+	FileName       string
+	Run            Run
+	RunRange       RunRange
+	RerunCommand   string
+	completedRuns  int
+	compressedData []byte
 }
 
-// errDamaged is returned for a part file whose content is corrupt.
-var errDamaged = errors.New("the part is damaged; copy it again, or run it again")
+// errCorruptPartFile is returned for a partial result file whose content is corrupt.
+var errCorruptPartFile = errors.New("the part is damaged; copy it again, or run it again")
 
-// Read parses the content of a part file. name is the file name, which is used in error messages.
-func Read(name string, text []byte) (*Part, error) {
-	var f partFile
+// Read parses the content of a partial result file. name is the file name, which is used in error
+// messages.
+func Read(name string, text []byte) (*PartialResult, error) {
+	var f partialResultJSON
 	err := json.Unmarshal(text, &f)
 	syntaxErr, isSyntaxError := errors.AsType[*json.SyntaxError](err)
 	switch {
 	case isSyntaxError && syntaxErr.Offset >= int64(len(text)):
 		return nil, errors.New("the end of the file is missing; copy it again, or run the part again")
-	case f.Format > FormatVersion:
-		return nil, fmt.Errorf("the part has format %d, and this version reads up to %d; use a newer kafkasim", f.Format, FormatVersion)
-	case f.Format < 1:
+	case f.FormatVersion > FormatVersion:
+		return nil, fmt.Errorf("the part has format %d, and this version reads up to %d; use a newer kafkasim", f.FormatVersion, FormatVersion)
+	case f.FormatVersion < 1:
 		return nil, errors.New("this is no part of a run; `kafkasim run FILE --part FIRST..LAST --json PART.json` writes one")
-	case err != nil, f.First < 1, f.Last < f.First, f.Replications < 1, f.Replications > f.Last-f.First+1, f.Checksum != crc32.ChecksumIEEE(f.Data):
-		return nil, errDamaged
+	case err != nil, f.FirstRun < 1, f.LastRun < f.FirstRun, f.CompletedRuns < 1, f.CompletedRuns > f.LastRun-f.FirstRun+1, f.Checksum != crc32.ChecksumIEEE(f.Data):
+		return nil, errCorruptPartFile
 	}
-	p := &Part{Name: name, Span: Span{f.First, f.Last}, Command: f.Command, completedRuns: f.Replications, data: f.Data}
+	p := &PartialResult{FileName: name, RunRange: RunRange{f.FirstRun, f.LastRun}, RerunCommand: f.Command, completedRuns: f.CompletedRuns, compressedData: f.Data}
 	_, err = p.openDecoder()
 	return p, err
 }
 
 // openDecoder decodes p.Run and returns a decoder that is positioned at the values after it.
-func (p *Part) openDecoder() (*gob.Decoder, error) {
-	gzipReader, err := gzip.NewReader(bytes.NewReader(p.data))
+func (p *PartialResult) openDecoder() (*gob.Decoder, error) {
+	gzipReader, err := gzip.NewReader(bytes.NewReader(p.compressedData))
 	if err != nil {
-		return nil, errDamaged
+		return nil, errCorruptPartFile
 	}
 	decoder := gob.NewDecoder(gzipReader)
 	p.Run = Run{}
 	if err := decoder.Decode(&p.Run); err != nil {
-		return nil, errDamaged
+		return nil, errCorruptPartFile
 	}
 	return decoder, nil
 }
 
-// replay decodes each replication in order and passes it to add. It returns the part's incidents.
-func (p *Part) replay(add func(result.Replication) error) ([]result.Incident, error) {
+// decodeRuns decodes each stored run in order and passes it to add. It returns the incidents that
+// are stored after the runs.
+func (p *PartialResult) decodeRuns(add func(result.Replication) error) ([]result.Incident, error) {
 	decoder, err := p.openDecoder()
 	if err != nil {
 		return nil, err
 	}
 	var names []string
 	if decoder.Decode(&names) != nil {
-		return nil, errDamaged
+		return nil, errCorruptPartFile
 	}
 	for range p.completedRuns {
 		var r result.Replication
 		if decoder.Decode(&r) != nil || len(r.Observations)+len(r.Series) != len(names) {
-			return nil, errDamaged
+			return nil, errCorruptPartFile
 		}
-		setNames(&r, names)
+		setMetricNames(&r, names)
 		if err := add(r); err != nil {
 			return nil, err
 		}
 	}
 	var incidents []result.Incident
 	if decoder.Decode(&incidents) != nil {
-		return nil, errDamaged
+		return nil, errCorruptPartFile
 	}
 	return incidents, nil
 }

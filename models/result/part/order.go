@@ -7,59 +7,62 @@ import (
 	"slices"
 )
 
-// SortAndValidate returns the parts sorted by replication. If they do not form one complete run,
-// the error lists every problem and how to fix it.
-func SortAndValidate(parts []*Part) ([]*Part, error) {
+// SortAndValidate returns the partial results sorted by run number. They must come from the same
+// simulation and cover every run exactly once. Otherwise the error lists every problem and how to
+// fix it.
+func SortAndValidate(parts []*PartialResult) ([]*PartialResult, error) {
 	if len(parts) == 0 {
 		return nil, nil
 	}
 	var problems []error
 	for _, p := range parts[1:] {
 		if mismatch := p.describeMismatch(parts[0]); mismatch != "" {
-			problems = append(problems, fmt.Errorf("%s and %s are of different runs: %s", parts[0].Name, p.Name, mismatch))
+			problems = append(problems, fmt.Errorf("%s and %s are of different runs: %s", parts[0].FileName, p.FileName, mismatch))
 		}
 	}
 	if len(problems) > 0 {
 		return nil, errors.Join(problems...)
 	}
 	sorted := slices.Clone(parts)
-	slices.SortStableFunc(sorted, func(a, b *Part) int {
-		return cmp.Or(cmp.Compare(a.Span.First, b.Span.First), cmp.Compare(a.Span.Last, b.Span.Last))
+	slices.SortStableFunc(sorted, func(a, b *PartialResult) int {
+		return cmp.Or(cmp.Compare(a.RunRange.First, b.RunRange.First), cmp.Compare(a.RunRange.Last, b.RunRange.Last))
 	})
-	last, lastPart := 0, sorted[0] // the highest replication covered so far, and the part that contains it
+	last, lastPart := 0, sorted[0] // the highest run number covered so far, and the partial result that contains it
 	for _, p := range sorted {
-		if p.Span.First <= last {
-			overlap := Span{p.Span.First, min(p.Span.Last, last)}
-			problems = append(problems, fmt.Errorf("%s and %s both have the runs %s; leave one of them out", lastPart.Name, p.Name, overlap))
+		if p.RunRange.First <= last {
+			overlap := RunRange{p.RunRange.First, min(p.RunRange.Last, last)}
+			problems = append(problems, fmt.Errorf("%s and %s both have the runs %s; leave one of them out", lastPart.FileName, p.FileName, overlap))
 		}
-		problems = append(problems, p.missingPartError(Span{last + 1, p.Span.First - 1}))
-		if p.completedRuns < p.Span.Count() {
+		problems = append(problems, p.missingPartError(RunRange{last + 1, p.RunRange.First - 1}))
+		if p.completedRuns < p.RunRange.Count() {
 			problems = append(problems, fmt.Errorf("%s was interrupted after %d of %d runs; run it again:\n  %s",
-				p.Name, p.completedRuns, p.Span.Count(), p.rerunCommand(p.Span, p.Name)))
+				p.FileName, p.completedRuns, p.RunRange.Count(), p.rerunCommand(p.RunRange, p.FileName)))
 		}
-		if p.Span.Last > last {
-			last, lastPart = p.Span.Last, p
+		if p.RunRange.Last > last {
+			last, lastPart = p.RunRange.Last, p
 		}
 	}
-	return sorted, errors.Join(append(problems, lastPart.missingPartError(Span{last + 1, lastPart.Run.Replications}))...)
+	return sorted, errors.Join(append(problems, lastPart.missingPartError(RunRange{last + 1, lastPart.Run.Replications}))...)
 }
 
-// missingPartError returns an error with the command that produces the missing span, or nil if the
-// span is empty.
-func (p *Part) missingPartError(s Span) error {
+// missingPartError returns an error with the command that simulates the missing range of runs, or
+// nil if the range is empty.
+func (p *PartialResult) missingPartError(s RunRange) error {
 	if s.Count() <= 0 {
 		return nil
 	}
 	return fmt.Errorf("no part has the runs %s; make it:\n  %s", s, p.rerunCommand(s, fmt.Sprintf("part-%d-%d.json", s.First, s.Last)))
 }
 
-// rerunCommand returns the command line that produces the given span of the same run.
-func (p *Part) rerunCommand(s Span, file string) string {
-	return fmt.Sprintf("%s --part %s --json %s", p.Command, s, file)
+// rerunCommand returns the command line that simulates the given range of runs and writes them to
+// file.
+func (p *PartialResult) rerunCommand(s RunRange, file string) string {
+	return fmt.Sprintf("%s --part %s --json %s", p.RerunCommand, s, file)
 }
 
-// describeMismatch explains why two parts do not belong to the same run. It returns "" if they do.
-func (p *Part) describeMismatch(other *Part) string {
+// describeMismatch explains why two partial results do not come from the same simulation. It
+// returns "" if they do.
+func (p *PartialResult) describeMismatch(other *PartialResult) string {
 	a, b := &other.Run, &p.Run
 	switch {
 	case a.Header.Scenario != b.Header.Scenario:

@@ -1,6 +1,6 @@
-// Package part stores the share of a scenario's replications that one machine has run. Each
-// replication is stored exactly as a result.Builder receives it, so merging the parts from several
-// machines gives the same result, bit for bit, as running everything on one.
+// Package part stores partial results, so that the runs of a scenario can be spread over several
+// machines. Each run is stored exactly as a result.Builder receives it. Merging the parts therefore
+// gives the same result, bit for bit, as doing all runs on one machine.
 package part
 
 import (
@@ -13,37 +13,38 @@ import (
 // FormatVersion is the version of the part file format (CONTRIBUTING.md).
 const FormatVersion = 1
 
-// A Run holds the data that all parts of a distributed run have in common.
+// A Run holds the data that is common to all partial results of a simulation that is spread over
+// several machines.
 type Run struct {
 	Header       result.Header
 	Warnings     []string        // warnings about the scenario itself
 	Files        []scenario.File // files that the scenario imports
-	Replications int             // total number of replications in all parts
+	Replications int             // total number of runs on all machines
 }
 
-// A Span is an inclusive range of replications, numbered from 1.
-type Span struct{ First, Last int }
+// A RunRange is an inclusive range of run numbers, which start at 1.
+type RunRange struct{ First, Last int }
 
-// Count returns the number of replications in the span.
-func (s Span) Count() int { return s.Last - s.First + 1 }
+// Count returns the number of runs in the range.
+func (s RunRange) Count() int { return s.Last - s.First + 1 }
 
-// String formats the span in the syntax of the --part flag.
-func (s Span) String() string { return fmt.Sprintf("%d..%d", s.First, s.Last) }
+// String formats the range in the syntax of the --part flag.
+func (s RunRange) String() string { return fmt.Sprintf("%d..%d", s.First, s.Last) }
 
-// Merge combines all parts of a run into its result. The parts must have been sorted by
-// SortAndValidate. forEach distributes the work and does not affect the result.
-func Merge(parts []*Part, forEach result.ForEachFunc) (*result.Set, error) {
+// Merge combines the partial results of all machines into one result. The parts must have been
+// sorted by SortAndValidate. forEach distributes the work and does not affect the result.
+func Merge(parts []*PartialResult, forEach result.ForEachFunc) (*result.Set, error) {
 	builder := result.NewBuilder(parts[0].Run.Header)
 	builder.AddWarnings(parts[0].Run.Warnings)
 	var incidents []result.Incident
 	for _, p := range parts {
-		partIncidents, err := p.replay(builder.Add)
+		partIncidents, err := p.decodeRuns(builder.Add)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", p.Name, err)
+			return nil, fmt.Errorf("%s: %w", p.FileName, err)
 		}
 		incidents = append(incidents, partIncidents...)
 	}
-	set := builder.SetWith(forEach)
+	set := builder.BuildWith(forEach)
 	set.Incidents = result.DescribeIncidents(incidents)
 	return set, nil
 }

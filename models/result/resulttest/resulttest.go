@@ -13,38 +13,38 @@ import (
 // A RunBuilder builds one replication. Record counts default to 0, except records.generated, which
 // defaults to the sum of the delivered, lost and in-flight records.
 type RunBuilder struct {
-	counts       map[string]float64
-	observations []result.Observation
-	series       []result.Series
-	warnings     []string
+	recordCountByName map[string]float64
+	observations      []result.Observation
+	series            []result.Series
+	warnings          []string
 }
 
 // NewRunBuilder returns a builder for a replication in which nothing happened.
-func NewRunBuilder() *RunBuilder { return &RunBuilder{counts: map[string]float64{}} }
+func NewRunBuilder() *RunBuilder { return &RunBuilder{recordCountByName: map[string]float64{}} }
 
-// Count sets a record count. name omits the "records." prefix.
-func (r *RunBuilder) Count(name string, n float64) *RunBuilder {
-	r.counts["records."+name] = n
+// WithRecordCount sets a record count. name omits the "records." prefix.
+func (r *RunBuilder) WithRecordCount(name string, n float64) *RunBuilder {
+	r.recordCountByName["records."+name] = n
 	return r
 }
 
-// Value adds a count or a gauge. NaN means that nothing was observed.
-func (r *RunBuilder) Value(name string, v float64) *RunBuilder {
+// WithValue adds a count or a gauge. NaN means that nothing was observed.
+func (r *RunBuilder) WithValue(name string, v float64) *RunBuilder {
 	r.observations = append(r.observations, result.Observation{Name: name, Observed: !math.IsNaN(v), Value: v})
 	return r
 }
 
-// Ratio adds an observation of a ratio metric.
-func (r *RunBuilder) Ratio(name string, numerator, denominator float64) *RunBuilder {
+// WithRatio adds an observation of a ratio metric.
+func (r *RunBuilder) WithRatio(name string, numerator, denominator float64) *RunBuilder {
 	r.observations = append(r.observations, result.Observation{
 		Name: name, Observed: true, Numerator: numerator, Denominator: denominator,
 	})
 	return r
 }
 
-// Distribution adds a distribution, with values in sketch units (ns for durations). Passing no
-// values means that nothing was observed.
-func (r *RunBuilder) Distribution(name string, values ...int64) *RunBuilder {
+// WithDistribution adds a distribution metric with the given values; durations are in nanoseconds.
+// Passing no values means that nothing was observed.
+func (r *RunBuilder) WithDistribution(name string, values ...int64) *RunBuilder {
 	s := new(stats.Sketch)
 	for _, v := range values {
 		s.Add(v, 1)
@@ -53,29 +53,29 @@ func (r *RunBuilder) Distribution(name string, values ...int64) *RunBuilder {
 	return r
 }
 
-// Series adds a time series.
-func (r *RunBuilder) Series(name string, values ...float64) *RunBuilder {
+// WithSeries adds a time series.
+func (r *RunBuilder) WithSeries(name string, values ...float64) *RunBuilder {
 	r.series = append(r.series, result.Series{Name: name, Values: values})
 	return r
 }
 
-// Warn adds a warning.
-func (r *RunBuilder) Warn(text string) *RunBuilder {
+// WithWarning adds a warning.
+func (r *RunBuilder) WithWarning(text string) *RunBuilder {
 	r.warnings = append(r.warnings, text)
 	return r
 }
 
-// Replication builds the replication with the given index.
-func (r *RunBuilder) Replication(index int) result.Replication {
+// Build builds the replication with the given index.
+func (r *RunBuilder) Build(index int) result.Replication {
 	out := result.Replication{
 		Index: index, Fingerprint: 0xfeed0000 + uint64(index), Series: r.series, Warnings: r.warnings,
 	}
-	generated := r.counts["records.delivered"] + r.counts["records.in_flight_at_end"]
-	for _, name := range result.LostNames() {
-		generated += r.counts[name]
+	generated := r.recordCountByName["records.delivered"] + r.recordCountByName["records.in_flight_at_end"]
+	for _, name := range result.LostRecordMetricNames() {
+		generated += r.recordCountByName[name]
 	}
-	for _, name := range result.LedgerNames() {
-		v, isSet := r.counts[name]
+	for _, name := range result.RecordCountMetricNames() {
+		v, isSet := r.recordCountByName[name]
 		if name == "records.generated" && !isSet {
 			v = generated
 		}
@@ -85,20 +85,21 @@ func (r *RunBuilder) Replication(index int) result.Replication {
 	return out
 }
 
-// NewSet aggregates the runs, in order, into a result.Set. It fails the test if a run is rejected.
-func NewSet(t *testing.T, header result.Header, runs ...*RunBuilder) *result.Set {
+// NewResultSet aggregates the runs, in order, into a result.Set. It fails the test if a run is rejected.
+func NewResultSet(t *testing.T, header result.Header, runs ...*RunBuilder) *result.Set {
 	t.Helper()
 	b := result.NewBuilder(header)
 	for i, r := range runs {
-		if err := b.Add(r.Replication(i)); err != nil {
+		if err := b.Add(r.Build(i)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return b.Set()
+	return b.Build()
 }
 
-// SampleHeader returns a header with example values and no grid.
-func SampleHeader() result.Header {
+// NewExampleHeader returns a result header with example values and without sample times for time
+// series.
+func NewExampleHeader() result.Header {
 	return result.Header{
 		Version: "0.1.0", Origin: result.Simulated, Plane: "batch", Scenario: "leader-crash-acks-1",
 		SpecSHA256: "9f2c4ab1d07e55c3a8b6e1f4d2903c7715ee8a04b3c9d6f1207a5b8c4e3d2f10", Seed: 1,

@@ -12,8 +12,8 @@ import (
 // An mbean identifies a Yammer metric of a broker or controller, with the capitalization used in
 // JMX.
 type mbean struct {
-	prefix string // JMX domain and type, joined by underscores
-	name   string
+	domainAndType string // JMX domain and type, joined by underscores
+	name          string
 }
 
 func gaugeMBeans() []mbean {
@@ -52,19 +52,20 @@ func meterMBeans() []mbean {
 	}
 }
 
-// IdleTimeCounter is the name under which Strimzi's metrics reporter counts the idle nanoseconds of a
-// broker's I/O threads. Some JMX exporter configurations give the same name to a fraction.
-const IdleTimeCounter = "kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total"
+// HandlerIdleTimeMetricName is the name under which Strimzi's metrics reporter counts the idle
+// nanoseconds of a broker's I/O threads. Some JMX exporter configurations use the same name for the
+// idle fraction.
+const HandlerIdleTimeMetricName = "kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total"
 
-// Aliases returns the other names under which the series of Families are exported. Several aliases may
-// share a name and differ in the label "name".
-//
-//   - The JMX exporter without lowercaseOutputName keeps the case: kafka_server_ReplicaManager_LeaderCount.
+// AliasFamilies returns the metrics of Families under the alternative names that some exporters
+// use. Several aliases may share a metric name and differ only in the label "name".
+//   - The JMX exporter without lowercaseOutputName keeps the case:
+//     kafka_server_ReplicaManager_LeaderCount.
 //   - The JMX exporter without rules, as in Amazon MSK, ends the name with the MBean's attribute:
 //     kafka_server_ReplicaManager_Value{name="LeaderCount"}.
-//   - Strimzi's metrics reporter exports a meter as a counter and keeps "persec" (YammerCollector.java):
-//     kafka_server_brokertopicmetrics_messagesinpersec_total.
-func Aliases() (all []Family) {
+//   - Strimzi's metrics reporter exports a meter as a counter and keeps "persec"
+//     (YammerCollector.java): kafka_server_brokertopicmetrics_messagesinpersec_total.
+func AliasFamilies() (all []Family) {
 	families := Families()
 	find := func(name string) Family {
 		i := slices.IndexFunc(families, func(f Family) bool { return strings.EqualFold(f.Name, name) })
@@ -74,23 +75,23 @@ func Aliases() (all []Family) {
 		return families[i]
 	}
 	for _, m := range gaugeMBeans() {
-		f := find(m.prefix + "_" + m.name)
-		all = append(append(all, f.withName(m.prefix+"_"+m.name)), m.attributeFamilies("Value", f)...)
+		f := find(m.domainAndType + "_" + m.name)
+		all = append(append(all, f.withName(m.domainAndType+"_"+m.name)), m.attributeFamilies("Value", f)...)
 	}
 	for _, m := range meterMBeans() {
-		short := m.prefix + "_" + strings.TrimSuffix(m.name, "PerSec") + "_total"
+		short := m.domainAndType + "_" + strings.TrimSuffix(m.name, "PerSec") + "_total"
 		count := find(short)
-		all = append(all, count.withName(short), count.withName(strings.ToLower(m.prefix+"_"+m.name)+"_total"))
-		all = slices.Concat(all, m.attributeFamilies("Count", count), m.movingAverages(count.mapLines(perSecond)))
+		all = append(all, count.withName(short), count.withName(strings.ToLower(m.domainAndType+"_"+m.name)+"_total"))
+		all = slices.Concat(all, m.attributeFamilies("Count", count), m.movingAverageFamilies(count.mapSeries(ratePerSecond)))
 	}
 	handlers := mbean{"kafka_server_KafkaRequestHandlerPool", "RequestHandlerAvgIdlePercent"}
-	idle := Family{Job: scenario.JobKafka, rows: perBrokerRows(func(n *Node) Line { return n.HandlersIdle })}
+	idle := Family{Job: scenario.JobKafka, buildRows: perBrokerRows(func(n *Node) TimeSeries { return n.RequestHandlerIdleFraction })}
 	return slices.Concat(all,
-		handlers.movingAverages(idle),
-		handlers.attributeFamilies("MeanRate", find(handlers.prefix+"_RequestHandlerAvgIdle_Percent")),
-		handlers.attributeFamilies("Count", idle.mapLines(idleNanoseconds)),
-		[]Family{idle.mapLines(idleNanoseconds).withName(IdleTimeCounter)},
-		mskLag(find("kafka_burrow_partition_lag")),
+		handlers.movingAverageFamilies(idle),
+		handlers.attributeFamilies("MeanRate", find(handlers.domainAndType+"_RequestHandlerAvgIdle_Percent")),
+		handlers.attributeFamilies("Count", idle.mapSeries(cumulativeIdleNanoseconds)),
+		[]Family{idle.mapSeries(cumulativeIdleNanoseconds).withName(HandlerIdleTimeMetricName)},
+		mskLagFamilies(find("kafka_burrow_partition_lag")),
 	)
 }
 
@@ -99,11 +100,12 @@ func (f Family) withName(name string) Family {
 	return f
 }
 
-// withNameLabel adds the label "name". It comes first because rows may omit trailing values.
+// withNameLabel returns the family with an added label "name". The label is put first because a
+// series may omit the values of the last labels.
 func (f Family) withNameLabel(value string) Family {
-	source := f.rows
-	f.Labels = append([]string{"name"}, f.Labels...)
-	f.rows = func(e *Exposition) []row {
+	source := f.buildRows
+	f.LabelNames = append([]string{"name"}, f.LabelNames...)
+	f.buildRows = func(e *Exposition) []metricRow {
 		all := source(e)
 		for i := range all {
 			all[i].labelValues = append([]string{value}, all[i].labelValues...)
@@ -113,39 +115,39 @@ func (f Family) withNameLabel(value string) Family {
 	return f
 }
 
-// mapLines returns the family with convert applied to each of its lines.
-func (f Family) mapLines(convert func(Clock, Line) Line) Family {
-	source := f.rows
-	f.rows = func(e *Exposition) []row {
+// mapSeries returns the metric family with convert applied to each of its time series.
+func (f Family) mapSeries(convert func(Clock, TimeSeries) TimeSeries) Family {
+	source := f.buildRows
+	f.buildRows = func(e *Exposition) []metricRow {
 		all := source(e)
 		for i := range all {
-			all[i].line = convert(e.Clock, all[i].line)
+			all[i].values = convert(e.Clock, all[i].values)
 		}
 		return all
 	}
 	return f
 }
 
-// attributeFamilies returns f as an attribute of the MBean, under both names that JMX exporters
-// commonly use.
+// attributeFamilies returns the metric family f under the two names that JMX exporters commonly
+// give to an attribute of this MBean.
 func (m mbean) attributeFamilies(attribute string, f Family) []Family {
-	return []Family{f.withNameLabel(m.name).withName(m.prefix + "_" + attribute), f.withName(m.prefix + "_" + m.name + "_" + attribute)}
+	return []Family{f.withNameLabel(m.name).withName(m.domainAndType + "_" + attribute), f.withName(m.domainAndType + "_" + m.name + "_" + attribute)}
 }
 
-// movingAverages returns the 1, 5 and 15 minute rates of a meter, given its rate between
+// movingAverageFamilies returns the 1, 5 and 15 minute rates of a meter, given its rate between
 // consecutive scrapes.
-func (m mbean) movingAverages(rate Family) []Family {
+func (m mbean) movingAverageFamilies(rate Family) []Family {
 	return slices.Concat(
-		m.attributeFamilies("OneMinuteRate", rate.mapLines(movingAverage(time.Minute))),
-		m.attributeFamilies("FiveMinuteRate", rate.mapLines(movingAverage(5*time.Minute))),
-		m.attributeFamilies("FifteenMinuteRate", rate.mapLines(movingAverage(15*time.Minute))),
+		m.attributeFamilies("OneMinuteRate", rate.mapSeries(movingAverage(time.Minute))),
+		m.attributeFamilies("FiveMinuteRate", rate.mapSeries(movingAverage(5*time.Minute))),
+		m.attributeFamilies("FifteenMinuteRate", rate.mapSeries(movingAverage(15*time.Minute))),
 	)
 }
 
-// perSecond returns the per-second increase of a counter since the previous scrape. The rate is 0
+// ratePerSecond returns the per-second increase of a counter since the previous scrape. The rate is 0
 // at the first scrape after a gap.
-func perSecond(c Clock, count Line) Line {
-	return Continuous(func(k int) float64 {
+func ratePerSecond(c Clock, count TimeSeries) TimeSeries {
+	return ComputedSeries(func(k int) float64 {
 		now, before := count.At(k), count.At(k-1)
 		if hasValue(now) && !hasValue(before) {
 			return 0
@@ -154,11 +156,11 @@ func perSecond(c Clock, count Line) Line {
 	})
 }
 
-// foldLine returns the running result of applying add to the values of l, starting at scrape 1 and
-// skipping scrapes without a value. past supplies the result at scrape 0 and before.
-func foldLine(c Clock, l Line, past func(k int) float64, add func(total, v float64) float64) Line {
+// accumulateSeries returns a running total of l, which it computes by calling add at each scrape
+// from 1 on. Scrapes without a value are skipped. past returns the total at scrape 0 and earlier.
+func accumulateSeries(c Clock, l TimeSeries, past func(k int) float64, add func(total, v float64) float64) TimeSeries {
 	var totals []float64
-	return Continuous(func(k int) float64 {
+	return ComputedSeries(func(k int) float64 {
 		if k <= 0 {
 			return past(k)
 		}
@@ -182,34 +184,34 @@ func foldLine(c Clock, l Line, past func(k int) float64, add func(total, v float
 // movingAverage returns a function that computes the exponentially weighted moving average of a
 // rate, as a Yammer meter does. A real meter is updated every 5 s, whereas this average is updated
 // at each scrape.
-func movingAverage(constant time.Duration) func(Clock, Line) Line {
-	return func(c Clock, rate Line) Line {
-		weight := 1 - math.Exp(-c.Step.Seconds()/constant.Seconds())
-		return foldLine(c, rate, rate.At, func(mean, v float64) float64 { return mean + weight*(v-mean) })
+func movingAverage(timeConstant time.Duration) func(Clock, TimeSeries) TimeSeries {
+	return func(c Clock, rate TimeSeries) TimeSeries {
+		weight := 1 - math.Exp(-c.Step.Seconds()/timeConstant.Seconds())
+		return accumulateSeries(c, rate, rate.At, func(mean, v float64) float64 { return mean + weight*(v-mean) })
 	}
 }
 
-// idleNanoseconds integrates the idle fraction of a thread pool. Kafka marks the meter with each
-// thread's idle nanoseconds divided by the size of the pool.
-func idleNanoseconds(c Clock, idle Line) Line {
+// cumulativeIdleNanoseconds converts a thread pool's idle fraction into a counter of idle
+// nanoseconds. Kafka's meter counts each thread's idle nanoseconds divided by the size of the pool.
+func cumulativeIdleNanoseconds(c Clock, idle TimeSeries) TimeSeries {
 	step := float64(c.Step.Nanoseconds())
-	past := func(k int) float64 { return idle.At(0) * (float64(HistoryLength.Nanoseconds()) + float64(k)*step) }
-	return foldLine(c, idle, past, func(total, v float64) float64 { return total + v*step })
+	past := func(k int) float64 { return idle.At(0) * (float64(HistoryBeforeRun.Nanoseconds()) + float64(k)*step) }
+	return accumulateSeries(c, idle, past, func(total, v float64) float64 { return total + v*step })
 }
 
-// mskLag returns the consumer lag that Amazon MSK's brokers export, given the lag by group, topic and
+// mskLagFamilies returns the consumer lag that Amazon MSK's brokers export, given the lag by group, topic and
 // partition.
-func mskLag(lag Family) []Family {
-	lag.Name, lag.Job, lag.Labels = "kafka_consumer_group_ConsumerLagMetrics_Value", scenario.JobKafka, []string{"groupId", "topic", "partition"}
+func mskLagFamilies(lag Family) []Family {
+	lag.Name, lag.Job, lag.LabelNames = "kafka_consumer_group_ConsumerLagMetrics_Value", scenario.JobKafka, []string{"groupId", "topic", "partition"}
 	total, highest := lag, lag
-	total.rows = sumByTopic(lag.rows)
-	highest.rows = func(e *Exposition) (all []row) {
-		for rest := lag.rows(e); len(rest) > 0; {
+	total.buildRows = sumByTopic(lag.buildRows)
+	highest.buildRows = func(e *Exposition) (all []metricRow) {
+		for rest := lag.buildRows(e); len(rest) > 0; {
 			first, n := rest[0], 1
-			for n < len(rest) && rest[n].cluster == first.cluster && slices.Equal(rest[n].labelValues[:2], first.labelValues[:2]) {
+			for n < len(rest) && rest[n].clusterIndex == first.clusterIndex && slices.Equal(rest[n].labelValues[:2], first.labelValues[:2]) {
 				n++
 			}
-			first.labelValues, first.line = first.labelValues[:2], maxOfRows(rest[:n])
+			first.labelValues, first.values = first.labelValues[:2], maxOfRows(rest[:n])
 			all, rest = append(all, first), rest[n:]
 		}
 		return all
@@ -217,12 +219,12 @@ func mskLag(lag Family) []Family {
 	return []Family{lag.withNameLabel("OffsetLag"), total.withNameLabel("SumOffsetLag"), highest.withNameLabel("MaxOffsetLag")}
 }
 
-// maxOfRows returns the highest value among the given rows at each scrape.
-func maxOfRows(inputs []row) Line {
-	return Continuous(func(k int) float64 {
+// maxOfRows returns a time series with the maximum of the given series at each scrape.
+func maxOfRows(inputs []metricRow) TimeSeries {
+	return ComputedSeries(func(k int) float64 {
 		highest := math.NaN()
 		for i := range inputs {
-			if v := inputs[i].line.At(k); v > highest || !hasValue(highest) {
+			if v := inputs[i].values.At(k); v > highest || !hasValue(highest) {
 				highest = v
 			}
 		}

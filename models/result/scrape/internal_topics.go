@@ -12,29 +12,29 @@ import (
 )
 
 // An internalTopic is __consumer_offsets or __transaction_state. Brokers, controllers and
-// kafka_exporter count its partitions like any others.
+// kafka_exporter count its partitions like those of any other topic.
 //
 // The models simulate few of these partitions or none, so their state is derived from the state of
-// the brokers. They are treated as idle: a follower that has the leader's log end offset never
-// lags, so a replica is in the ISR exactly while its broker is unfenced and not shutting down.
+// the brokers. The partitions are treated as idle. An idle follower never lags, so a replica is in
+// the ISR exactly while its broker is unfenced and not shutting down.
 type internalTopic struct {
 	name            string
 	cluster, minISR int
-	placements      []placement // the initial placement, then one per remove_broker fault, in chronological order
+	placements      []replicaPlacement // the initial placement, then one per remove_broker fault, in chronological order
 }
 
-// A placement lists the replicas of each partition, as indices into Run.Nodes. It applies from
-// firstScrape onward.
-type placement struct {
-	firstScrape int
-	replicas    [][]int
+// A replicaPlacement lists the replicas of each partition, as indices into Run.Nodes. It applies
+// from the scrape firstScrapeIndex onward.
+type replicaPlacement struct {
+	firstScrapeIndex    int
+	replicasByPartition [][]int
 }
 
-// A Placer assigns the replicas of a new topic to broker ids, as controller.PlaceReplicas does.
-type Placer[B moves.BrokerID] func(racks []string, partitions, replicationFactor int, draw func(n int) int) [][]B
+// A ReplicaPlacer assigns the replicas of a new topic to broker ids, as controller.PlaceReplicas does.
+type ReplicaPlacer[B moves.BrokerID] func(racks []string, partitions, replicationFactor int, draw func(n int) int) [][]B
 
 // AddInternalTopics adds the internal topics that the scenario's clients cause Kafka to create.
-func AddInternalTopics[B moves.BrokerID](r *Run, seed uint64, place Placer[B]) {
+func AddInternalTopics[B moves.BrokerID](r *Run, seed uint64, place ReplicaPlacer[B]) {
 	firstNode := 0
 	for c := range r.Spec.Clusters {
 		cluster := &r.Spec.Clusters[c]
@@ -46,7 +46,8 @@ func AddInternalTopics[B moves.BrokerID](r *Run, seed uint64, place Placer[B]) {
 			if replicationFactor > len(racks) || slices.ContainsFunc(r.Spec.Topics, func(t scenario.Topic) bool { return t.Name == name }) {
 				return
 			}
-			// The batch model places the partitions that it simulates with the same random stream.
+			// Use the same random number stream as the batch model, so that the placement matches
+			// for the partitions that it simulates.
 			draws := rng.New(seed, "topic/"+name, "placement")
 			placed := place(racks, partitions, replicationFactor, draws.IntN)
 			r.internalTopics = append(r.internalTopics, internalTopic{name, c, scenario.EffectiveMinISR(minISR, replicationFactor), placementHistory(r, c, firstNode, placed)})
@@ -74,7 +75,7 @@ func hasTransactions(spec *scenario.Spec, cluster int) bool {
 // placementHistory returns the successive replica placements of an internal topic during a run.
 // Only a remove_broker fault moves its partitions, and their logs are small enough to move between
 // two scrapes.
-func placementHistory[B moves.BrokerID](r *Run, cluster, firstNode int, placed [][]B) (all []placement) {
+func placementHistory[B moves.BrokerID](r *Run, cluster, firstNode int, placed [][]B) (all []replicaPlacement) {
 	add := func(from int) {
 		replicas := make([][]int, len(placed))
 		for p := range placed {
@@ -82,7 +83,7 @@ func placementHistory[B moves.BrokerID](r *Run, cluster, firstNode int, placed [
 				replicas[p] = append(replicas[p], firstNode+int(b)-1)
 			}
 		}
-		all = append(all, placement{from, replicas})
+		all = append(all, replicaPlacement{from, replicas})
 	}
 	add(0)
 	removals := slices.DeleteFunc(slices.Clone(r.Spec.Faults), func(f scenario.Fault) bool {
@@ -96,7 +97,7 @@ func placementHistory[B moves.BrokerID](r *Run, cluster, firstNode int, placed [
 				placed[p] = to
 			}
 		}
-		add(r.FirstScrapeFrom(removals[i].At))
+		add(r.FirstScrapeAtOrAfter(removals[i].At))
 	}
 	return all
 }
@@ -109,12 +110,12 @@ func (e *Exposition) internalPartitions() (all []Partition) {
 	brokers := make([]idleReplicaState, len(e.Nodes))
 	for _, b := range e.brokerIndices() {
 		n := &e.Nodes[b]
-		brokers[b].inSync = Derived(func(k int) float64 { return BoolToFloat(n.Fenced.At(k) == 0 && n.State.At(k) != BrokerStopping) }, n.Fenced, n.State)
-		brokers[b].leadsPreferred = e.leadsPreferredPartitions(b, brokers[b].inSync)
+		brokers[b].inSync = DerivedSeries(func(k int) float64 { return BoolToFloat(n.Fenced.At(k) == 0 && n.BrokerState.At(k) != BrokerStopping) }, n.Fenced, n.BrokerState)
+		brokers[b].leadsPreferredPartitions = e.preferredLeadershipSeries(b, brokers[b].inSync)
 	}
 	for t := range e.internalTopics {
-		for number := range e.internalTopics[t].placements[0].replicas {
-			all = append(all, e.internalTopics[t].replayPartition(number, brokers))
+		for number := range e.internalTopics[t].placements[0].replicasByPartition {
+			all = append(all, e.internalTopics[t].derivePartitionState(number, brokers))
 		}
 	}
 	return all
@@ -122,30 +123,30 @@ func (e *Exposition) internalPartitions() (all []Partition) {
 
 // idleReplicaState is the state that all idle replicas on one broker share.
 type idleReplicaState struct {
-	inSync         Line
-	leadsPreferred Line // 1 while the broker leads the partitions of which it is the preferred leader
+	inSync                   TimeSeries
+	leadsPreferredPartitions TimeSeries // 1 while the broker leads the partitions of which it is the preferred leader
 }
 
-// leadsPreferredPartitions returns a line that is 1 while a broker leads the partitions of which it
-// is the preferred leader. After an outage, the broker regains leadership at the preferred leader
-// election that the model simulated for the scenario's topics. If it is not the preferred leader of
-// any partition of those topics, it regains leadership at the controller's next periodic check.
-func (e *Exposition) leadsPreferredPartitions(broker int, inSync Line) Line {
+// preferredLeadershipSeries returns a time series that is 1 while a broker leads the partitions of
+// which it is the preferred leader. After an outage, the broker regains leadership when it does so
+// for the scenario's own topics. If it is not a preferred leader in any of those topics, it regains
+// leadership at the controller's next leader imbalance check.
+func (e *Exposition) preferredLeadershipSeries(broker int, inSync TimeSeries) TimeSeries {
 	if inSync.IsConstant(0, e.Count) {
 		return inSync
 	}
-	var leads []Line
+	var leads []TimeSeries
 	for i := range e.Partitions {
 		if p := &e.Partitions[i]; len(p.ReplicaLogs) > 1 && p.PreferredLeader.IsConstant(0, e.Count) && p.PreferredLeader.At(0) == float64(broker) {
 			leads = append(leads, ledByPreferred(p))
 		}
 	}
 	if len(leads) > 0 {
-		led := sumLines(leads, e.Count)
-		return Derived(func(k int) float64 { return inSync.At(k) * BoolToFloat(led.At(k) > 0) }, inSync, led)
+		led := sumSeries(leads, e.Count)
+		return DerivedSeries(func(k int) float64 { return inSync.At(k) * BoolToFloat(led.At(k) > 0) }, inSync, led)
 	}
 	config := &e.Spec.Clusters[e.Nodes[broker].Cluster].Config
-	var l Line
+	var l TimeSeries
 	due := time.Duration(math.MinInt64)
 	for k := range e.Count {
 		if inSync.At(k) == 0 {
@@ -158,29 +159,29 @@ func (e *Exposition) leadsPreferredPartitions(broker int, inSync Line) Line {
 	return l
 }
 
-// replayPartition derives the ISR changes and leader elections of one partition from the state of
+// derivePartitionState derives the ISR changes and leader elections of one partition from the state of
 // its brokers.
-func (t *internalTopic) replayPartition(number int, brokers []idleReplicaState) Partition {
-	p := Partition{Number: number, internal: t, MinISR: Constant(float64(t.minISR)), AddingReplicas: Constant(0), UncleanElections: Constant(0)}
+func (t *internalTopic) derivePartitionState(number int, brokers []idleReplicaState) Partition {
+	p := Partition{Number: number, internalTopic: t, MinISR: ConstantSeries(float64(t.minISR)), AddingReplicas: ConstantSeries(0), UncleanElections: ConstantSeries(0)}
 	var changes, nodes []int
 	for _, x := range t.placements {
-		changes, nodes = append(changes, x.firstScrape), append(nodes, x.replicas[number]...)
+		changes, nodes = append(changes, x.firstScrapeIndex), append(nodes, x.replicasByPartition[number]...)
 	}
 	for _, b := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
-		changes = slices.Concat(changes, brokers[b].inSync.changePoints, brokers[b].leadsPreferred.changePoints)
+		changes = slices.Concat(changes, brokers[b].inSync.changePoints, brokers[b].leadsPreferredPartitions.changePoints)
 		p.ReplicaLogs = append(p.ReplicaLogs, ReplicaLog{Node: b})
 	}
-	leader, isr, shrinks, expands := NoLeader, t.placements[0].replicas[number], 0, 0
+	leader, isr, shrinks, expands := NoLeader, t.placements[0].replicasByPartition[number], 0, 0
 	for _, k := range slices.Compact(slices.Sorted(slices.Values(changes))) {
 		replicas, before := t.replicasAt(number, k), isr
 		isr = slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return brokers[b].inSync.At(k) != 1 })
 		switch {
 		case len(isr) == 0:
 			leader = NoLeader
-		case !slices.Contains(isr, leader) || brokers[replicas[0]].leadsPreferred.At(k) == 1:
+		case !slices.Contains(isr, leader) || brokers[replicas[0]].leadsPreferredPartitions.At(k) == 1:
 			leader = isr[0]
 		}
-		shrinks, expands = shrinks+countMissing(before, isr), expands+countMissing(isr, before)
+		shrinks, expands = shrinks+countBrokersNotInISR(before, isr), expands+countBrokersNotInISR(isr, before)
 		p.Leader.Add(k, float64(leader))
 		p.PreferredLeader.Add(k, float64(replicas[0]))
 		p.ReplicaCount.Add(k, float64(len(replicas)))
@@ -201,15 +202,15 @@ func (t *internalTopic) replayPartition(number int, brokers []idleReplicaState) 
 // replicasAt returns the replicas of a partition at scrape k.
 func (t *internalTopic) replicasAt(number, k int) (replicas []int) {
 	for _, x := range t.placements {
-		if x.firstScrape <= k {
-			replicas = x.replicas[number]
+		if x.firstScrapeIndex <= k {
+			replicas = x.replicasByPartition[number]
 		}
 	}
 	return replicas
 }
 
-// countMissing returns how many of the brokers are not in the ISR.
-func countMissing(brokers, isr []int) (n int) {
+// countBrokersNotInISR returns how many of the brokers are not in the ISR.
+func countBrokersNotInISR(brokers, isr []int) (n int) {
 	for _, b := range brokers {
 		if !slices.Contains(isr, b) {
 			n++

@@ -11,66 +11,68 @@ import (
 // Default timeouts and intervals of kafka_exporter and of the Prometheus that scrapes it.
 const (
 	// ExporterTimeout is how long kafka_exporter waits for one response (Sarama's Net.ReadTimeout).
-	ExporterTimeout = 30 * time.Second
-	metadataRefresh = 30 * time.Second // --refresh.metadata
-	scrapeTimeout   = 10 * time.Second // Prometheus' scrape_timeout, which cannot exceed the interval
+	ExporterTimeout         = 30 * time.Second
+	metadataRefreshInterval = 30 * time.Second // default of kafka_exporter's --refresh.metadata flag
+	scrapeTimeout           = 10 * time.Second // Prometheus' scrape_timeout, which cannot exceed the interval
 )
 
-// A Stall is a period in which a broker neither responds to clients nor refuses their connections:
-// it is paused, its machine is lost, or the network drops their packets. Times are relative to the
-// start of the run.
-type Stall struct {
-	From, To time.Duration // To is exclusive, and scenario.Forever if the stall does not end
+// An UnresponsivePeriod is a period in which a broker neither responds to clients nor refuses their
+// connections: it is paused, its machine is lost, or the network drops their packets. Times are
+// relative to the start of the run.
+type UnresponsivePeriod struct {
+	From, To time.Duration // To is exclusive, and scenario.Forever if the broker never responds again
 	FencedAt time.Duration // when the controllers fenced the broker; scenario.Forever if they did not
 }
 
-func (s Stall) contains(at time.Duration) bool { return s.From <= at && at < s.To }
+func (s UnresponsivePeriod) contains(at time.Duration) bool { return s.From <= at && at < s.To }
 
 // A kafkaExporter is the state of one cluster's kafka_exporter at each scrape.
 //
-// The exporter queries one partition at a time, and a scrape that arrives during a collection waits
-// for that collection (Collect and collect in kafka_exporter.go). One unresponsive broker therefore
-// fails whole scrapes, until it responds again or until a request times out and the refreshed
-// metadata no longer lists it.
+// The exporter queries one partition at a time, and a scrape that arrives while it is collecting
+// metrics waits for it to finish (Collect and collect in kafka_exporter.go). One unresponsive
+// broker therefore makes whole scrapes fail. They fail until the broker responds again, or until a
+// request times out and the refreshed metadata no longer lists the broker.
 type kafkaExporter struct {
-	up        Line  // 1 if the scrape completed within its timeout
-	refreshes []int // scrapes at which the exporter refreshed its metadata, in ascending order
+	up                     TimeSeries // 1 if the scrape completed within its timeout
+	metadataRefreshScrapes []int      // scrapes at which the exporter refreshed its metadata, in ascending order
 }
 
 // newKafkaExporter simulates the kafka_exporter of a cluster. e.clusterResponds must already be set
 // for that cluster.
 func (e *Exposition) newKafkaExporter(cluster int) kafkaExporter {
-	var stalls []Stall
+	var stalls []UnresponsivePeriod
 	for _, b := range e.brokerIndices() {
 		if e.Nodes[b].Cluster == cluster {
-			stalls = append(stalls, e.Nodes[b].Stalls...)
+			stalls = append(stalls, e.Nodes[b].UnresponsivePeriods...)
 		}
 	}
-	x := kafkaExporter{refreshes: []int{0}}
-	busyUntil, refreshed := e.Start, e.Start-e.metadataAge
+	x := kafkaExporter{metadataRefreshScrapes: []int{0}}
+	busyUntil, refreshed := e.Start, e.Start-e.initialMetadataAge
 	timedOut := time.Duration(math.MinInt64) // time of the last metadata refresh that was caused by a timeout
 	for k := range e.Count {
 		now := e.At(k)
 		if now >= busyUntil {
-			if now-refreshed >= metadataRefresh || timedOut > refreshed {
-				refreshed, x.refreshes = now, append(x.refreshes, k)
+			if now-refreshed >= metadataRefreshInterval || timedOut > refreshed {
+				refreshed, x.metadataRefreshScrapes = now, append(x.metadataRefreshScrapes, k)
 			}
-			busyUntil, timedOut = e.simulateCollection(cluster, stalls, now, timedOut)
+			busyUntil, timedOut = e.simulateMetricsCollection(cluster, stalls, now, timedOut)
 		}
 		x.up.Add(k, BoolToFloat(busyUntil-now < min(scrapeTimeout, e.Step)))
 	}
 	return x
 }
 
-// simulateCollection returns when a metrics collection that starts now ends, and when a timeout
-// last made the exporter refresh its metadata. A fenced broker is assumed to stay in the exporter's
-// metadata for a whole refresh interval, unless a timeout comes first.
-func (e *Exposition) simulateCollection(cluster int, stalls []Stall, now, timedOut time.Duration) (end, lastTimeout time.Duration) {
+// simulateMetricsCollection simulates one pass in which kafka_exporter queries the brokers,
+// starting at now. It returns when the pass ends, and when a timeout last made the exporter refresh
+// its metadata. A fenced broker is assumed to stay in that metadata for a whole refresh interval,
+// unless a timeout comes first.
+func (e *Exposition) simulateMetricsCollection(cluster int, stalls []UnresponsivePeriod, now, timedOut time.Duration) (end, lastTimeout time.Duration) {
 	for limit := e.At(e.Count) + scrapeTimeout; now < limit; {
-		// Without a broker that serves metadata, the exporter cannot learn that another one is fenced.
-		hasMetadata := e.clusterResponds[cluster].At(e.FirstScrapeFrom(now)) == 1
-		i := slices.IndexFunc(stalls, func(s Stall) bool {
-			return s.contains(now) && (!hasMetadata || s.FencedAt > max(timedOut, now-metadataRefresh))
+		// If no broker serves metadata, the exporter cannot detect that the unresponsive broker has
+		// been fenced.
+		hasMetadata := e.clusterResponds[cluster].At(e.FirstScrapeAtOrAfter(now)) == 1
+		i := slices.IndexFunc(stalls, func(s UnresponsivePeriod) bool {
+			return s.contains(now) && (!hasMetadata || s.FencedAt > max(timedOut, now-metadataRefreshInterval))
 		})
 		switch {
 		case i < 0:
@@ -85,38 +87,39 @@ func (e *Exposition) simulateCollection(cluster int, stalls []Stall, now, timedO
 	return now, timedOut
 }
 
-// cached returns a line that holds, at each scrape, the value of l at the exporter's last metadata
-// refresh.
-func (x *kafkaExporter) cached(l Line) Line {
+// atLastMetadataRefresh returns l as the exporter sees it in its cached metadata: at each scrape,
+// the value from the last metadata refresh.
+func (x *kafkaExporter) atLastMetadataRefresh(l TimeSeries) TimeSeries {
 	at := func(k int) float64 {
-		i, _ := slices.BinarySearch(x.refreshes, k+1)
-		return l.At(x.refreshes[max(i-1, 0)])
+		i, _ := slices.BinarySearch(x.metadataRefreshScrapes, k+1)
+		return l.At(x.metadataRefreshScrapes[max(i-1, 0)])
 	}
 	if l.valueAt != nil {
-		return Continuous(at)
+		return ComputedSeries(at)
 	}
 	var changes []int
 	for _, k := range l.changePoints {
-		if i, _ := slices.BinarySearch(x.refreshes, k); i < len(x.refreshes) {
-			changes = append(changes, x.refreshes[i])
+		if i, _ := slices.BinarySearch(x.metadataRefreshScrapes, k); i < len(x.metadataRefreshScrapes) {
+			changes = append(changes, x.metadataRefreshScrapes[i])
 		}
 	}
-	return Stepped(changes, at)
+	return StepSeries(changes, at)
 }
 
-// cachedMetadataRow returns a row that kafka_exporter computes from its cached metadata.
-func (e *Exposition) cachedMetadataRow(cluster int, line Line, values ...string) row {
-	return e.clusterRow(cluster, e.exporters[cluster].cached(line), values...)
+// cachedMetadataRow returns a series that kafka_exporter computes from its cached metadata.
+func (e *Exposition) cachedMetadataRow(cluster int, series TimeSeries, values ...string) metricRow {
+	return e.newClusterMetricRow(cluster, e.exporters[cluster].atLastMetadataRefresh(series), values...)
 }
 
-// whileExporterIsUp removes the samples of failed scrapes from the families of kafka_exporter.
-func whileExporterIsUp(families []Family) []Family {
+// maskFailedExporterScrapes removes the values of failed scrapes from kafka_exporter's metric
+// families.
+func maskFailedExporterScrapes(families []Family) []Family {
 	for i := range families {
-		source := families[i].rows
-		families[i].rows = func(e *Exposition) []row {
+		source := families[i].buildRows
+		families[i].buildRows = func(e *Exposition) []metricRow {
 			all := source(e)
 			for r := range all {
-				all[r].line = all[r].line.maskedBy(e.exporters[all[r].cluster].up)
+				all[r].values = all[r].values.maskedBy(e.exporters[all[r].clusterIndex].up)
 			}
 			return all
 		}
@@ -124,47 +127,48 @@ func whileExporterIsUp(families []Family) []Family {
 	return families
 }
 
-// responsiveLine returns a line that is 1 while a broker is running and responds to clients.
-func (e *Exposition) responsiveLine(n *Node) Line {
-	if len(n.Stalls) == 0 {
+// responsivenessSeries returns a time series that is 1 while a broker is running and responds to
+// clients.
+func (e *Exposition) responsivenessSeries(n *Node) TimeSeries {
+	if len(n.UnresponsivePeriods) == 0 {
 		return n.Up
 	}
 	var changes []int
-	for _, s := range n.Stalls {
-		changes = append(changes, e.FirstScrapeFrom(s.From), e.FirstScrapeFrom(s.To))
+	for _, s := range n.UnresponsivePeriods {
+		changes = append(changes, e.FirstScrapeAtOrAfter(s.From), e.FirstScrapeAtOrAfter(s.To))
 	}
-	stalled := Stepped(changes, func(k int) float64 {
-		return BoolToFloat(slices.ContainsFunc(n.Stalls, func(s Stall) bool { return s.contains(e.At(k)) }))
+	stalled := StepSeries(changes, func(k int) float64 {
+		return BoolToFloat(slices.ContainsFunc(n.UnresponsivePeriods, func(s UnresponsivePeriod) bool { return s.contains(e.At(k)) }))
 	})
-	return Derived(func(k int) float64 { return n.Up.At(k) * (1 - stalled.At(k)) }, n.Up, stalled)
+	return DerivedSeries(func(k int) float64 { return n.Up.At(k) * (1 - stalled.At(k)) }, n.Up, stalled)
 }
 
-// describedMembers returns the member count of each group according to DescribeGroups, which covers
+// memberCountRows returns the member count of each group according to DescribeGroups, which covers
 // classic groups only (GroupMetadataManager.describeGroups). A KIP-848 group reports kip848Value
 // instead.
-func describedMembers(kip848Value float64) rowsFunc {
-	return func(e *Exposition) (all []row) {
+func memberCountRows(kip848Value float64) metricRowsFunc {
+	return func(e *Exposition) (all []metricRow) {
 		for g := range e.Groups {
-			spec, members := &e.Spec.Groups[g], e.Groups[g].Members
-			converted := e.stepAt(consumerProtocolSince(e.Spec, g))
-			described := Derived(func(k int) float64 {
+			spec, members := &e.Spec.Groups[g], e.Groups[g].MemberCount
+			converted := e.unitStepAt(consumerProtocolStartTime(e.Spec, g))
+			described := DerivedSeries(func(k int) float64 {
 				if converted.At(k) == 1 {
 					return kip848Value
 				}
 				return members.At(k)
 			}, members, converted)
-			all = append(all, e.clusterRow(spec.Cluster, described.maskedBy(e.Groups[g].CoordinatorUp), spec.Name))
+			all = append(all, e.newClusterMetricRow(spec.Cluster, described.maskedBy(e.Groups[g].CoordinatorUp), spec.Name))
 		}
 		return all
 	}
 }
 
-// consumerProtocolSince returns when a group becomes a KIP-848 group: before the run, when the first
+// consumerProtocolStartTime returns when a group becomes a KIP-848 group: before the run, when the first
 // migrated consumer joins, or never (scenario.Forever).
-func consumerProtocolSince(spec *scenario.Spec, group int) time.Duration {
+func consumerProtocolStartTime(spec *scenario.Spec, group int) time.Duration {
 	g, since := &spec.Groups[group], scenario.Forever
 	if g.Protocol == scenario.ConsumerProtocol {
-		return -HistoryLength
+		return -HistoryBeforeRun
 	}
 	for i := range spec.Faults {
 		if f := &spec.Faults[i]; f.Protocol != 0 && f.Target.Group == group && f.Duration != scenario.Forever {
@@ -174,11 +178,11 @@ func consumerProtocolSince(spec *scenario.Spec, group int) time.Duration {
 	return since
 }
 
-// stepAt returns a line that is 0 before the given time and 1 from then on.
-func (r *Run) stepAt(at time.Duration) Line {
-	first := r.FirstScrapeFrom(at)
+// unitStepAt returns a time series that is 0 before the given time and 1 from then on.
+func (r *Run) unitStepAt(at time.Duration) TimeSeries {
+	first := r.FirstScrapeAtOrAfter(at)
 	if first >= r.Count {
-		return Constant(0)
+		return ConstantSeries(0)
 	}
-	return Stepped([]int{first}, func(k int) float64 { return BoolToFloat(k >= first) })
+	return StepSeries([]int{first}, func(k int) float64 { return BoolToFloat(k >= first) })
 }

@@ -7,26 +7,27 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// kminionUpRows returns the rows of kminion_exporter_up. KMinion reports 0 if any request in a
-// collection fails, whether for the log directories of one broker (collect_log_dirs.go) or for the
-// offsets of one partition (collect_topic_partition_offsets.go, collect_consumer_group_lags.go).
-func (e *Exposition) kminionUpRows() (all []row) {
-	failures := make([][]Line, len(e.Spec.Clusters))
+// kminionUpRows returns the series of kminion_exporter_up, one per cluster. KMinion reports 0 if
+// any request fails while it collects metrics, whether for the log directories of one broker
+// (collect_log_dirs.go) or for the offsets of one partition (collect_topic_partition_offsets.go,
+// collect_consumer_group_lags.go).
+func (e *Exposition) kminionUpRows() (all []metricRow) {
+	failures := make([][]TimeSeries, len(e.Spec.Clusters))
 	for _, b := range e.brokerIndices() {
 		n := &e.Nodes[b]
-		responds, removed := e.nodeResponds[b], e.stepAt(e.removalTime(n))
-		failures[n.Cluster] = append(failures[n.Cluster], Derived(func(k int) float64 {
+		responds, removed := e.nodeResponds[b], e.unitStepAt(e.removalTime(n))
+		failures[n.Cluster] = append(failures[n.Cluster], DerivedSeries(func(k int) float64 {
 			return BoolToFloat(responds.At(k) == 0 && removed.At(k) == 0)
 		}, responds, removed))
 	}
 	for i := range e.Partitions {
 		p := &e.Partitions[i]
-		failures[e.clusterOf(p)] = append(failures[e.clusterOf(p)], Derived(func(k int) float64 {
+		failures[e.clusterOf(p)] = append(failures[e.clusterOf(p)], DerivedSeries(func(k int) float64 {
 			return BoolToFloat(hasValue(p.Leader.At(k)) && e.leaderResponds[i].At(k) == 0)
 		}, p.Leader, e.leaderResponds[i]))
 	}
 	for c := range failures {
-		all = append(all, row{node: exporterNode, cluster: c, line: sumLines(failures[c], e.Count).indicator(func(n float64) bool { return n == 0 })})
+		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: sumSeries(failures[c], e.Count).indicator(func(n float64) bool { return n == 0 })})
 	}
 	return all
 }

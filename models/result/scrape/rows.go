@@ -8,40 +8,51 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A rowsFunc builds the rows of a Family.
-type rowsFunc = func(*Exposition) []row
+// A metricRowsFunc builds the time series of a metric family, one row per combination of label
+// values.
+type metricRowsFunc = func(*Exposition) []metricRow
 
 func hasValue(v float64) bool { return !math.IsNaN(v) }
 
-// The following functions each return one property of a partition as a Line.
+// The following functions each return one property of a partition as a TimeSeries.
 
-func isrSize(p *Partition) Line          { return p.ISRSize }
-func assignedReplicas(p *Partition) Line { return p.ReplicaCount }
-func underReplicated(p *Partition) Line  { return compareLines(p.ISRSize, p.ReplicaCount, less) }
-func underMinISR(p *Partition) Line      { return compareLines(p.ISRSize, p.MinISR, less) }
-func atMinISR(p *Partition) Line         { return compareLines(p.ISRSize, p.MinISR, equal) }
-func offline(p *Partition) Line          { return compareLines(p.Leader, Constant(NoLeader), equal) }
+func isrSize(p *Partition) TimeSeries              { return p.ISRSize }
+func assignedReplicaCount(p *Partition) TimeSeries { return p.ReplicaCount }
+func underReplicated(p *Partition) TimeSeries      { return compareSeries(p.ISRSize, p.ReplicaCount, less) }
 
-func ledByPreferred(p *Partition) Line { return compareLines(p.Leader, p.PreferredLeader, equal) }
+func underMinISR(p *Partition) TimeSeries { return compareSeries(p.ISRSize, p.MinISR, less) }
 
-func notLedByPreferred(p *Partition) Line { return compareLines(ledByPreferred(p), Constant(0), equal) }
+func atMinISR(p *Partition) TimeSeries { return compareSeries(p.ISRSize, p.MinISR, equal) }
 
-// listedReplicas returns the number of replicas in a partition's metadata, which includes those
+func offlinePartitionIndicator(p *Partition) TimeSeries {
+	return compareSeries(p.Leader, ConstantSeries(NoLeader), equal)
+}
+
+func ledByPreferred(p *Partition) TimeSeries {
+	return compareSeries(p.Leader, p.PreferredLeader, equal)
+}
+
+func notLedByPreferred(p *Partition) TimeSeries {
+	return compareSeries(ledByPreferred(p), ConstantSeries(0), equal)
+}
+
+// replicaCountInMetadata returns the number of replicas in a partition's metadata, which includes those
 // that a reassignment is adding (KRaftMetadataCache). The brokers' own metrics exclude them
 // (Partition.isUnderReplicated).
-func listedReplicas(p *Partition) Line {
-	return Derived(func(k int) float64 { return p.ReplicaCount.At(k) + p.AddingReplicas.At(k) }, p.ReplicaCount, p.AddingReplicas)
+func replicaCountInMetadata(p *Partition) TimeSeries {
+	return DerivedSeries(func(k int) float64 { return p.ReplicaCount.At(k) + p.AddingReplicas.At(k) }, p.ReplicaCount, p.AddingReplicas)
 }
 
-// fewerInSyncThanListed is kafka_exporter's definition of under-replication.
-func fewerInSyncThanListed(p *Partition) Line {
-	return compareLines(p.ISRSize, listedReplicas(p), less)
+// exporterUnderReplicated returns a series that is 1 while kafka_exporter considers a partition
+// under-replicated. Unlike the brokers, the exporter counts replicas that a reassignment is adding.
+func exporterUnderReplicated(p *Partition) TimeSeries {
+	return compareSeries(p.ISRSize, replicaCountInMetadata(p), less)
 }
 
-func (e *Exposition) topicSizeRows() []row {
+func (e *Exposition) topicSizeRows() []metricRow {
 	all := e.logSizeRows()
 	for i := range all {
-		all[i].node = exporterNode
+		all[i].nodeIndex = externalExporterIndex
 	}
 	return e.sumByLabelPrefix(all, 1)
 }
@@ -49,8 +60,8 @@ func (e *Exposition) topicSizeRows() []row {
 func less(a, b float64) bool  { return a < b }
 func equal(a, b float64) bool { return a == b }
 
-func compareLines(a, b Line, holds func(a, b float64) bool) Line {
-	return Derived(func(k int) float64 {
+func compareSeries(a, b TimeSeries, holds func(a, b float64) bool) TimeSeries {
+	return DerivedSeries(func(k int) float64 {
 		if !hasValue(a.At(k)) {
 			return math.NaN()
 		}
@@ -58,43 +69,43 @@ func compareLines(a, b Line, holds func(a, b float64) bool) Line {
 	}, a, b)
 }
 
-func (e *Exposition) upRows() (all []row) {
+func (e *Exposition) upMetricRows() (all []metricRow) {
 	for i := range e.Nodes {
-		all = append(all, row{node: i, cluster: e.Nodes[i].Cluster, line: e.Nodes[i].Up, job: scenario.JobKafka})
+		all = append(all, metricRow{nodeIndex: i, clusterIndex: e.Nodes[i].Cluster, values: e.Nodes[i].Up, job: scenario.JobKafka})
 	}
 	for c := range e.Spec.Clusters {
-		all = append(all, row{node: exporterNode, cluster: c, line: e.exporters[c].up, job: scenario.JobExporter})
-		for _, job := range []string{scenario.JobBurrow, scenario.JobMinion} {
-			all = append(all, row{node: exporterNode, cluster: c, line: Constant(1), job: job})
+		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: e.exporters[c].up, job: scenario.JobKafkaExporter})
+		for _, job := range []string{scenario.JobBurrow, scenario.JobKMinion} {
+			all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: ConstantSeries(1), job: job})
 		}
 	}
 	return all
 }
 
-func perBrokerRows(lineOf func(*Node) Line) rowsFunc {
-	return func(e *Exposition) (all []row) {
+func perBrokerRows(seriesOf func(*Node) TimeSeries) metricRowsFunc {
+	return func(e *Exposition) (all []metricRow) {
 		for _, b := range e.brokerIndices() {
-			all = append(all, e.nodeRow(b, lineOf(&e.Nodes[b])))
+			all = append(all, e.newNodeMetricRow(b, seriesOf(&e.Nodes[b])))
 		}
 		return all
 	}
 }
 
-// meanHandlersIdle returns the MeanRate of RequestHandlerAvgIdlePercent: the idle fraction since
-// the broker's process started. A broker that has not restarted during the run is assumed to have
-// been running for HistoryLength.
-func (e *Exposition) meanHandlersIdle(n *Node) Line {
+// meanRequestHandlerIdleFraction returns the MeanRate of RequestHandlerAvgIdlePercent: the idle
+// fraction since the broker's process started. A broker that has not restarted during the run is
+// assumed to have been running for HistoryBeforeRun.
+func (e *Exposition) meanRequestHandlerIdleFraction(n *Node) TimeSeries {
 	var means []float64
-	return Continuous(func(k int) float64 {
+	return ComputedSeries(func(k int) float64 {
 		if means == nil {
-			scrapes := float64(HistoryLength / e.Step)
-			total := scrapes * n.HandlersIdle.At(e.baselineScrape())
+			scrapes := float64(HistoryBeforeRun / e.Step)
+			total := scrapes * n.RequestHandlerIdleFraction.At(e.baselineScrapeIndex())
 			for i := range e.Count {
 				if n.Incarnation.At(i) != n.Incarnation.At(i-1) {
 					total, scrapes = 0, 0
 				}
 				if n.Up.At(i) == 1 {
-					total, scrapes = total+n.HandlersIdle.At(i), scrapes+1
+					total, scrapes = total+n.RequestHandlerIdleFraction.At(i), scrapes+1
 				}
 				means = append(means, total/scrapes)
 			}
@@ -103,12 +114,14 @@ func (e *Exposition) meanHandlersIdle(n *Node) Line {
 	})
 }
 
-func (e *Exposition) handlersIdleRows() []row { return perBrokerRows(e.meanHandlersIdle)(e) }
+func (e *Exposition) requestHandlerIdleRows() []metricRow {
+	return perBrokerRows(e.meanRequestHandlerIdleFraction)(e)
+}
 
-// onlyAtLeader returns a line that equals l while the given broker leads the partition, and is 0
-// while it does not.
-func onlyAtLeader(p *Partition, broker int, l Line) Line {
-	return Derived(func(k int) float64 {
+// zeroUnlessLeader returns a time series that equals l while the given broker leads the partition,
+// and is 0 while it does not.
+func zeroUnlessLeader(p *Partition, broker int, l TimeSeries) TimeSeries {
+	return DerivedSeries(func(k int) float64 {
 		if leader := p.Leader.At(k); hasValue(leader) && leader != float64(broker) {
 			return 0
 		}
@@ -116,44 +129,45 @@ func onlyAtLeader(p *Partition, broker int, l Line) Line {
 	}, p.Leader, l)
 }
 
-// sumReplicasByBroker returns one row per broker with the sum of lineOf over the broker's replicas.
-func (e *Exposition) sumReplicasByBroker(lineOf func(*Partition, *ReplicaLog) Line) (all []row) {
-	lines := make([][]Line, len(e.Nodes))
+// sumReplicasByBroker returns one time series per broker, which is the sum of seriesOf over the
+// broker's replicas.
+func (e *Exposition) sumReplicasByBroker(seriesOf func(*Partition, *ReplicaLog) TimeSeries) (all []metricRow) {
+	seriesList := make([][]TimeSeries, len(e.Nodes))
 	for i := range e.allPartitions {
 		p := &e.allPartitions[i]
 		for c := range p.ReplicaLogs {
-			lines[p.ReplicaLogs[c].Node] = append(lines[p.ReplicaLogs[c].Node], lineOf(p, &p.ReplicaLogs[c]))
+			seriesList[p.ReplicaLogs[c].Node] = append(seriesList[p.ReplicaLogs[c].Node], seriesOf(p, &p.ReplicaLogs[c]))
 		}
 	}
 	for _, b := range e.brokerIndices() {
-		all = append(all, e.nodeRow(b, sumLines(lines[b], e.Count)))
+		all = append(all, e.newNodeMetricRow(b, sumSeries(seriesList[b], e.Count)))
 	}
 	return all
 }
 
-func leaderSumRows(lineOf func(*Partition) Line) rowsFunc {
-	return func(e *Exposition) []row {
-		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) Line { return onlyAtLeader(p, c.Node, lineOf(p)) })
+func sumOverLedPartitionsRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
+	return func(e *Exposition) []metricRow {
+		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) TimeSeries { return zeroUnlessLeader(p, c.Node, seriesOf(p)) })
 	}
 }
 
-func replicaSumRows(lineOf func(*ReplicaLog) Line) rowsFunc {
-	return func(e *Exposition) []row {
-		return e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) Line { return lineOf(c) })
+func sumOverReplicasRows(seriesOf func(*ReplicaLog) TimeSeries) metricRowsFunc {
+	return func(e *Exposition) []metricRow {
+		return e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) TimeSeries { return seriesOf(c) })
 	}
 }
 
-// increaseWhileLeader returns the part of a partition's counter that accrued while the given broker
+// counterIncreaseWhileLeader returns the part of a partition's counter that accrued while the given broker
 // was its leader.
-func increaseWhileLeader(p *Partition, broker int, count Line) Line {
+func counterIncreaseWhileLeader(p *Partition, broker int, count TimeSeries) TimeSeries {
 	leaderChanges := p.Leader.changePoints
 	if len(leaderChanges) == 1 {
 		if p.Leader.At(0) == float64(broker) {
 			return count
 		}
-		return Constant(0)
+		return ConstantSeries(0)
 	}
-	return Derived(func(k int) float64 {
+	return DerivedSeries(func(k int) float64 {
 		total, before := 0.0, 0.0
 		for i, from := range leaderChanges {
 			until := k
@@ -169,49 +183,49 @@ func increaseWhileLeader(p *Partition, broker int, count Line) Line {
 	}, p.Leader, count)
 }
 
-func leaderCounterRows(count func(*Partition) Line) rowsFunc {
-	return func(e *Exposition) []row {
-		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) Line { return increaseWhileLeader(p, c.Node, count(p)) })
+func counterWhileLeaderRows(count func(*Partition) TimeSeries) metricRowsFunc {
+	return func(e *Exposition) []metricRow {
+		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) TimeSeries { return counterIncreaseWhileLeader(p, c.Node, count(p)) })
 	}
 }
 
-// appendedByLeader returns, for each broker and topic, one line per partition with the records that
-// the broker appended as its leader.
-func (e *Exposition) appendedByLeader() map[[2]int][]Line {
-	lines := map[[2]int][]Line{} // keyed by broker and topic
+// recordsAppendedByLeader returns counters of the records that each broker appended as a leader.
+// The map is keyed by broker and topic index, and has one counter per partition.
+func (e *Exposition) recordsAppendedByLeader() map[[2]int][]TimeSeries {
+	seriesList := map[[2]int][]TimeSeries{} // keyed by broker and topic
 	for i := range e.Partitions {
 		p := &e.Partitions[i]
-		appended := e.withHistory(p.Appended, p.Appended)
+		appended := e.extendCounterBeforeRun(p.AppendedRecords, p.AppendedRecords)
 		for _, c := range p.ReplicaLogs {
 			if slices.Contains(p.Leader.values, float64(c.Node)) {
 				at := [2]int{c.Node, p.Topic}
-				lines[at] = append(lines[at], increaseWhileLeader(p, c.Node, appended))
+				seriesList[at] = append(seriesList[at], counterIncreaseWhileLeader(p, c.Node, appended))
 			}
 		}
 	}
-	return lines
+	return seriesList
 }
 
 // brokerIngressRows counts the records, or their bytes, that each broker appended as a leader, per
 // topic and in total.
-func brokerIngressRows(inBytes bool) rowsFunc {
-	return func(e *Exposition) (all []row) {
-		lines := e.appendedByLeader()
+func brokerIngressRows(inBytes bool) metricRowsFunc {
+	return func(e *Exposition) (all []metricRow) {
+		seriesList := e.recordsAppendedByLeader()
 		for _, b := range e.brokerIndices() {
-			var topics []Line
+			var topics []TimeSeries
 			for t := range e.Spec.Topics {
-				led, scale := lines[[2]int{b, t}], 1.0
+				led, scale := seriesList[[2]int{b, t}], 1.0
 				if len(led) == 0 {
 					continue
 				}
 				if inBytes {
 					scale = MeanRecordBytes(e.Spec, t)
 				}
-				records := sumLines(led, e.Count)
-				line := Derived(func(k int) float64 { return math.Floor(scale * records.At(k)) }, records)
-				topics, all = append(topics, line), append(all, e.nodeRow(b, line, e.Spec.Topics[t].Name))
+				records := sumSeries(led, e.Count)
+				series := DerivedSeries(func(k int) float64 { return math.Floor(scale * records.At(k)) }, records)
+				topics, all = append(topics, series), append(all, e.newNodeMetricRow(b, series, e.Spec.Topics[t].Name))
 			}
-			all = append(all, e.nodeRow(b, sumLines(topics, e.Count)))
+			all = append(all, e.newNodeMetricRow(b, sumSeries(topics, e.Count)))
 		}
 		return all
 	}
@@ -220,69 +234,69 @@ func brokerIngressRows(inBytes bool) rowsFunc {
 // MeanRecordBytes returns the mean size of a topic's records in its log. If nothing writes to the
 // topic, it returns the mean over all producers.
 func MeanRecordBytes(spec *scenario.Spec, topic int) float64 {
-	inflows := spec.Inflows(topic)
+	inflows := spec.TopicInflows(topic)
 	if len(inflows) == 0 {
 		for i := range spec.Producers {
 			p := &spec.Producers[i]
-			inflows = append(inflows, scenario.Inflow{Producer: p, Share: 1, RecordSize: float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
+			inflows = append(inflows, scenario.TopicInflow{Producer: p, RecordFraction: 1, MeanRecordBytes: float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
 		}
 	}
 	var bytes, records float64
 	for _, in := range inflows {
-		rate := max(float64(in.Producer.Rate.Peak)*in.Share, 1)
-		bytes, records = bytes+rate*in.RecordSize, records+rate
+		rate := max(float64(in.Producer.Rate.Peak)*in.RecordFraction, 1)
+		bytes, records = bytes+rate*in.MeanRecordBytes, records+rate
 	}
 	return bytes / max(records, 1)
 }
 
-// replicaRows returns one row per replica, exposed by the broker that hosts the replica.
-func (e *Exposition) replicaRows(partitions []Partition, lineOf func(*Partition, *ReplicaLog) Line) (all []row) {
+// replicaRows returns one time series per replica, exposed by the broker that hosts the replica.
+func (e *Exposition) replicaRows(partitions []Partition, seriesOf func(*Partition, *ReplicaLog) TimeSeries) (all []metricRow) {
 	for i := range partitions {
 		p := &partitions[i]
 		for c := range p.ReplicaLogs {
-			all = append(all, e.nodeRow(p.ReplicaLogs[c].Node, lineOf(p, &p.ReplicaLogs[c]), e.partitionLabelValues(p)...))
+			all = append(all, e.newNodeMetricRow(p.ReplicaLogs[c].Node, seriesOf(p, &p.ReplicaLogs[c]), e.partitionLabelValues(p)...))
 		}
 	}
 	return all
 }
 
-func perReplicaRows(lineOf func(*Partition) Line) rowsFunc {
-	return func(e *Exposition) []row {
-		return e.replicaRows(e.allPartitions, func(p *Partition, c *ReplicaLog) Line { return onlyAtLeader(p, c.Node, lineOf(p)) })
+func perReplicaRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
+	return func(e *Exposition) []metricRow {
+		return e.replicaRows(e.allPartitions, func(p *Partition, c *ReplicaLog) TimeSeries { return zeroUnlessLeader(p, c.Node, seriesOf(p)) })
 	}
 }
 
-func (e *Exposition) logSizeRows() []row {
-	return e.replicaRows(e.Partitions, func(_ *Partition, c *ReplicaLog) Line { return c.Bytes })
+func (e *Exposition) logSizeRows() []metricRow {
+	return e.replicaRows(e.Partitions, func(_ *Partition, c *ReplicaLog) TimeSeries { return c.Bytes })
 }
 
 // diskUsageRows returns the bytes stored on each broker, as reported by an external exporter that
 // identifies the broker by the given label value.
-func (e *Exposition) diskUsageRows(label func(broker int) string) []row {
-	all := e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) Line { return c.Bytes })
+func (e *Exposition) diskUsageRows(label func(broker int) string) []metricRow {
+	all := e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) TimeSeries { return c.Bytes })
 	for i := range all {
-		all[i].labelValues, all[i].node = []string{label(all[i].node)}, exporterNode
+		all[i].labelValues, all[i].nodeIndex = []string{label(all[i].nodeIndex)}, externalExporterIndex
 	}
 	return all
 }
 
-func (e *Exposition) logDirRows() []row {
+func (e *Exposition) logDirSizeRows() []metricRow {
 	return e.diskUsageRows(func(b int) string { return strconv.Itoa(e.Nodes[b].ID) })
 }
 
-func (e *Exposition) volumeUsageRows() []row {
+func (e *Exposition) volumeUsageRows() []metricRow {
 	return e.diskUsageRows(e.volumeClaimName)
 }
 
-// sizedVolumeRows returns a value computed from the capacity and the used bytes of each broker's
+// volumeCapacityRows returns a value computed from the capacity and the used bytes of each broker's
 // volume. It skips brokers whose disk size the scenario does not specify.
-func sizedVolumeRows(compute func(size, used float64) float64) rowsFunc {
-	return func(e *Exposition) (all []row) {
+func volumeCapacityRows(compute func(size, used float64) float64) metricRowsFunc {
+	return func(e *Exposition) (all []metricRow) {
 		brokers := e.brokerIndices()
 		for i, r := range e.volumeUsageRows() {
-			n, used := &e.Nodes[brokers[i]], r.line
+			n, used := &e.Nodes[brokers[i]], r.values
 			if size := float64(e.Spec.Clusters[n.Cluster].Brokers[n.ID-1].Hardware.Disk); size > 0 {
-				r.line = Derived(func(k int) float64 { return compute(size, used.At(k)) }, used)
+				r.values = DerivedSeries(func(k int) float64 { return compute(size, used.At(k)) }, used)
 				all = append(all, r)
 			}
 		}
@@ -290,57 +304,57 @@ func sizedVolumeRows(compute func(size, used float64) float64) rowsFunc {
 	}
 }
 
-func (e *Exposition) lastSeenRows() (all []row) {
-	now := Continuous(func(k int) float64 { return math.Floor((Epoch + e.At(k)).Seconds()) })
+func (e *Exposition) containerLastSeenRows() (all []metricRow) {
+	now := ComputedSeries(func(k int) float64 { return math.Floor((RunStartUnixTime + e.At(k)).Seconds()) })
 	for i := range e.Nodes {
-		all = append(all, e.nodeRow(i, now, "kafka", e.podName(i)))
+		all = append(all, e.newNodeMetricRow(i, now, "kafka", e.podName(i)))
 	}
 	return all
 }
 
-func (e *Exposition) activeControllerRows() (all []row) {
+func (e *Exposition) activeControllerRows() (all []metricRow) {
 	for i := range e.Nodes {
 		if e.Nodes[i].IsController {
-			all = append(all, e.nodeRow(i, e.Nodes[i].ActiveController))
+			all = append(all, e.newNodeMetricRow(i, e.Nodes[i].ActiveController))
 		}
 	}
 	return all
 }
 
 // A clusterCountFunc returns a cluster-wide count, such as the number of fenced brokers.
-type clusterCountFunc = func(e *Exposition, cluster int) Line
+type clusterCountFunc = func(e *Exposition, cluster int) TimeSeries
 
-func sumOverPartitions(lineOf func(*Partition) Line) clusterCountFunc {
-	return func(e *Exposition, cluster int) Line {
-		var lines []Line
+func sumOverPartitions(seriesOf func(*Partition) TimeSeries) clusterCountFunc {
+	return func(e *Exposition, cluster int) TimeSeries {
+		var seriesList []TimeSeries
 		for i := range e.allPartitions {
 			if p := &e.allPartitions[i]; e.clusterOf(p) == cluster {
-				lines = append(lines, lineOf(p))
+				seriesList = append(seriesList, seriesOf(p))
 			}
 		}
-		return sumLines(lines, e.Count)
+		return sumSeries(seriesList, e.Count)
 	}
 }
 
 func countBrokersByFenced(fencedValue float64) clusterCountFunc {
-	return func(e *Exposition, cluster int) Line {
-		return e.sumOverBrokers(cluster, func(n *Node) Line { return compareLines(n.Fenced, Constant(fencedValue), equal) })
+	return func(e *Exposition, cluster int) TimeSeries {
+		return e.sumOverBrokers(cluster, func(n *Node) TimeSeries { return compareSeries(n.Fenced, ConstantSeries(fencedValue), equal) })
 	}
 }
 
-func perControllerRows(count clusterCountFunc) rowsFunc {
-	return func(e *Exposition) (all []row) {
+func perControllerRows(count clusterCountFunc) metricRowsFunc {
+	return func(e *Exposition) (all []metricRow) {
 		for i := range e.Nodes {
 			if n := &e.Nodes[i]; n.IsController {
-				all = append(all, e.nodeRow(i, count(e, n.Cluster)))
+				all = append(all, e.newNodeMetricRow(i, count(e, n.Cluster)))
 			}
 		}
 		return all
 	}
 }
 
-func perClusterRows(count clusterCountFunc) rowsFunc {
-	return func(e *Exposition) (all []row) {
+func perClusterRows(count clusterCountFunc) metricRowsFunc {
+	return func(e *Exposition) (all []metricRow) {
 		for c := range e.Spec.Clusters {
 			all = append(all, e.cachedMetadataRow(c, count(e, c)))
 		}
@@ -348,19 +362,19 @@ func perClusterRows(count clusterCountFunc) rowsFunc {
 	}
 }
 
-func perPartitionRows(lineOf func(*Partition) Line) rowsFunc {
-	return func(e *Exposition) (all []row) {
+func perPartitionRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
+	return func(e *Exposition) (all []metricRow) {
 		for i := range e.allPartitions {
 			p := &e.allPartitions[i]
-			all = append(all, e.cachedMetadataRow(e.clusterOf(p), lineOf(p), e.partitionLabelValues(p)...))
+			all = append(all, e.cachedMetadataRow(e.clusterOf(p), seriesOf(p), e.partitionLabelValues(p)...))
 		}
 		return all
 	}
 }
 
-func (e *Exposition) leaderIDRows() []row {
-	return perPartitionRows(func(p *Partition) Line {
-		return Derived(func(k int) float64 {
+func (e *Exposition) leaderIDRows() []metricRow {
+	return perPartitionRows(func(p *Partition) TimeSeries {
+		return DerivedSeries(func(k int) float64 {
 			if leader := p.Leader.At(k); leader >= 0 {
 				return float64(e.Nodes[int(leader)].ID)
 			}
@@ -369,51 +383,52 @@ func (e *Exposition) leaderIDRows() []row {
 	})(e)
 }
 
-// An outagePolicy determines what an exporter reports for a value while the broker that supplies
-// the value does not respond.
-type outagePolicy func(l, responds Line) Line
+// An exporterOutageBehavior determines what an exporter reports for a metric while the broker that
+// supplies the metric does not respond.
+type exporterOutageBehavior func(l, responds TimeSeries) TimeSeries
 
-func hideDuringOutage(l, responds Line) Line { return l.maskedBy(responds) }
-func keepDuringOutage(l, _ Line) Line        { return l }
+func hideValuesDuringOutage(l, responds TimeSeries) TimeSeries { return l.maskedBy(responds) }
+func keepValuesDuringOutage(l, _ TimeSeries) TimeSeries        { return l }
 
-func highWatermarkRows(policy outagePolicy) rowsFunc {
-	return func(e *Exposition) (all []row) {
+func highWatermarkRows(policy exporterOutageBehavior) metricRowsFunc {
+	return func(e *Exposition) (all []metricRow) {
 		for i := range e.Partitions {
 			p := &e.Partitions[i]
-			all = append(all, row{node: exporterNode, cluster: e.clusterOf(p), labelValues: e.partitionLabelValues(p), line: policy(e.highWatermarks[i], e.leaderResponds[i])})
+			all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: e.clusterOf(p), labelValues: e.partitionLabelValues(p), values: policy(e.highWatermarks[i], e.leaderResponds[i])})
 		}
 		return all
 	}
 }
 
-// groupPartitionRows returns one row for each partition that each consumer group reads.
-func (e *Exposition) groupPartitionRows(lineOf func(g *Group, partition int, committed Line) Line) (all []row) {
+// groupPartitionRows returns one time series for each consumer group and each partition that the
+// group consumes.
+func (e *Exposition) groupPartitionRows(seriesOf func(g *Group, partition int, committed TimeSeries) TimeSeries) (all []metricRow) {
 	for g := range e.Groups {
 		for _, r := range e.Groups[g].Offsets {
 			p := &e.Partitions[r.Partition]
-			all = append(all, row{
-				node: exporterNode, cluster: e.clusterOf(p), labelValues: append([]string{e.Spec.Groups[g].Name}, e.partitionLabelValues(p)...),
-				line: lineOf(&e.Groups[g], r.Partition, r.Committed),
+			all = append(all, metricRow{
+				nodeIndex: externalExporterIndex, clusterIndex: e.clusterOf(p), labelValues: append([]string{e.Spec.Groups[g].Name}, e.partitionLabelValues(p)...),
+				values: seriesOf(&e.Groups[g], r.Partition, r.CommittedOffset),
 			})
 		}
 	}
 	return all
 }
 
-func committedOffsetRows(policy outagePolicy) rowsFunc {
-	return func(e *Exposition) []row {
-		return e.groupPartitionRows(func(g *Group, p int, committed Line) Line {
-			return policy(e.withHistory(committed, e.Partitions[p].HighWatermark), g.CoordinatorUp)
+func committedOffsetRows(policy exporterOutageBehavior) metricRowsFunc {
+	return func(e *Exposition) []metricRow {
+		return e.groupPartitionRows(func(g *Group, p int, committed TimeSeries) TimeSeries {
+			return policy(e.extendCounterBeforeRun(committed, e.Partitions[p].HighWatermark), g.CoordinatorUp)
 		})
 	}
 }
 
-func lagRows(policy outagePolicy) rowsFunc {
-	return func(e *Exposition) []row {
-		baseline := e.baselineScrape()
-		return e.groupPartitionRows(func(g *Group, p int, committed Line) Line {
+func consumerLagRows(policy exporterOutageBehavior) metricRowsFunc {
+	return func(e *Exposition) []metricRow {
+		baseline := e.baselineScrapeIndex()
+		return e.groupPartitionRows(func(g *Group, p int, committed TimeSeries) TimeSeries {
 			end := e.Partitions[p].HighWatermark
-			lag := Continuous(func(k int) float64 {
+			lag := ComputedSeries(func(k int) float64 {
 				if k <= 0 && hasValue(end.At(0)) {
 					k = baseline
 				}
@@ -424,10 +439,10 @@ func lagRows(policy outagePolicy) rowsFunc {
 	}
 }
 
-// sumByTopic sums per-partition rows over each topic. The partition number must be their last
-// label.
-func sumByTopic(source rowsFunc) rowsFunc {
-	return func(e *Exposition) []row {
+// sumByTopic sums per-partition time series over each topic. The partition number must be their
+// last label.
+func sumByTopic(source metricRowsFunc) metricRowsFunc {
+	return func(e *Exposition) []metricRow {
 		all := source(e)
 		if len(all) == 0 {
 			return nil
@@ -436,14 +451,14 @@ func sumByTopic(source rowsFunc) rowsFunc {
 	}
 }
 
-func sumByGroup(source rowsFunc) rowsFunc {
-	return func(e *Exposition) []row { return e.sumByLabelPrefix(source(e), 1) }
+func sumByGroup(source metricRowsFunc) metricRowsFunc {
+	return func(e *Exposition) []metricRow { return e.sumByLabelPrefix(source(e), 1) }
 }
 
-func (e *Exposition) ackedRecordRows() (all []row) {
+func (e *Exposition) ackedRecordRows() (all []metricRow) {
 	for i, acked := range e.AckedRecords {
 		p := &e.Spec.Producers[i]
-		all = append(all, row{node: exporterNode, cluster: e.Spec.Topics[p.Topic].Cluster, labelValues: []string{p.Name}, line: e.withHistory(acked, acked)})
+		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: e.Spec.Topics[p.Topic].Cluster, labelValues: []string{p.Name}, values: e.extendCounterBeforeRun(acked, acked)})
 	}
 	return all
 }

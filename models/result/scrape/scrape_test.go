@@ -32,7 +32,7 @@ func TestSeriesDocIsUpToDate(t *testing.T) {
 			}
 			want += "\n## " + heading + "\n\n| series | labels | |\n|---|---|---|\n"
 		}
-		want += fmt.Sprintf("| `%s` | %s | %s |\n", f.Name, strings.Join(f.Labels, ", "), f.Description)
+		want += fmt.Sprintf("| `%s` | %s | %s |\n", f.Name, strings.Join(f.LabelNames, ", "), f.Description)
 	}
 	if os.Getenv("GOLDEN") == "update" {
 		text = []byte(want)
@@ -58,14 +58,14 @@ func TestExportedMetricsAreAvailableToAlertRules(t *testing.T) {
 	}
 }
 
-func TestDerivedLineTracksValueChanges(t *testing.T) {
+func TestDerivedSeriesTracksValueChanges(t *testing.T) {
 	t.Parallel()
 	values := []float64{3, 3, 3, math.NaN(), math.NaN(), 2, 2, 3}
-	var l scrape.Line
+	var l scrape.TimeSeries
 	for k, v := range values {
 		l.Add(k, v)
 	}
-	double := scrape.Derived(func(k int) float64 { return 2 * l.At(k) }, l)
+	double := scrape.DerivedSeries(func(k int) float64 { return 2 * l.At(k) }, l)
 	for from := -2; from < len(values); from++ {
 		first := values[max(from, 0)]
 		if got := double.At(from); fmt.Sprint(got) != fmt.Sprint(2*first) {

@@ -6,12 +6,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Label formats a label as it appears in a metric name: {key=value}.
-func Label(key, value string) string { return "{" + key + "=" + value + "}" }
+// FormatLabel formats a label as it appears in a metric name: {key=value}.
+func FormatLabel(key, value string) string { return "{" + key + "=" + value + "}" }
 
-// clusterLabel formats a label together with a cluster label, for names that are not unique across
+// formatLabelWithCluster formats a label together with a cluster label, for names that are not unique across
 // clusters, such as broker 1.
-func clusterLabel(cluster, key, value string) string {
+func formatLabelWithCluster(cluster, key, value string) string {
 	return "{cluster=" + cluster + "," + key + "=" + value + "}"
 }
 
@@ -23,10 +23,10 @@ func brokerLabels(spec *scenario.Spec) []string {
 		for b := range c.Brokers {
 			number := strconv.Itoa(c.Brokers[b].ID)
 			if len(spec.Clusters) == 1 {
-				labels = append(labels, Label("broker", number))
+				labels = append(labels, FormatLabel("broker", number))
 				continue
 			}
-			labels = append(labels, clusterLabel(c.Name, "broker", number))
+			labels = append(labels, formatLabelWithCluster(c.Name, "broker", number))
 		}
 	}
 	return labels
@@ -42,9 +42,9 @@ func topicLabels(spec *scenario.Spec) []string {
 	labels := make([]string, len(spec.Topics))
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
-		labels[i] = Label("topic", t.Name)
+		labels[i] = FormatLabel("topic", t.Name)
 		if nameCounts[t.Name] > 1 {
-			labels[i] = clusterLabel(spec.Clusters[t.Cluster].Name, "topic", t.Name)
+			labels[i] = formatLabelWithCluster(spec.Clusters[t.Cluster].Name, "topic", t.Name)
 		}
 	}
 	return labels

@@ -9,29 +9,30 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// MaxLagSeries is the maximum number of per-partition series of committed lag. If groups consume
-// more partitions than this, there is one series per group and topic instead. If those are also too
-// many, there is one series per group.
+// MaxLagSeries is the maximum number of time series of committed-offset lag. Normally there is one
+// series per consumer group and partition. If that exceeds the limit, there is one per group and
+// topic, and if that still exceeds it, one per group.
 const MaxLagSeries = 64
 
-// lagLayout maps groups, topics and partitions to their series of committed lag.
-type lagLayout struct {
-	firstIndex int      // index of the first series of committed lag
-	keys       []lagKey // one key per series; empty if there is one series per group
+// lagSeriesLayout maps consumer groups, topics and partitions to their time series of
+// committed-offset lag.
+type lagSeriesLayout struct {
+	firstSeriesIndex int            // index of the first series of committed lag
+	keys             []lagSeriesKey // one key per series; empty if there is one series per group
 }
 
-// A lagKey identifies a series of committed lag. It covers a whole topic if partition is
+// A lagSeriesKey identifies a series of committed lag. It covers a whole topic if partition is
 // allPartitions.
-type lagKey struct{ group, topic, partition int }
+type lagSeriesKey struct{ group, topic, partition int }
 
 const allPartitions = -1
 
-// newLagLayout lays out the series of committed lag starting at firstIndex, and returns their
-// names.
-func newLagLayout(spec *scenario.Spec, firstIndex int) (l lagLayout, names []string) {
-	l.firstIndex = firstIndex
-	if l.keys = lagKeys(spec, true); l.keys == nil {
-		l.keys = lagKeys(spec, false)
+// newLagSeriesLayout assigns indices to the time series of committed-offset lag, starting at
+// firstSeriesIndex. It also returns the names of the series.
+func newLagSeriesLayout(spec *scenario.Spec, firstIndex int) (l lagSeriesLayout, names []string) {
+	l.firstSeriesIndex = firstIndex
+	if l.keys = lagSeriesKeys(spec, true); l.keys == nil {
+		l.keys = lagSeriesKeys(spec, false)
 	}
 	for _, x := range l.keys {
 		name := fmt.Sprintf("lag.committed{group=%s,topic=%s", spec.Groups[x.group].Name, spec.Topics[x.topic].Name)
@@ -42,16 +43,16 @@ func newLagLayout(spec *scenario.Spec, firstIndex int) (l lagLayout, names []str
 	}
 	if l.keys == nil {
 		for g := range spec.Groups {
-			names = append(names, "lag.committed"+Label("group", spec.Groups[g].Name))
+			names = append(names, "lag.committed"+FormatLabel("group", spec.Groups[g].Name))
 		}
 	}
 	return l, names
 }
 
-// lagKeys returns a key for each partition, or for each topic, that each group consumes. It returns
+// lagSeriesKeys returns a key for each partition, or for each topic, that each group consumes. It returns
 // nil if there would be more than MaxLagSeries keys.
-func lagKeys(spec *scenario.Spec, perPartition bool) []lagKey {
-	var keys []lagKey
+func lagSeriesKeys(spec *scenario.Spec, perPartition bool) []lagSeriesKey {
+	var keys []lagSeriesKey
 	for g := range spec.Groups {
 		for _, t := range spec.Groups[g].Topics {
 			first, count := allPartitions, 1
@@ -62,28 +63,28 @@ func lagKeys(spec *scenario.Spec, perPartition bool) []lagKey {
 				return nil
 			}
 			for p := range count {
-				keys = append(keys, lagKey{g, t, first + p})
+				keys = append(keys, lagSeriesKey{g, t, first + p})
 			}
 		}
 	}
 	return keys
 }
 
-// CommittedLagIndex returns the index of the series that includes a partition's committed lag. It
+// CommittedLagSeriesIndex returns the index of the series that includes a partition's committed lag. It
 // returns false if there is none, as for a partition that was added during the run.
-func (l *SeriesLayout) CommittedLagIndex(group, topic, partition int) (index int, ok bool) {
-	if l.lag.keys == nil {
-		return l.lag.firstIndex + group, true
+func (l *SeriesLayout) CommittedLagSeriesIndex(group, topic, partition int) (index int, ok bool) {
+	if l.committedLagSeries.keys == nil {
+		return l.committedLagSeries.firstSeriesIndex + group, true
 	}
-	i := slices.IndexFunc(l.lag.keys, func(x lagKey) bool {
+	i := slices.IndexFunc(l.committedLagSeries.keys, func(x lagSeriesKey) bool {
 		return x.group == group && x.topic == topic && (x.partition == partition || x.partition == allPartitions)
 	})
-	return l.lag.firstIndex + i, i >= 0
+	return l.committedLagSeries.firstSeriesIndex + i, i >= 0
 }
 
-// LagByPartition reports whether every consumed partition has its own series of committed lag.
-func (l *SeriesLayout) LagByPartition() bool {
-	return len(l.lag.keys) > 0 && l.lag.keys[0].partition != allPartitions
+// HasLagPerPartition reports whether every consumed partition has its own series of committed lag.
+func (l *SeriesLayout) HasLagPerPartition() bool {
+	return len(l.committedLagSeries.keys) > 0 && l.committedLagSeries.keys[0].partition != allPartitions
 }
 
 // AddToSeries adds delta to one point of a series that sums several partitions. A NaN point counts

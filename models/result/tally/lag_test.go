@@ -31,7 +31,7 @@ func TestCommittedLagSeriesCountIsBounded(t *testing.T) {
 		if got := l.Names[first:]; !slices.Equal(got, c.want) {
 			t.Errorf("%d topics of %d partitions: %v, want %v", c.topics, c.partitions, got, c.want)
 		}
-		index, ok := l.CommittedLagIndex(0, c.topics-1, c.partitions-1)
+		index, ok := l.CommittedLagSeriesIndex(0, c.topics-1, c.partitions-1)
 		if want := len(l.Names) - 1; !ok || index != want {
 			t.Errorf("%d topics of %d partitions: the last one is in line %d, want %d", c.topics, c.partitions, index, want)
 		}

@@ -9,9 +9,9 @@ func (c *Counts) addNodeMetrics(l *observationList) {
 	longest := time.Duration(0)
 	for i := range c.Groups {
 		if g := &c.Spec.Groups[i]; g.Nodes != nil {
-			longest = max(longest, c.Groups[i].NodeWait)
-			labelled.addValue("nodes.wait", Label("group", g.Name), c.Groups[i].NodeWait.Seconds())
-			labelled.addValue("nodes.time", Label("group", g.Name), c.Groups[i].NodeSeconds)
+			longest = max(longest, c.Groups[i].LongestWaitForNode)
+			labelled.addValue("nodes.wait", FormatLabel("group", g.Name), c.Groups[i].LongestWaitForNode.Seconds())
+			labelled.addValue("nodes.time", FormatLabel("group", g.Name), c.Groups[i].NodeSeconds)
 		}
 	}
 	if len(labelled.items) > 0 {
@@ -28,20 +28,20 @@ func (c *Counts) addQuotaMetrics(l *observationList) {
 	longest := time.Duration(0)
 	add := func(label string, throttled time.Duration) {
 		longest = max(longest, throttled)
-		labelled.addOptional("throttled.time", label, throttled.Seconds(), c.HasThrottledTimes)
+		labelled.addOptionalValue("throttled.time", label, throttled.Seconds(), c.HasThrottledTimes)
 	}
 	for i := range c.Producers {
 		if p := &c.Spec.Producers[i]; p.Config.Quota.LimitsProducers() {
-			add(Label("producer", p.Name), c.Producers[i].ThrottledTime)
+			add(FormatLabel("producer", p.Name), c.Producers[i].ThrottledTime)
 		}
 	}
 	for i := range c.Groups {
 		if g := &c.Spec.Groups[i]; g.Config.Quota.LimitsConsumers() || g.Writer != nil && g.Writer.Config.Quota.LimitsProducers() {
-			add(Label("group", g.Name), c.Groups[i].ThrottledTime)
+			add(FormatLabel("group", g.Name), c.Groups[i].ThrottledTime)
 		}
 	}
 	if len(labelled.items) > 0 {
-		l.addOptional("throttled.time", "", longest.Seconds(), c.HasThrottledTimes)
+		l.addOptionalValue("throttled.time", "", longest.Seconds(), c.HasThrottledTimes)
 		l.items = append(l.items, labelled.items...)
 	}
 }

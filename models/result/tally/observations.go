@@ -14,19 +14,19 @@ import (
 type observationList struct{ items []result.Observation }
 
 func (l *observationList) addValue(name, label string, v float64) {
-	l.addOptional(name, label, v, true)
+	l.addOptionalValue(name, label, v, true)
 }
 
 func (l *observationList) addCount(name, label string, n int64) {
-	l.addOptional(name, label, float64(n), true)
+	l.addOptionalValue(name, label, float64(n), true)
 }
 
-func (l *observationList) addOptional(name, label string, v float64, observed bool) {
+func (l *observationList) addOptionalValue(name, label string, v float64, observed bool) {
 	l.items = append(l.items, result.Observation{Name: name + label, Observed: observed, Value: v})
 }
 
 func (l *observationList) addUtilization(name, label string, u Utilization) {
-	l.addOptional(name, label, u.Value, u.Known)
+	l.addOptionalValue(name, label, u.BusyFraction, u.Known)
 }
 
 func (l *observationList) addRatio(name, label string, numerator, denominator float64) {
@@ -47,8 +47,8 @@ func (l *observationList) addDistribution(name, label string, d *stats.Sketch) {
 // Spec.
 func (c *Counts) Observations() []result.Observation {
 	l := &observationList{}
-	c.addLossBounds(l)
-	c.addLedger(l)
+	c.addWorstCaseLossMetrics(l)
+	c.addRecordAndRebalanceCounts(l)
 	c.addLatencyAndPartitionMetrics(l)
 	c.addGroupMetrics(l)
 	c.addNodeMetrics(l)
@@ -75,27 +75,27 @@ func (c *Counts) UnfinishedWarnings() (warnings []string) {
 	return append(warnings, c.operationWarnings()...)
 }
 
-// addLossBounds adds loss.bound.acked, the worst-case loss of acknowledged records.
-func (c *Counts) addLossBounds(l *observationList) {
-	c.forEachProducerSet(func(label string, producers []int) {
+// addWorstCaseLossMetrics adds loss.bound.acked, the worst-case loss of acknowledged records.
+func (c *Counts) addWorstCaseLossMetrics(l *observationList) {
+	c.forEachProducerGrouping(func(label string, producers []int) {
 		bound := int64(0)
 		for _, p := range producers {
-			bound += c.Producers[p].LossBound
+			bound += c.Producers[p].MaxPossibleAckedLoss
 		}
-		l.addOptional("loss.bound.acked", label, float64(bound), c.HasLossBounds)
+		l.addOptionalValue("loss.bound.acked", label, float64(bound), c.HasMaxPossibleLoss)
 	})
 }
 
-// forEachProducerSet calls visit with a label and a list of producer indices: once for all
+// forEachProducerGrouping calls visit with a label and a list of producer indices: once for all
 // producers, once for the producers of each topic, and once for each single producer.
-func (c *Counts) forEachProducerSet(visit func(label string, producers []int)) {
+func (c *Counts) forEachProducerGrouping(visit func(label string, producers []int)) {
 	all, producersByTopic := c.producerIndices()
 	visit("", all)
 	for t, label := range topicLabels(c.Spec) {
 		visit(label, producersByTopic[t])
 	}
 	for p := range c.Spec.Producers {
-		visit(Label("producer", c.Spec.Producers[p].Name), all[p:p+1])
+		visit(FormatLabel("producer", c.Spec.Producers[p].Name), all[p:p+1])
 	}
 }
 
@@ -109,10 +109,10 @@ func (c *Counts) producerIndices() (all []int, byTopic [][]int) {
 	return all, byTopic
 }
 
-// addLedger adds the record counts in total, per topic and per producer, and the rebalances of all
+// addRecordAndRebalanceCounts adds the record counts in total, per topic and per producer, and the rebalances of all
 // groups combined.
-func (c *Counts) addLedger(l *observationList) {
-	c.forEachProducerSet(func(label string, producers []int) {
+func (c *Counts) addRecordAndRebalanceCounts(l *observationList) {
+	c.forEachProducerGrouping(func(label string, producers []int) {
 		var sum RecordCounts
 		for _, p := range producers {
 			sum.add(&c.Producers[p].RecordCounts)
@@ -120,21 +120,22 @@ func (c *Counts) addLedger(l *observationList) {
 		l.addRecordCounts(label, &sum)
 		c.addProduceRate(l, label, producers)
 		if label == "" {
-			l.addRebalances("", c.Groups)
+			l.addRebalanceMetrics("", c.Groups)
 		}
 	})
 }
 
-// addProduceRate adds produce.rate, the throughput of the given producers that wait for each
-// acknowledgement before they send the next record.
+// addProduceRate adds the metric produce.rate, in acknowledged records per second. It counts only
+// the synchronous producers among those given, which wait for each acknowledgement before they send
+// the next record.
 func (c *Counts) addProduceRate(l *observationList, label string, producers []int) {
 	acked, anySynchronous := int64(0), false
 	for _, p := range producers {
-		if c.Spec.Producers[p].Arrivals == scenario.AfterAck {
+		if c.Spec.Producers[p].Arrivals == scenario.SendAfterAck {
 			acked, anySynchronous = acked+c.Producers[p].Acked, true
 		}
 	}
-	l.addOptional("produce.rate", label, float64(acked)/c.LoadDuration.Seconds(), anySynchronous && c.LoadDuration > 0)
+	l.addOptionalValue("produce.rate", label, float64(acked)/c.LoadDuration.Seconds(), anySynchronous && c.LoadDuration > 0)
 }
 
 func (l *observationList) addRecordCounts(label string, r *RecordCounts) {
@@ -150,41 +151,41 @@ func (l *observationList) addRecordCounts(label string, r *RecordCounts) {
 	l.addCount("records.lost.skipped", label, r.LostSkipped)
 	l.addCount("records.in_flight_at_end", label, r.InFlight)
 	l.addCount("records.truncated", label, r.Truncated)
-	l.addCount("records.phantom", label, r.Phantom)
+	l.addCount("records.phantom", label, r.WrittenButReportedFailed)
 	l.addCount("records.duplicated.produced", label, r.DuplicatedWrites)
-	l.addRatio("produce.success", label, float64(r.Generated-r.LostBuffer-r.LostExpired-r.Phantom), float64(r.Generated))
+	l.addRatio("produce.success", label, float64(r.Generated-r.LostBuffer-r.LostExpired-r.WrittenButReportedFailed), float64(r.Generated))
 }
 
-// addRebalances adds the total number of rebalances and the longest rebalance pause of the given
+// addRebalanceMetrics adds the total number of rebalances and the longest rebalance pause of the given
 // groups.
-func (l *observationList) addRebalances(label string, groups []Group) {
+func (l *observationList) addRebalanceMetrics(label string, groups []Group) {
 	count, pause, paused := int64(0), time.Duration(0), false
 	for g := range groups {
 		count += groups[g].Rebalances
-		pause = max(pause, groups[g].LongestPause)
-		paused = paused || groups[g].HasPaused
+		pause = max(pause, groups[g].LongestRebalancePause)
+		paused = paused || groups[g].HasRebalancePause
 	}
 	l.addCount("rebalances", label, count)
-	l.addOptional("rebalance.pause", label, pause.Seconds(), paused)
+	l.addOptionalValue("rebalance.pause", label, pause.Seconds(), paused)
 }
 
 // addLatencyAndPartitionMetrics adds the latency, consumption, stall, fencing and election metrics,
-// in total and by label.
+// both overall and per topic or producer.
 func (c *Counts) addLatencyAndPartitionMetrics(l *observationList) {
 	spec := c.Spec
 	all, producersByTopic := c.producerIndices()
 	l.addDistribution("produce.latency", "", c.mergedProduceLatency(all))
 	allConsumption, byTopic := c.consumptionByTopic()
-	l.addConsumption("", allConsumption)
+	l.addConsumptionMetrics("", allConsumption)
 	l.addCount("fencings", "", c.Fencings)
 	c.addPartitionMetrics(l, "", 0, len(c.Topics))
 	for t, label := range topicLabels(spec) {
 		c.addPartitionMetrics(l, label, t, t+1)
-		l.addConsumption(label, byTopic[t])
+		l.addConsumptionMetrics(label, byTopic[t])
 		l.addDistribution("produce.latency", label, c.mergedProduceLatency(producersByTopic[t]))
 	}
 	for p := range spec.Producers {
-		l.addDistribution("produce.latency", Label("producer", spec.Producers[p].Name), c.Producers[p].Latency)
+		l.addDistribution("produce.latency", FormatLabel("producer", spec.Producers[p].Name), c.Producers[p].Latency)
 	}
 }
 
@@ -202,7 +203,7 @@ func (c *Counts) mergedProduceLatency(producers []int) *stats.Sketch {
 func (c *Counts) consumptionByTopic() (all []TopicConsumption, byTopic [][]TopicConsumption) {
 	byTopic = make([][]TopicConsumption, len(c.Spec.Topics))
 	for g := range c.Groups {
-		for k, r := range c.Groups[g].Consumption {
+		for k, r := range c.Groups[g].ConsumptionByTopic {
 			t := c.Spec.Groups[g].Topics[k]
 			all, byTopic[t] = append(all, r), append(byTopic[t], r)
 		}
@@ -210,27 +211,27 @@ func (c *Counts) consumptionByTopic() (all []TopicConsumption, byTopic [][]Topic
 	return all, byTopic
 }
 
-// addConsumption adds the duplicate, ordering, retry and delivery latency metrics, aggregated over
+// addConsumptionMetrics adds the duplicate, ordering, retry and delivery latency metrics, aggregated over
 // the given consumption counts.
-func (l *observationList) addConsumption(label string, consumption []TopicConsumption) {
+func (l *observationList) addConsumptionMetrics(label string, consumption []TopicConsumption) {
 	duplicated, outOfOrder, delivery := int64(0), int64(0), new(stats.Sketch)
 	retried, dead, canFail := int64(0), int64(0), false
 	for i := range consumption {
-		retried, dead, canFail = retried+consumption[i].Retried, dead+consumption[i].DeadLettered, canFail || consumption[i].CanFail
+		retried, dead, canFail = retried+consumption[i].Retried, dead+consumption[i].DeadLettered, canFail || consumption[i].CanProcessingFail
 		duplicated += consumption[i].Duplicated
 		outOfOrder += consumption[i].OutOfOrder
 		delivery.Merge(consumption[i].DeliveryLatency)
 	}
 	l.addCount("records.duplicated.consumed", label, duplicated)
 	l.addCount("records.out_of_order", label, outOfOrder)
-	l.addOptional("records.retried", label, float64(retried), canFail)
-	l.addOptional("records.dead_lettered", label, float64(dead), canFail)
+	l.addOptionalValue("records.retried", label, float64(retried), canFail)
+	l.addOptionalValue("records.dead_lettered", label, float64(dead), canFail)
 	l.addDistribution("delivery.latency", label, delivery)
 }
 
-// partitionNanoseconds returns how long a topic's partitions existed during the load phase, in ns
+// totalPartitionLifetimeNanos returns how long a topic's partitions existed during the load phase, in ns
 // summed over the partitions. It accounts for partitions that are added during the run.
-func (c *Counts) partitionNanoseconds(topic int) float64 {
+func (c *Counts) totalPartitionLifetimeNanos(topic int) float64 {
 	var expansions []*scenario.Fault
 	for i := range c.Spec.Faults {
 		if f := &c.Spec.Faults[i]; f.Kind == scenario.AddPartitions && f.Topic == topic {
@@ -259,35 +260,36 @@ func (c *Counts) addPartitionMetrics(l *observationList, label string, from, to 
 		sum.UncleanElections += x.UncleanElections
 		sum.ISRShrinks += x.ISRShrinks
 		sum.ISRExpands += x.ISRExpands
-		sum.Stall, sum.PendingFailover = max(sum.Stall, x.Stall), max(sum.PendingFailover, x.PendingFailover)
-		sum.Leaderless += x.Leaderless
-		sum.UnderReplicated += x.UnderReplicated
-		sum.Recovering = sum.Recovering || x.Recovering
-		sum.UnderMinISR += x.UnderMinISR
-		sum.Unavailable += x.Unavailable
-		failover.Merge(x.Failover)
-		totalTime += c.partitionNanoseconds(t)
+		sum.LongestProduceStall, sum.LongestPendingFailover = max(sum.LongestProduceStall, x.LongestProduceStall), max(sum.LongestPendingFailover, x.LongestPendingFailover)
+		sum.LeaderlessTime += x.LeaderlessTime
+		sum.UnderReplicatedTime += x.UnderReplicatedTime
+		sum.HasRecoveringReplica = sum.HasRecoveringReplica || x.HasRecoveringReplica
+		sum.UnderMinISRTime += x.UnderMinISRTime
+		sum.UnavailableTime += x.UnavailableTime
+		failover.Merge(x.FailoverTimes)
+		totalTime += c.totalPartitionLifetimeNanos(t)
 	}
-	l.addValue("produce.stall", label, sum.Stall.Seconds())
-	l.addRatio("produce.availability", label, totalTime-float64(sum.Unavailable), totalTime)
-	l.addValue("leaderless.time", label, sum.Leaderless.Seconds())
-	l.addValue("under_replicated.time", label, sum.UnderReplicated.Seconds())
-	l.markUnfinished(sum.UnderReplicated, sum.Recovering)
-	l.addValue("under_min_isr.time", label, sum.UnderMinISR.Seconds())
+	l.addValue("produce.stall", label, sum.LongestProduceStall.Seconds())
+	l.addRatio("produce.availability", label, totalTime-float64(sum.UnavailableTime), totalTime)
+	l.addValue("leaderless.time", label, sum.LeaderlessTime.Seconds())
+	l.addValue("under_replicated.time", label, sum.UnderReplicatedTime.Seconds())
+	l.markLastUnfinished(sum.UnderReplicatedTime, sum.HasRecoveringReplica)
+	l.addValue("under_min_isr.time", label, sum.UnderMinISRTime.Seconds())
 	l.addCount("elections.clean", label, sum.CleanElections)
 	l.addCount("elections.unclean", label, sum.UncleanElections)
 	l.addCount("isr.shrinks", label, sum.ISRShrinks)
 	l.addCount("isr.expands", label, sum.ISRExpands)
 	l.addDistribution("leader.failover", label, failover)
-	l.markUnfinished(sum.PendingFailover, sum.PendingFailover > 0)
+	l.markLastUnfinished(sum.LongestPendingFailover, sum.LongestPendingFailover > 0)
 }
 
-// addGroupMetrics adds the metrics of each consumer group. Depending on the metric, the unlabelled
-// value is that of the worst group, the merged distribution of all groups, or their sum.
+// addGroupMetrics adds the metrics of each consumer group, and overall values for all groups.
+// Depending on the metric, the overall value is that of the worst group, the merged distribution of
+// all groups, or their sum.
 func (c *Counts) addGroupMetrics(l *observationList) {
-	l.addDistribution("lag.records", "", c.worstGroupSketch(func(g *Group) *stats.Sketch { return g.LagRecords }))
-	l.addDistribution("lag.time", "", c.worstGroupSketch(func(g *Group) *stats.Sketch { return g.LagTime }))
-	l.addDistribution("lag.committed", "", c.worstGroupSketch(func(g *Group) *stats.Sketch { return g.LagCommitted }))
+	l.addDistribution("lag.records", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagRecords }))
+	l.addDistribution("lag.time", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagTime }))
+	l.addDistribution("lag.committed", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagCommitted }))
 	drain, drained, undrained := time.Duration(0), false, false
 	used, members := time.Duration(0), new(stats.Sketch)
 	for i := range c.Groups {
@@ -296,39 +298,39 @@ func (c *Counts) addGroupMetrics(l *observationList) {
 			drain, drained = max(drain, d), true
 		}
 		undrained = undrained || g.LagPeak.IsUndrained() // if any group has not drained, the overall drain time is unknown
-		used += c.podTime(i)
-		members.Merge(g.Members)
+		used += c.totalPodRunTime(i)
+		members.Merge(g.MemberCounts)
 	}
-	l.addOptional("lag.drain", "", drain.Seconds(), drained && !undrained)
+	l.addOptionalValue("lag.drain", "", drain.Seconds(), drained && !undrained)
 	for i := range c.Groups {
-		l.markUnfinished(c.Groups[i].LagPeak.TimeSincePeak(), c.Groups[i].LagPeak.IsUndrained())
+		l.markLastUnfinished(c.Groups[i].LagPeak.TimeSincePeak(), c.Groups[i].LagPeak.IsUndrained())
 	}
 	l.addDistribution("consumers.members", "", members)
 	l.addValue("consumers.time", "", used.Seconds())
 	for i := range c.Groups {
 		g := &c.Groups[i]
-		label := Label("group", c.Spec.Groups[i].Name)
-		l.addRebalances(label, c.Groups[i:i+1])
-		l.addConsumption(label, g.Consumption)
+		label := FormatLabel("group", c.Spec.Groups[i].Name)
+		l.addRebalanceMetrics(label, c.Groups[i:i+1])
+		l.addConsumptionMetrics(label, g.ConsumptionByTopic)
 		l.addDistribution("lag.records", label, g.LagRecords)
 		l.addDistribution("lag.time", label, g.LagTime)
 		l.addDistribution("lag.committed", label, g.LagCommitted)
 		d, ok := g.LagPeak.DrainTime()
-		l.addOptional("lag.drain", label, d.Seconds(), ok)
-		l.markUnfinished(g.LagPeak.TimeSincePeak(), g.LagPeak.IsUndrained())
-		l.addDistribution("consumers.members", label, g.Members)
-		l.addValue("consumers.time", label, c.podTime(i).Seconds())
+		l.addOptionalValue("lag.drain", label, d.Seconds(), ok)
+		l.markLastUnfinished(g.LagPeak.TimeSincePeak(), g.LagPeak.IsUndrained())
+		l.addDistribution("consumers.members", label, g.MemberCounts)
+		l.addValue("consumers.time", label, c.totalPodRunTime(i).Seconds())
 	}
 }
 
-// podTime returns the total time for which a group's pods ran.
-func (c *Counts) podTime(group int) time.Duration {
+// totalPodRunTime returns the total time for which a group's pods ran.
+func (c *Counts) totalPodRunTime(group int) time.Duration {
 	return c.Groups[group].MemberTime / time.Duration(c.Spec.Groups[group].ConsumersPerPod())
 }
 
-// worstGroupSketch returns, among the sketches that sketchOf selects from each group, the one with
-// the largest maximum.
-func (c *Counts) worstGroupSketch(sketchOf func(g *Group) *stats.Sketch) *stats.Sketch {
+// groupSketchWithLargestMax calls sketchOf for each consumer group and returns the sketch with the
+// largest maximum.
+func (c *Counts) groupSketchWithLargestMax(sketchOf func(g *Group) *stats.Sketch) *stats.Sketch {
 	var worst *stats.Sketch
 	for i := range c.Groups {
 		if d := sketchOf(&c.Groups[i]); d.Count() > 0 && (worst.Count() == 0 || d.Max() > worst.Max()) {
@@ -352,11 +354,11 @@ func (c *Counts) addBrokerMetrics(l *observationList) {
 	l.addDistribution("disk.write", "", merge(func(b *Broker) *stats.Sketch { return b.DiskWrite }))
 	l.addUtilization("broker.utilization", "", c.MeanUtilization)
 	for _, r := range c.Resources {
-		l.addUtilization("broker.utilization", Label("resource", r.Name), r.MeanUtilization)
+		l.addUtilization("broker.utilization", FormatLabel("resource", r.Name), r.MeanUtilization)
 	}
 	l.addUtilization("broker.utilization.peak", "", c.PeakUtilization)
 	for _, r := range c.Resources {
-		l.addUtilization("broker.utilization.peak", Label("resource", r.Name), r.PeakUtilization)
+		l.addUtilization("broker.utilization.peak", FormatLabel("resource", r.Name), r.PeakUtilization)
 	}
 	labels := brokerLabels(c.Spec)
 	for i := range c.Brokers {

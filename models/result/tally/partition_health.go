@@ -5,8 +5,8 @@ import "github.com/kafkasim/kafkasim/scenarios/scenario"
 // A PartitionState combines the controller's metadata for a partition with whether its brokers
 // respond.
 type PartitionState struct {
-	Replicas, InSync, MinISR int
-	AddingReplicas           int // replicas that a reassignment is adding; they do not count as under-replication (Partition.isUnderReplicated)
+	ReplicaCount, ISRSize, MinISR int
+	AddingReplicaCount            int // replicas that a reassignment is adding; they do not count as under-replication (Partition.isUnderReplicated)
 
 	HasLeader               bool // a leader is assigned, and its process is running and registered
 	LeaderResponds          bool // the leader responds to clients
@@ -14,8 +14,8 @@ type PartitionState struct {
 	AcksAll                 bool // producers wait for the whole ISR (acks=all)
 }
 
-// A PartitionHealth lists the problems of a partition at one point in time. Both the models and the
-// measurements of real Kafka derive availability from it.
+// A PartitionHealth lists the problems of a partition at one point in time. Simulations and
+// measurements of real Kafka both use it to compute availability.
 type PartitionHealth struct {
 	Leaderless, UnderReplicated, UnderMinISR bool
 	Unavailable                              bool // a write with the producers' acks setting would have to wait for recovery
@@ -24,8 +24,8 @@ type PartitionHealth struct {
 // Health returns the problems that follow from the partition's state.
 func (p *PartitionState) Health() PartitionHealth {
 	h := PartitionHealth{
-		Leaderless: !p.HasLeader, UnderReplicated: p.InSync < p.Replicas-p.AddingReplicas,
-		UnderMinISR: p.InSync < scenario.EffectiveMinISR(p.MinISR, p.Replicas),
+		Leaderless: !p.HasLeader, UnderReplicated: p.ISRSize < p.ReplicaCount-p.AddingReplicaCount,
+		UnderMinISR: p.ISRSize < scenario.EffectiveMinISR(p.MinISR, p.ReplicaCount),
 	}
 	h.Unavailable = h.Leaderless || !p.LeaderResponds || p.AcksAll && (h.UnderMinISR || p.HasUnresponsiveFollower)
 	return h

@@ -2,27 +2,27 @@ package tally
 
 import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
-// Indices of the time series that every replication has. SeriesLayout places the other series after
-// them.
+// Indices of the time series that every run has. The series of consumer groups, brokers and
+// services come after them (see SeriesLayout).
 const (
-	SeriesGenerated = iota // records/s, averaged over one grid step
-	SeriesAcked
+	SeriesGeneratedRate = iota // records/s, averaged over one sampling interval
+	SeriesAckedRate
 	SeriesLeaderless // number of partitions without a leader
 	SeriesUnderReplicated
-	firstGroupSeries
+	firstGroupSeriesIndex
 )
 
-// Offsets of the time series of one consumer group, for SeriesLayout.GroupIndex.
+// Offsets of the time series of one consumer group, for SeriesLayout.GroupSeriesIndex.
 const (
 	SeriesLagRecords = iota
 	SeriesLagTime
 	seriesPerGroup
 )
 
-// Offsets of the time series of one broker, for SeriesLayout.BrokerIndex.
+// Offsets of the time series of one broker, for SeriesLayout.BrokerSeriesIndex.
 const (
-	SeriesLeaders   = iota // number of partitions that the broker leads
-	SeriesNetworkIn        // bytes/s, averaged over one grid step
+	SeriesLeaderCount = iota // number of partitions that the broker leads
+	SeriesNetworkIn          // bytes/s, averaged over one sampling interval
 	SeriesNetworkOut
 	SeriesDiskWrite
 	seriesPerBroker
@@ -35,12 +35,12 @@ const MaxBrokersWithSeries = 24
 // SeriesLayout assigns a name and an index to each time series of a replication, simulated or
 // measured.
 type SeriesLayout struct {
-	Names              []string
-	groupCount         int
-	brokerCount        int // number of brokers that have time series
-	firstBrokerSeries  int
-	lag                lagLayout
-	firstServiceSeries int // index of the first series about requests and services
+	Names                   []string
+	groupCount              int
+	brokerCount             int // number of brokers that have time series
+	firstBrokerSeriesIndex  int
+	committedLagSeries      lagSeriesLayout
+	firstServiceSeriesIndex int // index of the first series about requests and services
 }
 
 // NewSeriesLayout returns the layout of a scenario's time series.
@@ -50,11 +50,11 @@ func NewSeriesLayout(spec *scenario.Spec) SeriesLayout {
 		groupCount: len(spec.Groups),
 	}
 	for g := range spec.Groups {
-		label := Label("group", spec.Groups[g].Name)
+		label := FormatLabel("group", spec.Groups[g].Name)
 		l.Names = append(l.Names, "lag.records"+label, "lag.time"+label)
 	}
 	l.Names = append(l.Names, "records.delivered", "under_min_isr")
-	l.firstBrokerSeries = len(l.Names)
+	l.firstBrokerSeriesIndex = len(l.Names)
 	brokers := brokerLabels(spec)
 	if n := len(brokers); n <= MaxBrokersWithSeries {
 		l.brokerCount = n
@@ -63,44 +63,46 @@ func NewSeriesLayout(spec *scenario.Spec) SeriesLayout {
 		l.Names = append(l.Names, "leaders"+label, "network.in"+label, "network.out"+label, "disk.write"+label)
 	}
 	var lag []string
-	l.lag, lag = newLagLayout(spec, len(l.Names))
+	l.committedLagSeries, lag = newLagSeriesLayout(spec, len(l.Names))
 	l.Names = append(l.Names, lag...)
-	l.firstServiceSeries = len(l.Names)
+	l.firstServiceSeriesIndex = len(l.Names)
 	if len(spec.Services) > 0 {
 		l.Names = append(l.Names, "requests.total", "requests.answered")
 	}
 	for i := range spec.Services {
-		l.Names = append(l.Names, "service.busy"+Label("service", spec.Services[i].Name))
+		l.Names = append(l.Names, "service.busy"+FormatLabel("service", spec.Services[i].Name))
 	}
 	return l
 }
 
-// GroupIndex returns the index of a series of group g. offset is SeriesLagRecords or SeriesLagTime.
-func (l *SeriesLayout) GroupIndex(g, offset int) int {
-	return firstGroupSeries + seriesPerGroup*g + offset
+// GroupSeriesIndex returns the index of a series of group g. offset is SeriesLagRecords or SeriesLagTime.
+func (l *SeriesLayout) GroupSeriesIndex(g, offset int) int {
+	return firstGroupSeriesIndex + seriesPerGroup*g + offset
 }
 
-// DeliveredIndex returns the index of the series of delivered records per second. A record is
+// DeliveredSeriesIndex returns the index of the series of delivered records per second. A record is
 // delivered once every group that consumes it has processed it.
-func (l *SeriesLayout) DeliveredIndex() int { return firstGroupSeries + seriesPerGroup*l.groupCount }
+func (l *SeriesLayout) DeliveredSeriesIndex() int {
+	return firstGroupSeriesIndex + seriesPerGroup*l.groupCount
+}
 
-// UnderMinISRIndex returns the index of the series that counts partitions below
+// UnderMinISRSeriesIndex returns the index of the series that counts partitions below
 // min.insync.replicas.
-func (l *SeriesLayout) UnderMinISRIndex() int { return l.DeliveredIndex() + 1 }
+func (l *SeriesLayout) UnderMinISRSeriesIndex() int { return l.DeliveredSeriesIndex() + 1 }
 
 // BrokerCount returns the number of brokers that have time series: all of them, or 0 if there are
 // more than MaxBrokersWithSeries.
 func (l *SeriesLayout) BrokerCount() int { return l.brokerCount }
 
-// BrokerIndex returns the index of a series of broker b. Brokers are numbered from 0 across all
+// BrokerSeriesIndex returns the index of a series of broker b. Brokers are numbered from 0 across all
 // clusters.
-func (l *SeriesLayout) BrokerIndex(b, offset int) int {
-	return l.firstBrokerSeries + seriesPerBroker*b + offset
+func (l *SeriesLayout) BrokerSeriesIndex(b, offset int) int {
+	return l.firstBrokerSeriesIndex + seriesPerBroker*b + offset
 }
 
-// RequestsIndex returns the index of the series of requests per second. The series of answered
+// RequestRateSeriesIndex returns the index of the series of requests per second. The series of answered
 // requests follows it. Both exist only if the scenario has services.
-func (l *SeriesLayout) RequestsIndex() int { return l.firstServiceSeries }
+func (l *SeriesLayout) RequestRateSeriesIndex() int { return l.firstServiceSeriesIndex }
 
-// ServiceIndex returns the index of the series with the fraction of busy threads in service i.
-func (l *SeriesLayout) ServiceIndex(i int) int { return l.firstServiceSeries + 2 + i }
+// ServiceBusySeriesIndex returns the index of the series with the fraction of busy threads in service i.
+func (l *SeriesLayout) ServiceBusySeriesIndex(i int) int { return l.firstServiceSeriesIndex + 2 + i }

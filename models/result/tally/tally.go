@@ -1,6 +1,6 @@
-// Package tally holds the raw counts of one replication, simulated or measured, and converts them
-// to observations. It is the only place that defines the names, labels and order of observations,
-// and how an unlabelled observation aggregates the labelled ones.
+// Package tally holds the raw counts of one run, simulated or measured, and converts them to metric
+// values (result.Observation). Only this package defines the names, labels and order of those
+// values, and how per-topic, per-producer and per-group values are combined into an overall value.
 package tally
 
 import (
@@ -10,13 +10,13 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// RecordCounts counts a producer's records by outcome. These are the counts of the result's ledger.
+// RecordCounts counts a producer's records by outcome, such as delivered or lost.
 type RecordCounts struct {
-	Generated, Acked, Delivered                    int64
-	LostAcked, LostBuffer, LostExpired             int64
-	LostUnconfirmed, LostClientCrash               int64
-	LostRetention, LostSkipped                     int64
-	InFlight, Truncated, Phantom, DuplicatedWrites int64
+	Generated, Acked, Delivered                                     int64
+	LostAcked, LostBuffer, LostExpired                              int64
+	LostUnconfirmed, LostClientCrash                                int64
+	LostRetention, LostSkipped                                      int64
+	InFlight, Truncated, WrittenButReportedFailed, DuplicatedWrites int64
 }
 
 // add adds the counts in o to r.
@@ -33,15 +33,15 @@ func (r *RecordCounts) add(o *RecordCounts) {
 	r.LostSkipped += o.LostSkipped
 	r.InFlight += o.InFlight
 	r.Truncated += o.Truncated
-	r.Phantom += o.Phantom
+	r.WrittenButReportedFailed += o.WrittenButReportedFailed
 	r.DuplicatedWrites += o.DuplicatedWrites
 }
 
 // A Producer holds the counts of one producer, summed over its instances.
 type Producer struct {
 	RecordCounts
-	LossBound int64         // maximum number of acknowledged records that the faults could have lost
-	Latency   *stats.Sketch // produce.latency in ns
+	MaxPossibleAckedLoss int64         // maximum number of acknowledged records that the injected faults could have lost
+	Latency              *stats.Sketch // produce.latency in ns
 
 	ThrottledTime time.Duration // time for which the producer's quota throttled it
 }
@@ -49,40 +49,40 @@ type Producer struct {
 // A Topic holds the counts of one topic, aggregated over its partitions.
 type Topic struct {
 	CleanElections, UncleanElections, ISRShrinks, ISRExpands int64
-	Stall                                                    time.Duration // longest produce stall of any partition
+	LongestProduceStall                                      time.Duration // longest produce stall of any partition
 	// These durations are summed over the topic's partitions.
-	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
+	LeaderlessTime, UnderReplicatedTime, UnderMinISRTime, UnavailableTime time.Duration
 
-	Failover        *stats.Sketch // leader.failover in ns
-	PendingFailover time.Duration // longest time that any partition had been waiting for a new leader when the run ended
-	// Recovering is true if the run ended while a replica was out of sync and its broker was not down permanently.
-	// UnderReplicated is then a lower bound.
-	Recovering bool
+	FailoverTimes          *stats.Sketch // leader.failover in ns
+	LongestPendingFailover time.Duration // longest time that any partition had been waiting for a new leader when the run ended
+	// HasRecoveringReplica is true if the run ended while a replica was out of sync and its broker
+	// was not down permanently. UnderReplicatedTime is then only a lower bound.
+	HasRecoveringReplica bool
 }
 
 // A TopicConsumption holds the counts of one consumer group for one topic.
 type TopicConsumption struct {
 	Duplicated, OutOfOrder int64
 	DeliveryLatency        *stats.Sketch // delivery.latency in ns
-	CanFail                bool          // whether the scenario lets the processing of some records fail
+	CanProcessingFail      bool          // whether the scenario lets the processing of some records fail
 	Retried, DeadLettered  int64
 }
 
 // A Group holds the counts of one consumer group.
 type Group struct {
-	Rebalances   int64
-	LongestPause time.Duration // longest rebalance pause
-	HasPaused    bool          // whether any rebalance pause occurred
-	LagPeak      LagPeak
+	Rebalances            int64
+	LongestRebalancePause time.Duration // longest rebalance pause
+	HasRebalancePause     bool          // whether any rebalance pause occurred
+	LagPeak               LagPeakTracker
 
-	LagRecords, LagTime, LagCommitted *stats.Sketch // in records, ns and records; each sample is weighted by its duration in ns
-	Members                           *stats.Sketch // group size; each sample is weighted by its duration in ns
+	LagRecords, LagTime, LagCommitted *stats.Sketch // consumer lag in records, in ns, and by committed offsets; weighted by duration in ns
+	MemberCounts                      *stats.Sketch // group size; each sample is weighted by its duration in ns
 	MemberTime                        time.Duration
-	NodeWait                          time.Duration // longest time that a member waited for a node
-	NodeSeconds                       float64       // node-seconds used by the group's node pool
+	LongestWaitForNode                time.Duration // longest time that a member waited for a node
+	NodeSeconds                       float64       // total running time of the nodes in the group's node pool, in seconds
 	ThrottledTime                     time.Duration // time for which the group's quota throttled it
 
-	Consumption []TopicConsumption // indexed like the group's Topics in the Spec
+	ConsumptionByTopic []TopicConsumption // indexed like the group's Topics in the Spec
 }
 
 // RequestCounts counts the requests of one service caller by outcome. A request and all its retries
@@ -90,7 +90,7 @@ type Group struct {
 type RequestCounts struct {
 	Total, Answered, Failed, Dropped, InFlight int64
 	Latency                                    stats.Sketch // latency of answered requests, in ns
-	ViewAge                                    stats.Sketch // view.age in ns
+	TimeUntilWriteVisible                      stats.Sketch // time from a request until all services and consumers have processed it (view.age), in ns
 }
 
 // add adds the counts and distributions in o to r.
@@ -101,55 +101,57 @@ func (r *RequestCounts) add(o *RequestCounts) {
 	r.Dropped += o.Dropped
 	r.InFlight += o.InFlight
 	r.Latency.Merge(&o.Latency)
-	r.ViewAge.Merge(&o.ViewAge)
+	r.TimeUntilWriteVisible.Merge(&o.TimeUntilWriteVisible)
 }
 
-// A Service holds the available and the busy thread-seconds of one service during the load phase.
+// A Service holds the available and the busy thread-seconds of one service while the producers were
+// generating load.
 type Service struct{ ThreadSeconds, BusySeconds float64 }
 
-// A Utilization is the fraction of time for which a resource was busy. Value is valid only if Known
-// is true.
+// A Utilization is the fraction of time for which a resource was busy. BusyFraction is valid only
+// if Known is true.
 type Utilization struct {
-	Value float64
-	Known bool
+	BusyFraction float64
+	Known        bool
 }
 
 // A Broker holds the throughput and utilization of one broker.
 type Broker struct {
-	NetworkIn, NetworkOut, DiskWrite *stats.Sketch // bytes/s
+	NetworkIn, NetworkOut, DiskWrite *stats.Sketch // distribution of the throughput, in bytes/s
 	MeanUtilization                  Utilization   // utilization of the broker's busiest resource during the load phase
 	PeakUtilization                  Utilization   // utilization of the broker's busiest resource in the busiest second
 }
 
-// A Resource holds the utilization of one kind of resource on the broker that uses it most.
-type Resource struct {
+// A ResourceUtilization holds the utilization of one kind of resource, such as CPU or disk, on the
+// broker that uses it most.
+type ResourceUtilization struct {
 	Name                             string
 	MeanUtilization, PeakUtilization Utilization // average utilization, and utilization in the busiest second
 }
 
-// Counts holds everything that was counted in one replication.
+// Counts holds all raw counts of one run.
 type Counts struct {
-	Spec              *scenario.Spec
-	LoadDuration      time.Duration   // how long producers generated records
-	Producers         []Producer      // indexed like Spec.Producers
-	HasLossBounds     bool            // whether Producer.LossBound is known
-	HasThrottledTimes bool            // whether the ThrottledTime of producers and groups is known
-	Topics            []Topic         // indexed like Spec.Topics
-	Groups            []Group         // indexed like Spec.Groups
-	Brokers           []Broker        // brokers of all clusters, starting with broker 1
-	Requests          []RequestCounts // indexed like Spec.Requests
-	Services          []Service       // indexed like Spec.Services
-	Fencings          int64
-	MeanUtilization   Utilization // utilization of the busiest resource on any broker during the load phase
-	PeakUtilization   Utilization // utilization of the busiest resource on any broker in the busiest second
-	Resources         []Resource
+	Spec               *scenario.Spec
+	LoadDuration       time.Duration   // how long producers generated records
+	Producers          []Producer      // indexed like Spec.Producers
+	HasMaxPossibleLoss bool            // whether Producer.MaxPossibleAckedLoss is known
+	HasThrottledTimes  bool            // whether the ThrottledTime of producers and groups is known
+	Topics             []Topic         // indexed like Spec.Topics
+	Groups             []Group         // indexed like Spec.Groups
+	Brokers            []Broker        // brokers of all clusters, starting with broker 1
+	Requests           []RequestCounts // indexed like Spec.Requests
+	Services           []Service       // indexed like Spec.Services
+	Fencings           int64
+	MeanUtilization    Utilization // utilization of the busiest resource on any broker during the load phase
+	PeakUtilization    Utilization // utilization of the busiest resource on any broker in the busiest second
+	Resources          []ResourceUtilization
 
 	NodeSeconds float64 // total node-seconds of all nodes that run consumers, during the load phase
-	Operations  Operations
+	Operations  ClusterOperations
 }
 
-// A LagPeak tracks the peak of a consumer group's lag and how long that lag takes to drain.
-type LagPeak struct {
+// A LagPeakTracker tracks the peak of a consumer group's lag and how long that lag takes to drain.
+type LagPeakTracker struct {
 	baselineLag  int64 // lag at the end of the warm-up
 	peakLag      int64
 	peakAt       time.Duration
@@ -158,10 +160,10 @@ type LagPeak struct {
 	lastSampleAt time.Duration // time of the latest sample
 }
 
-// Observe records the group's lag at a time since the start of the run. It tracks the peak and the
-// time at which the lag has drained, that is, fallen by at least 90 % of the way from the peak to
-// its level at the end of the warm-up. inWarmup must be true until the warm-up ends.
-func (p *LagPeak) Observe(at time.Duration, lag int64, inWarmup bool) {
+// Observe records the consumer group's lag at a time since the start of the run. It tracks the peak
+// lag and when that lag drained. Lag counts as drained once it has fallen 90 % of the way from the
+// peak back to its value at the end of the warm-up. inWarmup must be true until the warm-up ends.
+func (p *LagPeakTracker) Observe(at time.Duration, lag int64, inWarmup bool) {
 	if p.lastSampleAt = at; inWarmup {
 		p.baselineLag = lag
 	}
@@ -176,7 +178,7 @@ func (p *LagPeak) Observe(at time.Duration, lag int64, inWarmup bool) {
 
 // DrainTime returns the time from the peak until the lag had drained. It returns false if there was
 // no peak or the lag has not drained.
-func (p *LagPeak) DrainTime() (time.Duration, bool) {
+func (p *LagPeakTracker) DrainTime() (time.Duration, bool) {
 	if !p.isDrained {
 		return 0, false
 	}
@@ -184,7 +186,7 @@ func (p *LagPeak) DrainTime() (time.Duration, bool) {
 }
 
 // TimeSincePeak returns the time from the peak to the latest sample.
-func (p *LagPeak) TimeSincePeak() time.Duration { return p.lastSampleAt - p.peakAt }
+func (p *LagPeakTracker) TimeSincePeak() time.Duration { return p.lastSampleAt - p.peakAt }
 
 // IsUndrained reports whether the lag has peaked and not yet drained.
-func (p *LagPeak) IsUndrained() bool { return p.peakLag > 0 && !p.isDrained }
+func (p *LagPeakTracker) IsUndrained() bool { return p.peakLag > 0 && !p.isDrained }

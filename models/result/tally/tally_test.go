@@ -27,7 +27,7 @@ func TestLagPeakDrainTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var p tally.LagPeak
+			var p tally.LagPeakTracker
 			for i, lag := range c.lags {
 				p.Observe(time.Duration(i+1)*time.Second, lag, i == 0)
 			}
@@ -46,9 +46,10 @@ func newSketch(values ...int64) *stats.Sketch {
 	return s
 }
 
-// TestUnlabelledMetricsAggregateLabelledOnes checks that an unlabelled metric is the sum for
-// counts, the worst value for durations, and the merged sketch for distributions.
-func TestUnlabelledMetricsAggregateLabelledOnes(t *testing.T) {
+// TestOverallMetricsAggregatePerLabelMetrics checks how per-topic, per-producer and per-group
+// values are combined into a metric without labels. Counts are summed, durations take the worst
+// value, and distributions are merged.
+func TestOverallMetricsAggregatePerLabelMetrics(t *testing.T) {
 	t.Parallel()
 	s := tally.Counts{
 		Spec: &scenario.Spec{
@@ -58,14 +59,14 @@ func TestUnlabelledMetricsAggregateLabelledOnes(t *testing.T) {
 			Faults:    []scenario.Fault{{At: 4 * time.Second, Kind: scenario.AddPartitions, Topic: 1, Partitions: 3}},
 		},
 		LoadDuration: 10 * time.Second,
-		Producers:    []tally.Producer{{RecordCounts: tally.RecordCounts{Generated: 3}, Latency: newSketch(1)}, {RecordCounts: tally.RecordCounts{Generated: 4, LostBuffer: 1, LostExpired: 1, Phantom: 1}, Latency: newSketch(5, 9)}},
+		Producers:    []tally.Producer{{RecordCounts: tally.RecordCounts{Generated: 3}, Latency: newSketch(1)}, {RecordCounts: tally.RecordCounts{Generated: 4, LostBuffer: 1, LostExpired: 1, WrittenButReportedFailed: 1}, Latency: newSketch(5, 9)}},
 		Topics: []tally.Topic{
-			{Stall: time.Second, Unavailable: 6 * time.Second, CleanElections: 1, Failover: newSketch(7)},
-			{Stall: 3 * time.Second, CleanElections: 2},
+			{LongestProduceStall: time.Second, UnavailableTime: 6 * time.Second, CleanElections: 1, FailoverTimes: newSketch(7)},
+			{LongestProduceStall: 3 * time.Second, CleanElections: 2},
 		},
 		Groups: []tally.Group{
-			{Rebalances: 1, LongestPause: time.Second, HasPaused: true, LagRecords: newSketch(8), Consumption: []tally.TopicConsumption{{Duplicated: 2}, {}}},
-			{Rebalances: 1, LagRecords: newSketch(4, 4, 4), Consumption: []tally.TopicConsumption{{Duplicated: 5}}},
+			{Rebalances: 1, LongestRebalancePause: time.Second, HasRebalancePause: true, LagRecords: newSketch(8), ConsumptionByTopic: []tally.TopicConsumption{{Duplicated: 2}, {}}},
+			{Rebalances: 1, LagRecords: newSketch(4, 4, 4), ConsumptionByTopic: []tally.TopicConsumption{{Duplicated: 5}}},
 		},
 	}
 	seen := map[string]result.Observation{}

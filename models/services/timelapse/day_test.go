@@ -11,8 +11,9 @@ import (
 )
 
 // TestOverloadAtPeakMatchesFluidLimit overloads a service that handles 3,200 calls/s, including
-// abandoned ones. Excess calls accumulate, and every request fails while the backlog is longer than
-// the timeout. The expected failures are the fluid limit, summed second by second.
+// abandoned ones. Excess calls accumulate, and every request fails while the queue wait exceeds the
+// timeout. The expected failures come from treating the backlog as a continuous fluid, second by
+// second.
 func TestOverloadAtPeakMatchesFluidLimit(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -25,8 +26,8 @@ requests: [{name: web, to: db, rate: {shape: diurnal, peak: 3500/s, peak_to_trou
 		t.Fatal(problems)
 	}
 	const capacity = 3200
-	p, cache := NewPlan(spec), map[string]*SteadyState{}
-	day := Day{Plan: p, CachedSteadyState: func(s *State) (*SteadyState, error) {
+	p, cache := NewModel(spec), map[string]*SteadyState{}
+	day := DayInput{Model: p, CachedSteadyState: func(s *LoadState) (*SteadyState, error) {
 		if cache[s.CacheKey(nil)] == nil {
 			cache[s.CacheKey(nil)] = p.SimulateSteadyState(s, nil)
 		}
@@ -43,8 +44,9 @@ requests: [{name: web, to: db, rate: {shape: diurnal, peak: 3500/s, peak_to_trou
 			want += arrivals
 		}
 	}
-	// At the highest speedup a sample covers 256 s, and the outage lasts 7.7 h. The tolerance
-	// allows for one sample at each end, and as much again for randomness.
+	// At the highest speedup, one simulation step covers 256 s, and the outage lasts 7.7 h. The
+	// tolerance of 4 % allows for one step at each end of the outage, and as much again for
+	// randomness.
 	got := float64(out.Requests[0].Failed)
 	if t.Logf("%.4g requests fail, and %.4g in the fluid limit", got, want); math.Abs(got/want-1) > 0.04 {
 		t.Fail()

@@ -10,25 +10,25 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A testbed runs the services of a scenario without Kafka. Requests and records arrive at rates
-// that its user sets.
-type testbed struct {
+// A serviceTestbed runs the services of a scenario without Kafka. Requests and records arrive at
+// the rates passed to runAtLoad.
+type serviceTestbed struct {
 	spec            *scenario.Spec
 	engine          sim.Engine
-	run             *services.Run
+	serviceRun      *services.Run
 	now             sim.Time
 	ratesValidUntil sim.Time        // end of the period for which the current rates apply
-	sources         []arrivalSource // the scenario's request sources, then one record source per group
+	arrivalSources  []arrivalSource // the scenario's request sources, then one record source per group
 	groups          []consumerGroup
 	consumers       []consumer
 	random          rng.Stream
 
-	requestsMade      []float64     // requests per caller since the last resetCounters
-	published         []float64     // records per service since the last resetCounters
-	timeToPublishSum  []float64     // total seconds from request to published record, per service
-	busyThreadSeconds []float64     // cumulative per service, up to the last sample
-	samplesWithQueue  []int         // consecutive samples with queued calls, per instance
-	negligibleWait    time.Duration // shorter queue waits do not count for samplesWithQueue
+	startedRequestsBySource          []float64     // requests per request source since the last resetCounters
+	publishedRecordsByService        []float64     // records per service since the last resetCounters
+	totalSecondsToPublishByService   []float64     // total seconds from request to published record, per service
+	busyThreadSeconds                []float64     // cumulative thread time per service, up to the last runAtLoad call
+	consecutiveQueuedTicksByInstance []int         // per instance, consecutive checks at which calls were waiting for a thread
+	negligibleQueueWait              time.Duration // a queue whose oldest request is younger than this counts as empty
 	// publishOutcome returns the acknowledgement latency of a record that a service publishes, and
 	// whether publishing succeeds.
 	publishOutcome func(now sim.Time, service int) (time.Duration, bool)
@@ -36,9 +36,9 @@ type testbed struct {
 
 // An arrivalSource generates requests or records at a rate.
 type arrivalSource struct {
-	rate             float64 // arrivals per second
-	untilNextArrival float64 // integral of the rate that remains until the next arrival
-	isEvenlySpaced   bool
+	rate                       float64 // arrivals per second
+	normalizedGapToNextArrival float64 // gap to the next arrival, in units of the mean gap at the current rate
+	isEvenlySpaced             bool
 }
 
 // A consumerGroup is a group of consumers that call services.
@@ -50,109 +50,109 @@ type consumerGroup struct {
 // A consumer polls the available records, and polls again when it has processed all of them, as in
 // the batch model.
 type consumer struct {
-	group              int
-	lag                int // records waiting at the brokers
-	polled, inProgress int // polled records that wait for a thread, and those that have one
+	group                            int
+	lag                              int // records waiting at the brokers
+	polledRecords, recordsInProgress int // polled records that wait for a thread, and those that have one
 }
 
 // The kinds of testbed events.
 const (
 	evService     sim.Kind = iota
-	evArrival              // the entity is an index into testbed.sources
-	evPublishDone          // the entity is 1 on success; the argument is the ticket
+	evArrival              // a request or record arrives; the entity is an index into arrivalSources
+	evPublishDone          // a publish ends; the entity is 1 on success, and the argument is its ticket
 )
 
 // newTestbed returns a testbed with the given number of consumers in each group.
-func (p *Plan) newTestbed(members []int, seed uint64, onRequestEnd func(now, since sim.Time, caller int, outcome services.RequestOutcome)) *testbed {
-	const negligibleWaitsPerSample = 20 // a 1 % overload builds up such a wait within the warm-up
-	spec := p.spec
-	r := &testbed{
-		spec: spec, negligibleWait: p.sampleInterval / negligibleWaitsPerSample, random: rng.New(seed, "services", "lapse"), requestsMade: make([]float64, len(spec.Requests)),
-		published: make([]float64, len(spec.Services)), timeToPublishSum: make([]float64, len(spec.Services)), busyThreadSeconds: make([]float64, len(spec.Services)),
+func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, since sim.Time, caller int, outcome services.RequestOutcome)) *serviceTestbed {
+	const negligibleWaitsPerSample = 20 // with a 1 % overload, the queue wait reaches 1/20 of a tick during the warm-up
+	spec := m.spec
+	tb := &serviceTestbed{
+		spec: spec, negligibleQueueWait: m.tickInterval / negligibleWaitsPerSample, random: rng.New(seed, "services", "lapse"), startedRequestsBySource: make([]float64, len(spec.Requests)),
+		publishedRecordsByService: make([]float64, len(spec.Services)), totalSecondsToPublishByService: make([]float64, len(spec.Services)), busyThreadSeconds: make([]float64, len(spec.Services)),
 	}
 	for i := range spec.Requests {
-		r.sources = append(r.sources, arrivalSource{isEvenlySpaced: spec.Requests[i].Arrivals == scenario.EvenlySpaced})
+		tb.arrivalSources = append(tb.arrivalSources, arrivalSource{isEvenlySpaced: spec.Requests[i].Arrivals == scenario.EvenlySpacedArrivals})
 	}
 	calls := make([][]int, len(spec.Groups))
 	for g := range spec.Groups {
 		calls[g] = spec.Groups[g].Processing.Calls
-		r.sources, r.groups = append(r.sources, arrivalSource{}), append(r.groups, consumerGroup{firstConsumer: len(r.consumers), consumerCount: members[g]})
+		tb.arrivalSources, tb.groups = append(tb.arrivalSources, arrivalSource{}), append(tb.groups, consumerGroup{firstConsumer: len(tb.consumers), consumerCount: members[g]})
 		for range members[g] {
-			r.consumers = append(r.consumers, consumer{group: g})
+			tb.consumers = append(tb.consumers, consumer{group: g})
 		}
 	}
-	for i := range r.sources {
-		r.sources[i].untilNextArrival = r.drawGap(i)
+	for i := range tb.arrivalSources {
+		tb.arrivalSources[i].normalizedGapToNextArrival = tb.drawNormalizedArrivalGap(i)
 	}
-	r.run = services.New(services.Options{
-		Services: spec.Services, Requests: spec.Requests, ConsumerCalls: calls, Seed: seed, Environment: r, OnRequestEnd: onRequestEnd,
-		Engine: &r.engine, EventKind: evService, WarmupEnd: sim.Never, End: sim.Never,
+	tb.serviceRun = services.New(services.Options{
+		Services: spec.Services, Requests: spec.Requests, ServicesCalledByGroup: calls, Seed: seed, Environment: tb, OnRequestEnd: onRequestEnd,
+		Engine: &tb.engine, EventKind: evService, WarmupEnd: sim.Never, End: sim.Never,
 	})
-	r.samplesWithQueue = make([]int, r.run.InstanceCount())
-	return r
+	tb.consecutiveQueuedTicksByInstance = make([]int, tb.serviceRun.InstanceCount())
+	return tb
 }
 
-func (r *testbed) drawGap(source int) float64 {
-	if r.sources[source].isEvenlySpaced {
+func (tb *serviceTestbed) drawNormalizedArrivalGap(source int) float64 {
+	if tb.arrivalSources[source].isEvenlySpaced {
 		return 1
 	}
-	return r.random.Exp()
+	return tb.random.Exp()
 }
 
-// runSample runs the testbed for duration d at the given load, and returns the busy thread-seconds
+// runAtLoad runs the testbed for duration d at the given load, and returns the busy thread-seconds
 // of each service in that time.
-func (r *testbed) runSample(load []float64, d time.Duration) []float64 {
-	r.ratesValidUntil = r.now.Add(d)
-	for i := range r.sources {
-		r.sources[i].rate = load[i]
-		r.scheduleNextArrival(r.now, i)
+func (tb *serviceTestbed) runAtLoad(load []float64, d time.Duration) []float64 {
+	tb.ratesValidUntil = tb.now.Add(d)
+	for i := range tb.arrivalSources {
+		tb.arrivalSources[i].rate = load[i]
+		tb.scheduleNextArrival(tb.now, i)
 	}
-	for at, _ := r.engine.PeekTime(); at <= r.ratesValidUntil; at, _ = r.engine.PeekTime() {
-		switch e, _ := r.engine.Next(); e.Kind {
+	for at, _ := tb.engine.NextEventTime(); at <= tb.ratesValidUntil; at, _ = tb.engine.NextEventTime() {
+		switch e, _ := tb.engine.Next(); e.Kind {
 		case evService:
-			r.run.HandleEvent(e.At, e.Entity, e.Arg)
+			tb.serviceRun.HandleEvent(e.At, e.Entity, e.Arg)
 		case evArrival:
-			r.onArrival(e.At, int(e.Entity))
+			tb.onArrival(e.At, int(e.Entity))
 		case evPublishDone:
-			r.run.CompletePublish(e.At, e.Arg, e.Entity == 1)
+			tb.serviceRun.CompletePublish(e.At, e.Arg, e.Entity == 1)
 		}
 	}
-	r.now = r.ratesValidUntil
-	for i := range r.samplesWithQueue {
-		if r.samplesWithQueue[i]++; r.run.OldestQueuedSince(i) > r.now.Add(-r.negligibleWait) {
-			r.samplesWithQueue[i] = 0
+	tb.now = tb.ratesValidUntil
+	for i := range tb.consecutiveQueuedTicksByInstance {
+		if tb.consecutiveQueuedTicksByInstance[i]++; tb.serviceRun.OldestQueuedRequestStart(i) > tb.now.Add(-tb.negligibleQueueWait) {
+			tb.consecutiveQueuedTicksByInstance[i] = 0
 		}
 	}
-	busy := make([]float64, len(r.busyThreadSeconds))
-	for i, s := range r.run.ThreadUsage(r.now) {
-		busy[i], r.busyThreadSeconds[i] = s.BusySeconds-r.busyThreadSeconds[i], s.BusySeconds
+	busy := make([]float64, len(tb.busyThreadSeconds))
+	for i, s := range tb.serviceRun.ThreadUsage(tb.now) {
+		busy[i], tb.busyThreadSeconds[i] = s.BusySeconds-tb.busyThreadSeconds[i], s.BusySeconds
 	}
 	return busy
 }
 
 // scheduleNextArrival schedules the next arrival of source i, if it falls within the period of the
 // current rate.
-func (r *testbed) scheduleNextArrival(now sim.Time, i int) {
-	s := &r.sources[i]
-	if rest := s.rate * r.ratesValidUntil.Sub(now).Seconds(); s.untilNextArrival >= rest {
-		s.untilNextArrival -= rest
+func (tb *serviceTestbed) scheduleNextArrival(now sim.Time, i int) {
+	s := &tb.arrivalSources[i]
+	if rest := s.rate * tb.ratesValidUntil.Sub(now).Seconds(); s.normalizedGapToNextArrival >= rest {
+		s.normalizedGapToNextArrival -= rest
 		return
 	}
-	r.engine.Schedule(min(r.ratesValidUntil, now.Add(time.Duration(s.untilNextArrival/s.rate*float64(time.Second)))), evArrival, sim.Entity(i), 0)
-	s.untilNextArrival = r.drawGap(i)
+	tb.engine.Schedule(min(tb.ratesValidUntil, now.Add(time.Duration(s.normalizedGapToNextArrival/s.rate*float64(time.Second)))), evArrival, sim.Entity(i), 0)
+	s.normalizedGapToNextArrival = tb.drawNormalizedArrivalGap(i)
 }
 
-func (r *testbed) onArrival(now sim.Time, source int) {
-	r.scheduleNextArrival(now, source)
-	if source < len(r.requestsMade) {
-		r.requestsMade[source]++
-		r.run.StartRequest(now, source)
+func (tb *serviceTestbed) onArrival(now sim.Time, source int) {
+	tb.scheduleNextArrival(now, source)
+	if source < len(tb.startedRequestsBySource) {
+		tb.startedRequestsBySource[source]++
+		tb.serviceRun.StartRequest(now, source)
 		return
 	}
-	if g := &r.groups[source-len(r.requestsMade)]; g.consumerCount > 0 {
+	if g := &tb.groups[source-len(tb.startedRequestsBySource)]; g.consumerCount > 0 {
 		g.nextConsumer = (g.nextConsumer + 1) % g.consumerCount
-		r.consumers[g.firstConsumer+g.nextConsumer].lag++
-		r.processRecords(now, g.firstConsumer+g.nextConsumer)
+		tb.consumers[g.firstConsumer+g.nextConsumer].lag++
+		tb.processRecords(now, g.firstConsumer+g.nextConsumer)
 	}
 }
 
@@ -160,62 +160,62 @@ func (r *testbed) onArrival(now sim.Time, source int) {
 // that waiting for the last record of a poll has a negligible effect.
 const maxSimulatedPollRecords = 2000
 
-func pollSize(g *scenario.Group) int {
+func recordsPerPoll(g *scenario.Group) int {
 	return int(min(max(1, g.Config.MaxPollRecords), maxSimulatedPollRecords))
 }
 
 // processRecords hands polled records to a consumer's free threads, and polls again if the previous
 // poll is finished.
-func (r *testbed) processRecords(now sim.Time, i int) {
-	m := &r.consumers[i]
-	g := &r.spec.Groups[m.group]
-	if m.polled+m.inProgress == 0 {
-		m.polled = min(m.lag, pollSize(g))
-		m.lag -= m.polled
+func (tb *serviceTestbed) processRecords(now sim.Time, i int) {
+	c := &tb.consumers[i]
+	g := &tb.spec.Groups[c.group]
+	if c.polledRecords+c.recordsInProgress == 0 {
+		c.polledRecords = min(c.lag, recordsPerPoll(g))
+		c.lag -= c.polledRecords
 	}
-	for ; m.polled > 0 && m.inProgress < max(1, g.Processing.Threads); m.polled, m.inProgress = m.polled-1, m.inProgress+1 {
-		r.run.CallFromConsumer(now.Add(g.Processing.Time), m.group, int32(i), 0)
+	for ; c.polledRecords > 0 && c.recordsInProgress < max(1, g.Processing.Threads); c.polledRecords, c.recordsInProgress = c.polledRecords-1, c.recordsInProgress+1 {
+		tb.serviceRun.CallFromConsumer(now.Add(g.Processing.Time), c.group, int32(i), 0)
 	}
 }
 
 // OnResponse implements services.Environment. The testbed's consumers have no failure handling and
 // retry until they succeed.
-func (r *testbed) OnResponse(now sim.Time, consumerID int32, _ int64, _ bool) {
-	r.consumers[consumerID].inProgress--
-	r.groups[r.consumers[consumerID].group].processedRecords++
-	r.processRecords(now, int(consumerID))
+func (tb *serviceTestbed) OnResponse(now sim.Time, consumerID int32, _ int64, _ bool) {
+	tb.consumers[consumerID].recordsInProgress--
+	tb.groups[tb.consumers[consumerID].group].processedRecords++
+	tb.processRecords(now, int(consumerID))
 }
 
 // Publish implements services.Environment.
-func (r *testbed) Publish(now sim.Time, p services.Publication) {
-	r.published[p.Service]++
-	r.timeToPublishSum[p.Service] += now.Sub(p.RequestStart).Seconds()
-	after, succeeded := r.publishOutcome(now, p.Service)
+func (tb *serviceTestbed) Publish(now sim.Time, p services.PublishedRecord) {
+	tb.publishedRecordsByService[p.Service]++
+	tb.totalSecondsToPublishByService[p.Service] += now.Sub(p.RequestStart).Seconds()
+	after, succeeded := tb.publishOutcome(now, p.Service)
 	if !succeeded {
-		r.engine.Schedule(now.Add(after), evPublishDone, 0, p.Ticket)
+		tb.engine.Schedule(now.Add(after), evPublishDone, 0, p.CompletionTicket)
 		return
 	}
-	r.engine.Schedule(now.Add(after), evPublishDone, 1, p.Ticket)
+	tb.engine.Schedule(now.Add(after), evPublishDone, 1, p.CompletionTicket)
 }
 
 // giveUnlimitedBacklog gives each consumer of a group more records than it can ever process.
-func (r *testbed) giveUnlimitedBacklog(group int) {
-	g := &r.groups[group]
+func (tb *serviceTestbed) giveUnlimitedBacklog(group int) {
+	g := &tb.groups[group]
 	for i := g.firstConsumer; i < g.firstConsumer+g.consumerCount; i++ {
-		r.consumers[i].lag = math.MaxInt / 2
-		r.processRecords(r.now, i)
+		tb.consumers[i].lag = math.MaxInt / 2
+		tb.processRecords(tb.now, i)
 	}
 }
 
-// setFault starts or ends a fault on the instances that it targets.
-func (r *testbed) setFault(f *scenario.Fault, active bool) {
-	for n := range r.spec.Services[f.Target.Service].Instances {
+// setFaultActive starts or ends a fault on the instances that it targets.
+func (tb *serviceTestbed) setFaultActive(f *scenario.Fault, active bool) {
+	for n := range tb.spec.Services[f.Target.Service].Instances {
 		switch {
 		case f.Target.Node != 0 && f.Target.Node != n+1:
 		case active:
-			r.run.InjectFault(r.now, f.Target.Service, n, services.InstanceFaultOf(f))
+			tb.serviceRun.InjectFault(tb.now, f.Target.Service, n, services.InstanceFaultOf(f))
 		default:
-			r.run.ClearFault(f.Target.Service, n, services.InstanceFaultOf(f))
+			tb.serviceRun.ClearFault(f.Target.Service, n, services.InstanceFaultOf(f))
 		}
 	}
 }

@@ -1,6 +1,6 @@
 # The throttle is below the traffic, so the replacement never finishes. Each of the 12 partitions
 # lacks a replica from 6 h until the end of the run, which is 259,200 s in all.
-# The value is a lower bound and passes no upper limit, so TestUnfinishedReplacementPassesNoObjective checks it from above.
+# The value is a lower bound and passes no upper limit, so TestUnfinishedBrokerReplacementCannotPassTimeObjectives checks it from above.
 scenario: unfinished-replacement
 duration: 12 h
 replications: 1

@@ -1,9 +1,10 @@
 // Package drill simulates failures and healthy days on a cluster, in order to evaluate alert rules
-// and to generate new ones.
+// and to generate new ones. A healthy day has only routine events, such as deployments and GC
+// pauses.
 //
-// failures.go and healthy.go derive the scenarios from the user's scenario. signals.go defines the
-// expressions that generated rules use, fit.go chooses their thresholds, and write.go writes the
-// rule file.
+// failures.go and healthy.go derive the scenarios from the user's scenario. rule_templates.go
+// defines the expressions that generated rules use, fit.go chooses their thresholds, and write.go
+// writes the rule file.
 package drill
 
 import (
@@ -27,11 +28,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Options configures a drill.
+// Options configures the simulations on which alert rules are tested.
 type Options struct {
 	DetectionDeadline time.Duration // time within which a failure must be detected
-	HealthyDays       int           // healthy days to simulate; 0 means a month, or fewer for a large cluster
-	Runs              int           // runs per failure
+	HealthyDays       int           // days without failures to simulate; 0 means a month, or fewer for a large cluster
+	RunsPerFailure    int           // runs per failure
 	Cache             *models.Cache
 	Progress          func(what string, done, total int) // never called concurrently; may be nil
 }
@@ -39,12 +40,12 @@ type Options struct {
 // A Drill holds the simulated failures of a cluster, against which alert rules can be evaluated.
 type Drill struct {
 	Options
-	original  *scenario.Spec
-	base      *scenario.Spec // the user's scenario without its faults
-	modelName string         // model for healthy days and for the failures that it supports
-	baseline  *failure       // control run without any fault
-	failures  []*failure
-	skipped   []string
+	userSpec        *scenario.Spec
+	faultFreeSpec   *scenario.Spec // the user's scenario without its faults
+	modelName       string         // simulation model, "flow" or "batch"; some failures need the batch model anyway
+	baseline        *failure       // control run without any fault
+	failures        []*failure
+	skippedFailures []string
 }
 
 // New simulates a standard set of failures on a scenario, which must have topics and producers.
@@ -53,8 +54,8 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, err
 	if len(problems) > 0 {
 		return nil, problems[0]
 	}
-	base.Faults, base.Warnings = nil, nil // healthy days must not include the fleet's random faults
-	d := &Drill{Options: options, original: spec, base: base, modelName: "flow"}
+	base.Faults, base.Warnings = nil, nil // drop randomly occurring faults too, so that healthy days have none
+	d := &Drill{Options: options, userSpec: spec, faultFreeSpec: base, modelName: "flow"}
 	if _, err := models.ChooseModel(base, "flow"); err != nil {
 		d.modelName = "batch"
 	}
@@ -74,9 +75,9 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, err
 	}
 	d.failures = slices.DeleteFunc(d.failures, func(f *failure) bool {
 		if f.skipReason != "" {
-			d.skipped = append(d.skipped, f.name+": "+f.skipReason)
+			d.skippedFailures = append(d.skippedFailures, f.name+": "+f.skipReason)
 		}
-		if f.lostRecords <= 2*d.baseline.lostRecords { // the baseline can lose records too, for example by skipping failed ones
+		if f.lostRecords <= 2*d.baseline.lostRecords { // ignore losses that also occur without a fault, such as skipped records
 			f.lostRecords = 0
 		}
 		f.violatedObjectives = slices.DeleteFunc(f.violatedObjectives, func(objective string) bool { return slices.Contains(d.baseline.violatedObjectives, objective) })
@@ -108,7 +109,7 @@ func (d *Drill) runParallel(stage string, n int, do func(i int) error) error {
 // run order.
 func (d *Drill) optionsCollectingScrapes(model string, runs *[]*scrape.Run) models.Options {
 	return models.Options{
-		Plane: model, Workers: 1, Cache: d.Cache, IncidentSamples: 1, // the smallest number of incident samples that the flow model accepts
+		Plane: model, Workers: 1, Cache: d.Cache, SamplesPerIncident: 1, // the flow model must simulate each incident at least once
 		EvaluateAlerts: func(_ context.Context, run *scrape.Run) ([]result.Alert, error) {
 			*runs = append(*runs, run)
 			return nil, nil
@@ -134,20 +135,20 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 	for n, run := range f.runs { // trim each run to the period in which rules are evaluated
 		spec := *run.Spec
 		spec.Duration = min(spec.Duration, f.startsAt+d.observationPeriod())
-		if len(spec.Faults) == 0 && f != d.baseline { // the failure is a change in the load, so mark its start with a fault
+		if len(spec.Faults) == 0 && f != d.baseline { // a load change injects no fault, so add a dummy fault to mark its start
 			spec.Faults = []scenario.Fault{{At: f.startsAt, Kind: scenario.ProducerCrash, Duration: scenario.Forever}}
-			run.WithoutFaults = func(context.Context) (*scrape.Run, error) { return d.baseline.runs[n], nil }
+			run.SimulateWithoutFaults = func(context.Context) (*scrape.Run, error) { return d.baseline.runs[n], nil }
 		}
-		run.Spec, run.Count = &spec, min(run.Count, run.FirstScrapeFrom(spec.Duration))
+		run.Spec, run.Count = &spec, min(run.Count, run.FirstScrapeAtOrAfter(spec.Duration))
 	}
-	for _, name := range result.LostNames() {
+	for _, name := range result.LostRecordMetricNames() {
 		if m, found := set.Metric(name); found && m.Mean > 0 {
 			f.lostRecords += m.Mean
 		}
 	}
 	for i, o := range objectives.Evaluate(set, f.spec) {
-		// A few runs rarely give a conclusive verdict, so a time above its limit also counts as a
-		// violation.
+		// A few runs rarely give a conclusive verdict on an objective. An objective on a duration
+		// therefore also counts as violated if the observed duration merely exceeds its limit.
 		objective := &f.spec.Objectives[i]
 		late := o.Unit == "s" && o.Observed > o.Limit && (objective.Op == scenario.OpLess || objective.Op == scenario.OpLessEqual)
 		if objective.Alert == nil && (o.Verdict == result.Fail || late) {
@@ -162,7 +163,7 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 func (f *failure) describeImpact() string {
 	var parts []string
 	if f.lostRecords > 0 {
-		parts = append(parts, "loses "+result.Plural(int(math.Ceil(result.RoundSignificant(f.lostRecords, 3))), "record"))
+		parts = append(parts, "loses "+result.FormatCount(int(math.Ceil(result.RoundSignificant(f.lostRecords, 3))), "record"))
 	}
 	if len(f.violatedObjectives) > 0 {
 		parts = append(parts, "breaks "+strings.Join(f.violatedObjectives, ", "))
@@ -172,8 +173,9 @@ func (f *failure) describeImpact() string {
 
 func (f *failure) isSignificant() bool { return f.isPermanent || f.describeImpact() != "" }
 
-// forEachHealthyDay simulates the healthy days, numbered from first, and calls visit concurrently
-// with the scrapes of each. Their faults count as maintenance, not as failures.
+// forEachHealthyDay simulates the days without failures, numbered from first, and calls visit
+// concurrently with the scrapes of each day. The restarts and pauses injected on these days count
+// as maintenance, not as failures.
 func (d *Drill) forEachHealthyDay(ctx context.Context, stage string, first int, visit func(day int, run *scrape.Run) error) error {
 	return d.runParallel(stage, d.HealthyDays, func(day int) error {
 		var runs []*scrape.Run
@@ -186,12 +188,13 @@ func (d *Drill) forEachHealthyDay(ctx context.Context, stage string, first int, 
 	})
 }
 
-// EvaluateRules measures how well rules detect the failures and how often they fire on healthy
-// days. It uses different healthy days from those to which GenerateRules fits thresholds.
+// EvaluateRules measures how well alert rules detect the simulated failures and how often they fire
+// on days without failures. To avoid overfitting, these days differ from the days to which
+// GenerateRules fits its thresholds.
 func (d *Drill) EvaluateRules(ctx context.Context, rules *alerts.Rules) (*quality.Quality, error) {
 	q := &quality.Quality{
-		Scenario: d.original.Name, DetectionDeadline: d.DetectionDeadline.Seconds(), ScrapeInterval: d.base.Scrape.EffectiveInterval().Seconds(), HealthyDays: d.HealthyDays, HealthyDayDescription: d.describeHealthyDay(),
-		Skipped: append([]string{}, d.skipped...), Limitations: []string{},
+		Scenario: d.userSpec.Name, DetectionDeadline: d.DetectionDeadline.Seconds(), ScrapeInterval: d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), HealthyDays: d.HealthyDays, HealthyDayDescription: d.describeHealthyDay(),
+		SkippedFailures: append([]string{}, d.skippedFailures...), Limitations: []string{},
 	}
 	days := make([][]result.Alert, d.HealthyDays)
 	if err := d.forEachHealthyDay(ctx, "healthy days", (d.HealthyDays+daysPerWeek-1)/daysPerWeek*daysPerWeek, func(day int, run *scrape.Run) (err error) {
@@ -226,8 +229,9 @@ func (d *Drill) EvaluateRules(ctx context.Context, rules *alerts.Rules) (*qualit
 	return q, nil
 }
 
-// predictPendingFirings counts a still pending alert as firing at its due time, if it became
-// pending within deadline of a permanent failure.
+// predictPendingFirings treats an alert that was still pending when a run ended as firing once its
+// "for" duration has passed. It does so only if the alert became pending within deadline after the
+// start of the failure, which must be permanent.
 func predictPendingFirings(a *result.Alert, deadline time.Duration) {
 	for run, due := range a.Due {
 		if since := due - float64(a.For); math.IsNaN(a.Times[run]) && since >= 0 && since <= deadline.Seconds() {

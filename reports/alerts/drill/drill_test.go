@@ -18,9 +18,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestFittedRuleSeparatesDeploysFromFailures uses a deploy that raises the lag from 100 to 5,000
-// for four scrapes, and a failure that adds 1,000 at each scrape. A "for" duration that outlasts
-// the deploy gives the widest gap.
+// TestFittedRuleSeparatesDeploysFromFailures uses a deployment that raises the lag from 100 to
+// 5,000 for four scrapes, and a failure that adds 1,000 at each scrape. A "for" duration that
+// outlasts the deployment allows a threshold that separates the two most clearly.
 func TestFittedRuleSeparatesDeploysFromFailures(t *testing.T) {
 	t.Parallel()
 	const rows, inTime = 40, 19
@@ -29,23 +29,25 @@ func TestFittedRuleSeparatesDeploysFromFailures(t *testing.T) {
 	for k := range failure {
 		failure[k] = 1000 * float64(k)
 	}
-	x := &fittedRule{signal: signal{kind: tooHigh}}
-	x.healthyProfiles, x.failureProfiles = []severityProfile{x.severityProfileOf(day, 0, len(day), rows)}, [][]severityProfile{{x.severityProfileOf(failure, 0, inTime, rows)}}
-	x.chooseForAndThreshold([]failureRun{{0, 0}}, inTime)
-	// With "for" durations of 5 scrapes or more, 150 is a safe threshold. Up to 17 scrapes, the
-	// failure stays well above it: (18 − 17) · 1,000.
-	if x.forScrapes != 11 || x.ruleThreshold() != 600 {
-		t.Errorf("for %d scrapes above %v, want 11 and 600", x.forScrapes, x.ruleThreshold())
+	x := &fittedRule{ruleTemplate: ruleTemplate{conditionKind: alertAboveThreshold}}
+	x.peaksByHealthyDay, x.peaksByFailureRun = []sustainedPeaks{x.computeSustainedPeaks(day, 0, len(day), rows)}, [][]sustainedPeaks{{x.computeSustainedPeaks(failure, 0, inTime, rows)}}
+	x.chooseForDurationAndThreshold([]failureRun{{0, 0}}, inTime)
+	// With a "for" duration of 5 scrapes or more, a threshold of 150 causes no false alarms. With a
+	// duration of up to 17 scrapes, the failure sustains a lag of at least (18 − 17) · 1,000, well
+	// above that threshold. The fit picks the middle duration, 11.
+	if x.forDurationInScrapes != 11 || x.ruleThreshold() != 600 {
+		t.Errorf("for %d scrapes above %v, want 11 and 600", x.forDurationInScrapes, x.ruleThreshold())
 	}
-	always := &fittedRule{signal: signal{kind: booleanCondition}}
-	always.healthyProfiles = []severityProfile{always.severityProfileOf(day, 0, len(day), rows)}
-	if always.chooseForAndThreshold(nil, inTime); always.forScrapes != -1 {
-		t.Errorf("what is true all day has a rule that waits for %d scrapes", always.forScrapes)
+	always := &fittedRule{ruleTemplate: ruleTemplate{conditionKind: booleanCondition}}
+	always.peaksByHealthyDay = []sustainedPeaks{always.computeSustainedPeaks(day, 0, len(day), rows)}
+	if always.chooseForDurationAndThreshold(nil, inTime); always.forDurationInScrapes != -1 {
+		t.Errorf("what is true all day has a rule that waits for %d scrapes", always.forDurationInScrapes)
 	}
 }
 
-// TestQualityOfGeneratedAndHandwrittenRules uses a producer with acks=1, which loses records during
-// a leader pause that is shorter than a restart.
+// TestQualityOfGeneratedAndHandwrittenRules rates generated and handwritten alert rules on the same
+// failures. Its producer uses acks=1, so it loses records even in a leader pause that is shorter
+// than a routine restart.
 func TestQualityOfGeneratedAndHandwrittenRules(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -61,7 +63,7 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	d, err := New(t.Context(), spec, Options{DetectionDeadline: 4 * time.Minute, HealthyDays: 2, Runs: 1, Cache: &models.Cache{}})
+	d, err := New(t.Context(), spec, Options{DetectionDeadline: 4 * time.Minute, HealthyDays: 2, RunsPerFailure: 1, Cache: &models.Cache{}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,12 +73,12 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	}
 	for _, f := range q.Failures {
 		isExplained := slices.ContainsFunc(q.Limitations, func(sentence string) bool { return strings.Contains(sentence, f.Name) })
-		if brief := strings.Contains(f.Name, "pauses") || strings.Contains(f.Name, "is back"); f.IsSignificant && f.Detected == isExplained || !brief && !f.Detected {
-			t.Errorf("%s (%s): noticed is %v, and a sentence on it %v", f.Name, f.Impact, f.Detected, isExplained)
+		if brief := strings.Contains(f.Name, "pauses") || strings.Contains(f.Name, "is back"); f.IsSignificant && f.DetectedInTime == isExplained || !brief && !f.DetectedInTime {
+			t.Errorf("%s (%s): noticed is %v, and a sentence on it %v", f.Name, f.Impact, f.DetectedInTime, isExplained)
 		}
 	}
 	if q.FalseAlarmsPerMonth() > 0 || len(q.Failures) < 13 || len(q.Rules) != 10 {
-		t.Errorf("%v false alarms a month by %d rules, %d failures; not simulated: %v", q.FalseAlarmsPerMonth(), len(q.Rules), len(q.Failures), q.Skipped)
+		t.Errorf("%v false alarms a month by %d rules, %d failures; not simulated: %v", q.FalseAlarmsPerMonth(), len(q.Rules), len(q.Failures), q.SkippedFailures)
 	}
 	checkNoAlertsDuringReassignment(t, text)
 
@@ -89,8 +91,8 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 		t.Fatal(err)
 	}
 	dead := q.Failures[slices.IndexFunc(q.Failures, func(f quality.Failure) bool { return f.Name == "all consumers die" })]
-	if !q.Rules[0].AlwaysFires || dead.Detected || q.Rules[1].FalseAlarmsPerMonth == 0 || len(q.RedundantRules) != 1 || !slices.Equal(q.RedundantRules[0], []string{"ByBroker", "ByPartition"}) ||
-		math.IsNaN(float64(q.Failures[0].First.TimeToFire.P50)) {
+	if !q.Rules[0].AlwaysFires || dead.DetectedInTime || q.Rules[1].FalseAlarmsPerMonth == 0 || len(q.RedundantRules) != 1 || !slices.Equal(q.RedundantRules[0], []string{"ByBroker", "ByPartition"}) ||
+		math.IsNaN(float64(q.Failures[0].EarliestDetection.TimeToFire.P50)) {
 		t.Errorf("a rule that always fires tells of nothing, and two on the ISR say the same and fire at restarts; got %+v", q)
 	}
 	if q.DetectsAnyFailure(3) {
@@ -131,7 +133,7 @@ faults: [{at: 30 min, kind: reassign, topics: [orders], to: [2, 3, 4], throttle:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: "flow", Workers: 1, IncidentSamples: 1, EvaluateAlerts: rules.Evaluate})
+	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: "flow", Workers: 1, SamplesPerIncident: 1, EvaluateAlerts: rules.Evaluate})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,13 +17,13 @@ import (
 
 // A failure is one kind of failure, with the scenario that simulates it and the results.
 type failure struct {
-	name          string
-	spec          *scenario.Spec
-	startsAt      time.Duration
-	isPermanent   bool   // persists until an operator intervenes
-	isUserDefined bool   // built from the faults in the user's scenario
-	intendedRule  string // name of the generated rule that should detect this failure
-	skipReason    string // why the failure was not simulated; "" if it was
+	name              string
+	spec              *scenario.Spec
+	startsAt          time.Duration
+	isPermanent       bool   // persists until an operator intervenes
+	isUserDefined     bool   // built from the faults in the user's scenario
+	expectedAlertName string // name of the generated alert rule that should detect this failure
+	skipReason        string // why the failure was not simulated; "" if it was
 
 	runs               []*scrape.Run
 	lostRecords        float64  // mean number of records lost per run
@@ -39,15 +39,15 @@ func (d *Drill) observationPeriod() time.Duration {
 	return max(2*d.DetectionDeadline, 20*time.Minute)
 }
 
-// planFailures builds the list of failures. Each affects all clusters, or all consumer groups, at
-// once.
+// planFailures builds the list of failures to simulate. Each failure is injected into all clusters,
+// or all consumer groups, at once.
 func (d *Drill) planFailures() {
 	at := time.Minute
 	if d.modelName == "flow" {
 		at = 10 * time.Minute // gives autoscalers time to stabilize
 	}
-	peak := func(c *scenario.RateCurve) unit.Rate { return slices.Max(d.dailyRates(c)) }
-	trough := func(c *scenario.RateCurve) unit.Rate { return slices.Min(d.dailyRates(c)) }
+	peak := func(c *scenario.RateCurve) unit.Rate { return slices.Max(d.recordRatesOverDay(c)) }
+	trough := func(c *scenario.RateCurve) unit.Rate { return slices.Min(d.recordRatesOverDay(c)) }
 	add := func(f failure, load func(*scenario.RateCurve) unit.Rate, faults func(*scenario.Spec) []scenario.Fault) {
 		f.startsAt, f.spec = at, d.constantLoadSpec(at+d.observationPeriod(), load)
 		if f.spec.Faults = faults(f.spec); len(f.spec.Faults) == 0 { // the failure does not apply to this cluster
@@ -61,46 +61,46 @@ func (d *Drill) planFailures() {
 		d.failures = append(d.failures, &f)
 	}
 	d.baseline = &failure{spec: d.constantLoadSpec(at+d.observationPeriod(), peak), startsAt: at}
-	d.planUserFailures()
+	d.planUserDefinedFailures()
 	const forever = scenario.Forever
-	add(failure{name: "a broker dies", intendedRule: brokerDownAlert}, peak, leaderFaults(scenario.BrokerCrash, forever))
-	add(failure{name: "a broker freezes", intendedRule: brokerDownAlert}, peak, leaderFaults(scenario.BrokerPause, forever))
-	add(failure{name: "two brokers die", intendedRule: underMinISRAlert}, peak, twoBrokerCrashFaults)
-	add(failure{name: "a rack is lost", intendedRule: underReplicatedAlert}, peak, rackLossFaults)
-	add(failure{name: "a leader is cut off from the other servers", intendedRule: underReplicatedAlert}, peak, leaderIsolationFaults)
-	add(failure{name: "most controllers die", intendedRule: noControllerAlert}, peak, quorumLossFaults)
+	add(failure{name: "a broker dies", expectedAlertName: brokerDownAlert}, peak, leaderFaults(scenario.BrokerCrash, forever))
+	add(failure{name: "a broker freezes", expectedAlertName: brokerDownAlert}, peak, leaderFaults(scenario.BrokerPause, forever))
+	add(failure{name: "two brokers die", expectedAlertName: underMinISRAlert}, peak, twoBrokerCrashFaults)
+	add(failure{name: "a rack is lost", expectedAlertName: underReplicatedAlert}, peak, rackLossFaults)
+	add(failure{name: "a leader is cut off from the other servers", expectedAlertName: underReplicatedAlert}, peak, leaderIsolationFaults)
+	add(failure{name: "most controllers die", expectedAlertName: noControllerAlert}, peak, quorumLossFaults)
 	add(failure{name: "a broker crashes and is back in 30 s"}, peak, leaderFaults(scenario.BrokerCrash, 30*time.Second))
 	add(failure{name: "a leader pauses for 15 s"}, peak, leaderFaults(scenario.BrokerPause, 15*time.Second))
 	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak, leaderFaults(scenario.DiskLoss, 2*time.Minute))
 	add(failure{name: "a consumer crashes and is back in 1 min"}, peak, consumerFaults(scenario.ConsumerCrash, 1, time.Minute, 0))
-	add(failure{name: "a consumer hangs", intendedRule: partitionLagAlert}, peak, consumerFaults(scenario.SlowDownstream, 1, forever, 0.01))
-	add(failure{name: "consumers manage 70 % of the load", intendedRule: lagHighAlert}, peak, consumerFaults(scenario.SlowDownstream, 0, forever, 0.7))
-	add(failure{name: "all consumers die", intendedRule: lagHighAlert}, peak, consumerFaults(scenario.ConsumerCrash, 0, forever, 0))
-	if slices.ContainsFunc(loadCurves(d.base), func(c *scenario.RateCurve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
-		add(failure{name: "all consumers die at the lowest load", intendedRule: lagHighAlert}, trough, consumerFaults(scenario.ConsumerCrash, 0, forever, 0))
+	add(failure{name: "a consumer hangs", expectedAlertName: partitionLagAlert}, peak, consumerFaults(scenario.SlowDownstream, 1, forever, 0.01))
+	add(failure{name: "consumers manage 70 % of the load", expectedAlertName: lagHighAlert}, peak, consumerFaults(scenario.SlowDownstream, 0, forever, 0.7))
+	add(failure{name: "all consumers die", expectedAlertName: lagHighAlert}, peak, consumerFaults(scenario.ConsumerCrash, 0, forever, 0))
+	if slices.ContainsFunc(loadCurves(d.faultFreeSpec), func(c *scenario.RateCurve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
+		add(failure{name: "all consumers die at the lowest load", expectedAlertName: lagHighAlert}, trough, consumerFaults(scenario.ConsumerCrash, 0, forever, 0))
 	}
-	noTraffic := &failure{name: "producers stop writing", intendedRule: topicSilentAlert, isPermanent: true, startsAt: at, spec: d.constantLoadSpec(at+d.observationPeriod(), peak)}
+	noTraffic := &failure{name: "producers stop writing", expectedAlertName: topicSilentAlert, isPermanent: true, startsAt: at, spec: d.constantLoadSpec(at+d.observationPeriod(), peak)}
 	for _, c := range loadCurves(noTraffic.spec) {
 		*c = scenario.RateCurve{Shape: scenario.StepRate, Peak: c.Peak, Weekend: 1, Points: []scenario.RatePoint{{Rate: c.Peak}, {At: at}}}
 	}
-	noTraffic.spec.Objectives = nil // objectives do not account for records that were never offered
+	noTraffic.spec.Objectives = nil // the scenario's objectives are meaningless once producers stop sending
 	d.failures = append(d.failures, noTraffic)
 }
 
-// maxUserFailures limits the number of failures built from the faults in the user's scenario.
-const maxUserFailures = 6
+// maxUserDefinedFailures limits the number of failures built from the faults in the user's scenario.
+const maxUserDefinedFailures = 6
 
-// planUserFailures groups the user's faults that start close together into one failure each. These
-// failures run in the user's scenario with its original load.
-func (d *Drill) planUserFailures() {
-	faults := slices.DeleteFunc(slices.Clone(d.original.Faults), func(f scenario.Fault) bool { return f.Process != nil || f.At >= d.original.Duration })
+// planUserDefinedFailures turns the faults in the user's scenario into failures to simulate. Faults
+// that start close together form one failure. These failures run with the scenario's original load.
+func (d *Drill) planUserDefinedFailures() {
+	faults := slices.DeleteFunc(slices.Clone(d.userSpec.Faults), func(f scenario.Fault) bool { return f.Process != nil || f.At >= d.userSpec.Duration })
 	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
-	for len(faults) > 0 && len(d.failures) < maxUserFailures && d.original.Duration <= daysPerWeek*day {
-		spec, n := *d.original, 1
+	for len(faults) > 0 && len(d.failures) < maxUserDefinedFailures && d.userSpec.Duration <= daysPerWeek*day {
+		spec, n := *d.userSpec, 1
 		for n < len(faults) && faults[n].At < faults[0].At+d.DetectionDeadline {
 			n++
 		}
-		spec.Faults, spec.Replications, spec.Duration = faults[:n:n], d.Runs, max(spec.Duration, faults[0].At+d.DetectionDeadline+time.Second)
+		spec.Faults, spec.Replications, spec.Duration = faults[:n:n], d.RunsPerFailure, max(spec.Duration, faults[0].At+d.DetectionDeadline+time.Second)
 		f := &failure{name: "the scenario's own (" + result.NewAbout(&spec).Faults[0].Describe(), spec: &spec, startsAt: faults[0].At, isUserDefined: true}
 		if n > 1 {
 			f.name += fmt.Sprintf(", and %d more", n-1)
@@ -112,16 +112,18 @@ func (d *Drill) planUserFailures() {
 		d.failures, faults = append(d.failures, f), faults[n:]
 	}
 	if len(faults) > 0 {
-		d.skipped = append(d.skipped, fmt.Sprintf("%s of the scenario's own: the first %d failures of a week at most are taken", result.Plural(len(faults), "fault"), maxUserFailures))
+		d.skippedFailures = append(d.skippedFailures, fmt.Sprintf("%s of the scenario's own: the first %d failures of a week at most are taken", result.FormatCount(len(faults), "fault"), maxUserDefinedFailures))
 	}
 }
 
-// maxBatchEvents limits the events of a batch model run when the rest of the drill uses the flow
-// model. That many events take about a second.
-const maxBatchEvents = 3e6
+// maxBatchModelEvents limits the number of simulation events for a failure that only the batch
+// model supports, when all other failures use the faster flow model. Simulating that many events
+// takes about a second.
+const maxBatchModelEvents = 3e6
 
-// shrinkForBatchModel shortens a failure that the flow model does not support, and lowers its load
-// if necessary. The failure's effect on the brokers does not depend on duration or load.
+// shrinkForBatchModel makes a failure cheap enough for the batch model if the flow model does not
+// support it. It shortens the run and lowers the load if necessary. The failure's effect on the
+// brokers does not depend on duration or load.
 func (d *Drill) shrinkForBatchModel(f *failure) {
 	if missing, _ := flow.FindUnsupported(f.spec); missing == "" || d.modelName == "batch" {
 		return
@@ -134,13 +136,13 @@ func (d *Drill) shrinkForBatchModel(f *failure) {
 	for i := range f.spec.Faults {
 		f.spec.Faults[i].At = f.startsAt
 	}
-	if total := offeredRate(f.spec, -1); batch.EstimateEvents(f.spec) > maxBatchEvents && total > 100 {
+	if total := offeredRecordsPerSecond(f.spec, -1); batch.EstimateEvents(f.spec) > maxBatchModelEvents && total > 100 {
 		for _, c := range loadCurves(f.spec) {
 			c.Peak *= unit.Rate(100 / total)
 		}
 		f.name += ", at 100 records/s"
 	}
-	if batch.EstimateEvents(f.spec) > maxBatchEvents {
+	if batch.EstimateEvents(f.spec) > maxBatchModelEvents {
 		f.skipReason = "a day does not have this fault, and the cluster is too large to be simulated batch by batch for minutes"
 	}
 }
@@ -148,31 +150,32 @@ func (d *Drill) shrinkForBatchModel(f *failure) {
 // constantLoadSpec returns the scenario without faults, with every load held at the rate that level
 // returns.
 func (d *Drill) constantLoadSpec(duration time.Duration, level func(*scenario.RateCurve) unit.Rate) *scenario.Spec {
-	spec := d.cloneBaseSpec(duration)
+	spec := d.cloneFaultFreeSpec(duration)
 	for _, c := range loadCurves(spec) {
 		*c = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: level(c), Weekend: 1}
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Autoscaler != nil {
 			const busy = 0.7
-			g.Members = g.ConsumersPerPod() * max(1, min(g.MaxPods(), max(g.InitialPods(), g.PodsFor(int(math.Ceil(busyMembers(spec, g)/busy))))))
+			g.Members = g.ConsumersPerPod() * max(1, min(g.MaxPods(), max(g.InitialPodCount(), g.PodCountForConsumers(int(math.Ceil(busyConsumerCount(spec, g)/busy))))))
 		}
 	}
-	spec.Replications = d.Runs
+	spec.Replications = d.RunsPerFailure
 	return spec
 }
 
-// busyMembers returns how many members of a group its constant load keeps busy.
-func busyMembers(spec *scenario.Spec, g *scenario.Group) (members float64) {
+// busyConsumerCount returns how many consumers of a group are fully occupied by the group's
+// constant load. The result may be fractional.
+func busyConsumerCount(spec *scenario.Spec, g *scenario.Group) (members float64) {
 	for _, t := range g.Topics {
-		members += offeredRate(spec, t) * g.Processing.Time.Seconds() / float64(g.Processing.Threads)
+		members += offeredRecordsPerSecond(spec, t) * g.Processing.Time.Seconds() / float64(g.Processing.Threads)
 	}
 	return members
 }
 
-// offeredRate returns the records per second written to a topic at constant load, or to all topics
+// offeredRecordsPerSecond returns the records per second written to a topic at constant load, or to all topics
 // if topic is −1.
-func offeredRate(spec *scenario.Spec, topic int) (rate float64) {
+func offeredRecordsPerSecond(spec *scenario.Spec, topic int) (rate float64) {
 	for i := range spec.Producers {
 		switch p := &spec.Producers[i]; {
 		case topic < 0:
@@ -184,7 +187,7 @@ func offeredRate(spec *scenario.Spec, topic int) (rate float64) {
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
 			if to := spec.Groups[i].Forward; to != nil && *to == topic {
-				rate += offeredRate(spec, t)
+				rate += offeredRecordsPerSecond(spec, t)
 			}
 		}
 	}
@@ -197,7 +200,7 @@ func faultsPerCluster(spec *scenario.Spec, faults func(c *scenario.Cluster, lead
 	for c := range spec.Clusters {
 		busiest := -1
 		for t := range spec.Topics {
-			if spec.Topics[t].Cluster == c && (busiest < 0 || offeredRate(spec, t) > offeredRate(spec, busiest)) {
+			if spec.Topics[t].Cluster == c && (busiest < 0 || offeredRecordsPerSecond(spec, t) > offeredRecordsPerSecond(spec, busiest)) {
 				busiest = t
 			}
 		}
@@ -268,18 +271,19 @@ func quorumLossFaults(spec *scenario.Spec) []scenario.Fault {
 	})
 }
 
-// consumerFaults returns a builder of faults for one member of each group, or for all members if
-// member is 0. A slowed member can process the fraction capacityRatio of its load.
+// consumerFaults returns a function that builds one fault per consumer group. The fault targets the
+// given member, or all members if member is 0. If capacityRatio is positive, the fault slows each
+// target until it can process only that fraction of its load.
 func consumerFaults(kind scenario.FaultKind, member int, duration time.Duration, capacityRatio float64) func(*scenario.Spec) []scenario.Fault {
 	return func(spec *scenario.Spec) (all []scenario.Fault) {
 		for i := range spec.Groups {
 			g := &spec.Groups[i]
-			f := scenario.Fault{Kind: kind, Target: scenario.Target{Kind: scenario.TargetMember, Cluster: g.Cluster, Group: i, Node: member}, Duration: duration}
+			f := scenario.Fault{Kind: kind, Target: scenario.Target{Kind: scenario.TargetGroupMember, Cluster: g.Cluster, Group: i, Node: member}, Duration: duration}
 			partitions := 0
 			for _, t := range g.Topics {
 				partitions += spec.Topics[t].Partitions
 			}
-			if busy := busyMembers(spec, g) / float64(min(g.Members, partitions)); capacityRatio > 0 && busy > 0 {
+			if busy := busyConsumerCount(spec, g) / float64(min(g.Members, partitions)); capacityRatio > 0 && busy > 0 {
 				f.Factor = max(1, 1/(capacityRatio*busy))
 			}
 			if g.Members > 0 && (capacityRatio == 0 || f.Factor > 0) {

@@ -10,28 +10,30 @@ import (
 	"github.com/kafkasim/kafkasim/reports/alerts"
 )
 
-// A severityProfile summarizes a signal over a period: element i is the highest severity that the
-// signal sustained for i+1 consecutive scrapes. A rule with a "for" duration of i scrapes fires at
-// any threshold below that value. A boolean signal has severity 1 or 0, and a signal that is bad
-// when low uses its reciprocal.
-type severityProfile []float64
+// sustainedPeaks summarizes the values of an alert expression over a period. Element i is the
+// highest value that the expression sustained for i+1 consecutive scrapes, so a rule with a "for"
+// duration of i scrapes fires at any threshold below it. Higher always means worse: a boolean
+// condition counts as 1 or 0, and an expression that alerts on low values is replaced by its
+// reciprocal.
+type sustainedPeaks []float64
 
-// severityProfileOf returns the profile of a signal's values, over the runs of consecutive scrapes
-// that end at from..to−1.
-func (s *signal) severityProfileOf(values []float64, from, to, length int) severityProfile {
+// computeSustainedPeaks returns, for each window size up to length, the highest value that the
+// alert expression sustained over that many consecutive scrapes. It considers only windows whose
+// last scrape has an index of at least from and less than to.
+func (s *ruleTemplate) computeSustainedPeaks(values []float64, from, to, length int) sustainedPeaks {
 	severity := make([]float64, min(to, len(values)))
 	for k := range severity {
 		switch v := values[k]; {
 		case math.IsNaN(v):
-		case s.kind == booleanCondition:
+		case s.conditionKind == booleanCondition:
 			severity[k] = 1
-		case s.kind == tooLow:
+		case s.conditionKind == alertBelowThreshold:
 			severity[k] = 1 / v
 		default:
 			severity[k] = v
 		}
 	}
-	p, windowMin := make(severityProfile, length), slices.Clone(severity)
+	p, windowMin := make(sustainedPeaks, length), slices.Clone(severity)
 	for i := range p {
 		for k := max(from, i); k < len(severity); k++ {
 			windowMin[k] = min(windowMin[k], severity[k-i])
@@ -41,32 +43,33 @@ func (s *signal) severityProfileOf(values []float64, from, to, length int) sever
 	return p
 }
 
-// A fittedRule is a signal, its observed profiles and the rule parameters fitted to them.
+// A fittedRule is an alert rule template with a threshold and a "for" duration that were fitted to
+// the simulated values of its expression.
 type fittedRule struct {
-	signal
-	healthyProfiles []severityProfile   // one per healthy day
-	failureProfiles [][]severityProfile // indexed by failure and run; each ends at the detection deadline
+	ruleTemplate
+	peaksByHealthyDay []sustainedPeaks   // the expression's sustained peaks on each day without failures
+	peaksByFailureRun [][]sustainedPeaks // indexed by failure and run; covers the time up to the detection deadline
 
-	forScrapes int     // "for" duration in scrapes; −1 if every choice causes false alarms
-	threshold  float64 // on the severityProfile scale; see ruleThreshold
+	forDurationInScrapes int     // the rule's "for" duration in scrapes; −1 if every duration causes false alarms
+	threshold            float64 // fitted threshold; its reciprocal if the rule alerts on low values
 }
 
 // A failureRun identifies one run of one failure.
-type failureRun struct{ failure, run int }
+type failureRun struct{ failureIndex, runIndex int }
 
-// evaluateSignals computes the severity profile of every signal on the healthy days and in all
-// failure runs.
-func (d *Drill) evaluateSignals(ctx context.Context) ([]*fittedRule, error) {
+// evaluateRuleTemplates evaluates the expression of every alert rule template on the healthy days
+// and in all failure runs, and stores the peak values that it sustained.
+func (d *Drill) evaluateRuleTemplates(ctx context.Context) ([]*fittedRule, error) {
 	var all []*fittedRule
 	var expressions []string
-	for _, s := range d.signals() {
-		all, expressions = append(all, &fittedRule{signal: s, healthyProfiles: make([]severityProfile, d.HealthyDays), failureProfiles: make([][]severityProfile, len(d.failures))}), append(expressions, s.expr)
+	for _, s := range d.ruleTemplates() {
+		all, expressions = append(all, &fittedRule{ruleTemplate: s, peaksByHealthyDay: make([]sustainedPeaks, d.HealthyDays), peaksByFailureRun: make([][]sustainedPeaks, len(d.failures))}), append(expressions, s.expr)
 	}
-	length := int(d.observationPeriod() / d.base.Scrape.EffectiveInterval())
+	length := int(d.observationPeriod() / d.faultFreeSpec.Scrape.EffectiveInterval())
 	if err := d.forEachHealthyDay(ctx, "thresholds", 0, func(day int, run *scrape.Run) error {
-		values, err := alerts.MaxValues(ctx, run, expressions)
+		values, err := alerts.MaxValuePerScrape(ctx, run, expressions)
 		for i := range values {
-			all[i].healthyProfiles[day] = all[i].severityProfileOf(values[i], 0, run.Count, length)
+			all[i].peaksByHealthyDay[day] = all[i].computeSustainedPeaks(values[i], 0, run.Count, length)
 		}
 		return err
 	}); err != nil {
@@ -75,105 +78,111 @@ func (d *Drill) evaluateSignals(ctx context.Context) ([]*fittedRule, error) {
 	return all, d.runParallel("signals in failures", len(d.failures), func(n int) error {
 		f := d.failures[n]
 		for _, run := range f.runs {
-			values, err := alerts.MaxValues(ctx, run, expressions)
+			values, err := alerts.MaxValuePerScrape(ctx, run, expressions)
 			if err != nil {
 				return err
 			}
-			// Values start at scrape 1. The last scrape before the deadline is excluded, to allow
-			// for runs whose scrapes have a later phase.
-			from := run.FirstScrapeFrom(f.startsAt) - 1
-			to := max(from+1, run.FirstScrapeFrom(f.startsAt+d.DetectionDeadline-run.Step)-1)
+			// values[0] belongs to scrape 1. The last scrape before the detection deadline is
+			// excluded, because in another run the scrapes may come up to one interval later.
+			from := run.FirstScrapeAtOrAfter(f.startsAt) - 1
+			to := max(from+1, run.FirstScrapeAtOrAfter(f.startsAt+d.DetectionDeadline-run.Step)-1)
 			for i := range values {
-				all[i].failureProfiles[n] = append(all[i].failureProfiles[n], all[i].severityProfileOf(values[i], from, to, length))
+				all[i].peaksByFailureRun[n] = append(all[i].peaksByFailureRun[n], all[i].computeSustainedPeaks(values[i], from, to, length))
 			}
 		}
 		return nil
 	})
 }
 
-// fitRules fits a rule to each signal. A rule targets the failures intended for it, and the
-// significant failures that have no intended rule and that no earlier rule detects.
+// fitRules chooses the threshold and "for" duration of each alert rule. A rule is tuned to detect
+// the failures that name it as their expected alert. It is also tuned for significant failures that
+// name no alert, unless an earlier rule already detects them.
 func (d *Drill) fitRules(all []*fittedRule) {
 	detected := map[failureRun]bool{}
 	for _, x := range all {
 		var targets []failureRun
 		for n, f := range d.failures {
 			for run := range f.runs {
-				if s := (failureRun{n, run}); f.intendedRule == x.name || f.isSignificant() && f.intendedRule == "" && !detected[s] {
+				if s := (failureRun{n, run}); f.expectedAlertName == x.name || f.isSignificant() && f.expectedAlertName == "" && !detected[s] {
 					targets = append(targets, s)
 				}
 			}
 		}
-		x.chooseForAndThreshold(targets, int(d.DetectionDeadline/d.base.Scrape.EffectiveInterval())-1)
+		x.chooseForDurationAndThreshold(targets, int(d.DetectionDeadline/d.faultFreeSpec.Scrape.EffectiveInterval())-1)
 		for n, f := range d.failures {
 			for run := range f.runs {
-				detected[failureRun{n, run}] = detected[failureRun{n, run}] || x.forScrapes >= 0 && x.failureProfiles[n][run][x.forScrapes] > x.threshold
+				detected[failureRun{n, run}] = detected[failureRun{n, run}] || x.forDurationInScrapes >= 0 && x.peaksByFailureRun[n][run][x.forDurationInScrapes] > x.threshold
 			}
 		}
 	}
 }
 
-// minMargin and maxMargin bound the ratio of a threshold to the worst simulated healthy day, since
-// other days will be worse. Within these bounds, the threshold is the geometric mean of the lowest
-// safe threshold and the weakest detected failure.
-const minMargin, maxMargin = 1.5, 6
+// minThresholdFactor and maxThresholdFactor bound the ratio of an alert threshold to the highest
+// value on the simulated healthy days. The margin is needed because other healthy days will reach
+// higher values. Within these bounds, the threshold is the geometric mean of the lowest threshold
+// without false alarms and the peak of the weakest detected failure.
+const minThresholdFactor, maxThresholdFactor = 1.5, 6
 
-// minSafeThreshold returns the lowest threshold that does not fire on healthy days with a "for"
-// duration of forScrapes, or +Inf if there is none.
-func (x *fittedRule) minSafeThreshold(forScrapes int) float64 {
+// minThresholdWithoutFalseAlarms returns the lowest threshold that does not fire on healthy days with a "for"
+// duration of forDurationInScrapes, or +Inf if there is none.
+func (x *fittedRule) minThresholdWithoutFalseAlarms(forScrapes int) float64 {
 	worst := 0.0
-	for _, p := range x.healthyProfiles {
+	for _, p := range x.peaksByHealthyDay {
 		worst = max(worst, p[max(forScrapes-1, 0)]) // on another day, the same spike may last one scrape longer
 	}
 	switch {
-	case x.kind != booleanCondition:
-		return max(minMargin*worst, x.minThreshold)
-	case worst > 0 || forScrapes < x.minForScrapes:
+	case x.conditionKind != booleanCondition:
+		return max(minThresholdFactor*worst, x.minThreshold)
+	case worst > 0 || forScrapes < x.minForDurationInScrapes:
 		return math.Inf(1)
 	}
 	return 0
 }
 
-// sufficientGap is the ratio of a failure's severity to the safe threshold beyond which a larger
-// gap is no better.
-const sufficientGap = 4
+// sufficientPeakToThresholdRatio is how many times a failure's peak must exceed the lowest
+// threshold without false alarms to count as clearly detectable. A higher ratio is not rated
+// better.
+const sufficientPeakToThresholdRatio = 4
 
-// chooseForAndThreshold sets the rule's "for" duration and threshold. Among the durations that
-// avoid false alarms, it keeps those that detect the most targets, and of these, those with the
-// widest gap up to sufficientGap. It picks the middle one, which tolerates both longer restarts and
-// shorter failures. A duration of deadlineScrapes or more is used only if no shorter one is safe.
-func (x *fittedRule) chooseForAndThreshold(targets []failureRun, deadlineScrapes int) {
+// chooseForDurationAndThreshold sets the rule's "for" duration and threshold. It starts with the
+// durations that avoid false alarms and keeps those that detect the most failure runs in targets.
+// Of these, it keeps the durations with the highest ratio of failure peak to threshold, capped at
+// sufficientPeakToThresholdRatio. It picks the middle one, which tolerates both longer restarts and
+// shorter failures. A duration of deadlineScrapes or more is used only if every shorter one causes
+// false alarms.
+func (x *fittedRule) chooseForDurationAndThreshold(targets []failureRun, deadlineScrapes int) {
 	var best []int
 	mostDetected, bestGap := -1, 0.0
-	for forScrapes := range x.healthyProfiles[0] {
-		if math.IsInf(x.minSafeThreshold(forScrapes), 1) || forScrapes >= max(deadlineScrapes, 1) && len(best) > 0 {
+	for forScrapes := range x.peaksByHealthyDay[0] {
+		if math.IsInf(x.minThresholdWithoutFalseAlarms(forScrapes), 1) || forScrapes >= max(deadlineScrapes, 1) && len(best) > 0 {
 			continue
 		}
-		detected, gap := x.countDetected(targets, forScrapes)
-		if gap = min(gap, sufficientGap); detected > mostDetected || detected == mostDetected && gap > bestGap {
+		detected, gap := x.countDetectedFailureRuns(targets, forScrapes)
+		if gap = min(gap, sufficientPeakToThresholdRatio); detected > mostDetected || detected == mostDetected && gap > bestGap {
 			best, mostDetected, bestGap = nil, detected, gap
 		}
 		if detected == mostDetected && gap == bestGap {
 			best = append(best, forScrapes)
 		}
 	}
-	if x.forScrapes = -1; len(best) == 0 {
+	if x.forDurationInScrapes = -1; len(best) == 0 {
 		return
 	}
-	x.forScrapes = best[len(best)/2]
-	if x.kind == booleanCondition && !slices.ContainsFunc(x.healthyProfiles, func(p severityProfile) bool { return p[0] > 0 }) { // never true on healthy days, so waiting gains nothing
-		x.forScrapes = best[0]
+	x.forDurationInScrapes = best[len(best)/2]
+	if x.conditionKind == booleanCondition && !slices.ContainsFunc(x.peaksByHealthyDay, func(p sustainedPeaks) bool { return p[0] > 0 }) { // the condition never holds on healthy days, so use the shortest "for"
+		x.forDurationInScrapes = best[0]
 	}
-	_, gap := x.countDetected(targets, x.forScrapes)
-	x.threshold = x.minSafeThreshold(x.forScrapes) * min(math.Sqrt(gap), maxMargin/minMargin)
+	_, gap := x.countDetectedFailureRuns(targets, x.forDurationInScrapes)
+	x.threshold = x.minThresholdWithoutFalseAlarms(x.forDurationInScrapes) * min(math.Sqrt(gap), maxThresholdFactor/minThresholdFactor)
 }
 
-// countDetected returns how many targets the lowest safe threshold detects, and the ratio of the
-// weakest detected target to that threshold.
-func (x *fittedRule) countDetected(targets []failureRun, forScrapes int) (detected int, gap float64) {
-	threshold, gap := x.minSafeThreshold(forScrapes), math.Inf(1)
+// countDetectedFailureRuns returns how many of the failure runs in targets the rule detects at the
+// lowest threshold without false alarms. gap is the lowest peak among the detected runs, divided by
+// that threshold.
+func (x *fittedRule) countDetectedFailureRuns(targets []failureRun, forScrapes int) (detected int, gap float64) {
+	threshold, gap := x.minThresholdWithoutFalseAlarms(forScrapes), math.Inf(1)
 	for _, t := range targets {
-		if level := x.failureProfiles[t.failure][t.run][forScrapes]; level > threshold {
+		if level := x.peaksByFailureRun[t.failureIndex][t.runIndex][forScrapes]; level > threshold {
 			detected, gap = detected+1, min(gap, level/threshold)
 		}
 	}
@@ -183,7 +192,7 @@ func (x *fittedRule) countDetected(targets []failureRun, forScrapes int) (detect
 // ruleThreshold returns the threshold as it appears in the rule's expression, rounded to two
 // significant digits.
 func (x *fittedRule) ruleThreshold() float64 {
-	if x.kind == tooLow {
+	if x.conditionKind == alertBelowThreshold {
 		return result.RoundSignificant(1/x.threshold, 2)
 	}
 	return result.RoundSignificant(x.threshold, 2)

@@ -18,49 +18,52 @@ import (
 const (
 	day         = 24 * time.Hour
 	daysPerWeek = 7
-	// batchModelDayLength is how much of a day the batch model simulates: all of the day's events,
-	// without the idle hours between them.
+	// batchModelDayLength is the simulated time that stands for a whole day in the batch model. The
+	// day's restarts and pauses are compressed into this time, without the uneventful hours between
+	// them.
 	batchModelDayLength = 12 * time.Minute
 )
 
-// These constants define a healthy day: the events that a team would consider normal.
-// docs/alerts.md lists them.
+// These constants define the routine events of a day without failures, such as load noise, restarts
+// and GC pauses. Alert rules should not fire for them. docs/alerts.md lists the values.
 const (
-	loadStep         = 5 * time.Minute
-	loadNoise        = 0.05 // standard deviation of the load, as a fraction of the load
-	noiseCorrelation = 0.7  // correlation of the load noise between consecutive steps
-	brokerDowntime   = 30 * time.Second
-	brokerRestartGap = time.Minute // wait between the restarts of two brokers
-	memberDowntime   = 15 * time.Second
-	memberRestartGap = 10 * time.Second
-	brokerGCPause    = 2 * time.Second
-	memberGCPause    = 5 * time.Second
-	// Groups with more than largeGroupPods pods are deployed in deployWaves batches, because
-	// maxUnavailable of a Kubernetes Deployment defaults to 25 %.
-	deployWaves, largeGroupPods = 4, 16
+	loadChangeInterval           = 5 * time.Minute
+	relativeLoadStdDev           = 0.05 // standard deviation of the load, as a fraction of the load
+	loadNoiseAutocorrelation     = 0.7  // correlation of the load noise between consecutive steps
+	brokerDowntime               = 30 * time.Second
+	delayBetweenBrokerRestarts   = time.Minute // wait between the restarts of two brokers
+	consumerDowntime             = 15 * time.Second
+	delayBetweenConsumerRestarts = 10 * time.Second
+	brokerGCPause                = 2 * time.Second
+	consumerGCPause              = 5 * time.Second
+	// Consumer groups with more than maxPodsForOneByOneRestart pods are redeployed in
+	// deploymentBatchCount batches, because maxUnavailable of a Kubernetes Deployment defaults to
+	// 25 %.
+	deploymentBatchCount, maxPodsForOneByOneRestart = 4, 16
 )
 
-// gcPauseWindows returns the starts, as fractions of a day, of the windows in which one member of
+// gcPauseWindowStarts returns the starts, as fractions of a day, of the windows in which one member of
 // each group has a GC pause. Each window is a tenth of a day long.
-func gcPauseWindows() []float64 { return []float64{0.02, 0.15, 0.78, 0.89} }
+func gcPauseWindowStarts() []float64 { return []float64{0.02, 0.15, 0.78, 0.89} }
 
-// defaultHealthyDays returns a month, or fewer days for a large cluster, so that simulating them
-// takes about as long as a month with 150 partitions.
+// defaultHealthyDays returns how many days without failures to simulate. The result is a month, or
+// less for a large cluster, so that the simulation takes about as long as a month with 150
+// partitions. It is 3 for the batch model.
 func (d *Drill) defaultHealthyDays() int {
 	if d.modelName == "batch" {
 		return 3
 	}
 	partitions := 0
-	for t := range d.base.Topics {
-		partitions += d.base.Topics[t].Partitions
+	for t := range d.faultFreeSpec.Topics {
+		partitions += d.faultFreeSpec.Topics[t].Partitions
 	}
 	return min(max(quality.DaysPerMonth*150/partitions, 3), quality.DaysPerMonth)
 }
 
-// cloneBaseSpec returns a copy of the scenario without faults, whose producers, requests and groups
+// cloneFaultFreeSpec returns a copy of the scenario without faults, whose producers, requests and groups
 // the caller may modify.
-func (d *Drill) cloneBaseSpec(duration time.Duration) *scenario.Spec {
-	spec := *d.base
+func (d *Drill) cloneFaultFreeSpec(duration time.Duration) *scenario.Spec {
+	spec := *d.faultFreeSpec
 	spec.Duration, spec.Drain, spec.Warmup, spec.Replications = duration, time.Minute, min(spec.Warmup, 30*time.Second), 1
 	spec.Producers, spec.Requests, spec.Groups = slices.Clone(spec.Producers), slices.Clone(spec.Requests), slices.Clone(spec.Groups)
 	return &spec
@@ -76,26 +79,26 @@ func loadCurves(spec *scenario.Spec) (all []*scenario.RateCurve) {
 	return all
 }
 
-// dailyRates returns a load curve's rate at each loadStep of a day. A scenario shorter than six
-// hours does not describe a normal day, so its initial rate is used throughout; later changes are
-// assumed to be its incident.
-func (d *Drill) dailyRates(c *scenario.RateCurve) []unit.Rate {
+// recordRatesOverDay returns a load curve's rate at each loadChangeInterval of a day. A scenario
+// shorter than six hours does not describe a normal day, so its initial rate is used throughout.
+// Later rate changes in such a scenario are assumed to be the incident that it studies.
+func (d *Drill) recordRatesOverDay(c *scenario.RateCurve) []unit.Rate {
 	adjusted := *c
 	adjusted.Bursts = nil
-	if d.base.Duration >= 6*time.Hour {
+	if d.faultFreeSpec.Duration >= 6*time.Hour {
 		adjusted.Bursts = c.Bursts
 	}
 	curve := workload.NewCurve(adjusted, day+time.Second)
-	levels := make([]unit.Rate, day/loadStep+1)
+	levels := make([]unit.Rate, day/loadChangeInterval+1)
 	for i := range levels {
-		levels[i] = curve.Rate(sim.Time(time.Duration(i) * loadStep))
+		levels[i] = curve.Rate(sim.Time(time.Duration(i) * loadChangeInterval))
 	}
-	if d.modelName == "flow" && (d.base.Duration >= 6*time.Hour || c.Shape == scenario.DiurnalRate && c.Period >= time.Hour) {
+	if d.modelName == "flow" && (d.faultFreeSpec.Duration >= 6*time.Hour || c.Shape == scenario.DiurnalRate && c.Period >= time.Hour) {
 		return levels
 	}
 	level := curve.Rate(0)
 	if level == 0 {
-		level = curve.MaxRate(0, sim.Time(min(d.base.Duration, day)))
+		level = curve.MaxRate(0, sim.Time(min(d.faultFreeSpec.Duration, day)))
 	}
 	return slices.Repeat([]unit.Rate{level}, len(levels))
 }
@@ -103,22 +106,22 @@ func (d *Drill) dailyRates(c *scenario.RateCurve) []unit.Rate {
 // healthyDaySpec returns the scenario for a day without any event worth paging for. All days use
 // the scenario's seed, so that they share cached batch model results.
 func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
-	spec := d.cloneBaseSpec(day)
+	spec := d.cloneFaultFreeSpec(day)
 	if d.modelName == "batch" {
 		spec.Duration = batchModelDayLength
 	}
 	random := rng.New(spec.Seed, fmt.Sprint("healthy day/", number), "events")
 	for _, c := range loadCurves(spec) {
-		noisy, off := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1}, random.Norm()
-		for i, level := range d.dailyRates(c) {
-			off = noiseCorrelation*off + math.Sqrt(1-noiseCorrelation*noiseCorrelation)*random.Norm()
-			rate := level * unit.Rate(max(0, 1+loadNoise*off))
-			noisy.Points, noisy.Peak = append(noisy.Points, scenario.RatePoint{At: time.Duration(i) * loadStep, Rate: rate}), max(noisy.Peak, level)
+		noisy, noise := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1}, random.Norm()
+		for i, level := range d.recordRatesOverDay(c) {
+			noise = loadNoiseAutocorrelation*noise + math.Sqrt(1-loadNoiseAutocorrelation*loadNoiseAutocorrelation)*random.Norm()
+			rate := level * unit.Rate(max(0, 1+relativeLoadStdDev*noise))
+			noisy.Points, noisy.Peak = append(noisy.Points, scenario.RatePoint{At: time.Duration(i) * loadChangeInterval, Rate: rate}), max(noisy.Peak, level)
 		}
 		*c = noisy
 	}
-	// between draws a time between two fractions of the day. Separate ranges keep restarts apart
-	// from pauses.
+	// between returns a random time between two fractions of the day. Restarts and GC pauses use
+	// different parts of the day, so that they do not overlap.
 	between := func(from, to float64) time.Duration {
 		return time.Duration((from + (to-from)*random.Float64()) * float64(spec.Duration)).Truncate(time.Second)
 	}
@@ -126,46 +129,46 @@ func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 		broker := scenario.Target{Kind: scenario.TargetBroker, Cluster: c, Node: 1 + random.IntN(len(spec.Clusters[c].Brokers))}
 		spec.Faults = append(spec.Faults, scenario.Fault{At: between(0.02, 0.2), Kind: scenario.BrokerPause, Target: broker, Duration: brokerGCPause, Topic: -1})
 		if number%daysPerWeek == 0 {
-			spec.Faults = append(spec.Faults, d.rollingRestart(scenario.Target{Kind: scenario.TargetEach, Cluster: c}, between(0.3, 0.6)))
+			spec.Faults = append(spec.Faults, d.rollingRestartFault(scenario.Target{Kind: scenario.TargetEachBroker, Cluster: c}, between(0.3, 0.6)))
 		}
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		member := scenario.Target{Kind: scenario.TargetMember, Cluster: g.Cluster, Group: i}
-		spec.Faults = append(spec.Faults, d.deployFaults(member, between(0.3, 0.7))...)
-		for _, from := range gcPauseWindows()[:min(g.Members, 1)*len(gcPauseWindows())] {
+		member := scenario.Target{Kind: scenario.TargetGroupMember, Cluster: g.Cluster, Group: i}
+		spec.Faults = append(spec.Faults, d.consumerDeploymentFaults(member, between(0.3, 0.7))...)
+		for _, from := range gcPauseWindowStarts()[:min(g.Members, 1)*len(gcPauseWindowStarts())] {
 			member.Node = 1 + random.IntN(g.Members)
-			spec.Faults = append(spec.Faults, scenario.Fault{At: between(from, from+0.1), Kind: scenario.ConsumerPause, Target: member, Duration: memberGCPause, Topic: -1})
+			spec.Faults = append(spec.Faults, scenario.Fault{At: between(from, from+0.1), Kind: scenario.ConsumerPause, Target: member, Duration: consumerGCPause, Topic: -1})
 		}
 	}
 	return spec
 }
 
-// rollingRestart returns a rolling restart of brokers or of a group's members. It uses the timing
+// rollingRestartFault returns a rolling restart of brokers or of a group's members. It uses the timing
 // of the scenario's own rolling restart, if there is one.
-func (d *Drill) rollingRestart(target scenario.Target, at time.Duration) scenario.Fault {
-	f := scenario.Fault{At: at, Kind: scenario.RollingRestart, Target: target, Duration: brokerDowntime, Pause: brokerRestartGap, Topic: -1}
-	isGroup := target.Kind == scenario.TargetMember
+func (d *Drill) rollingRestartFault(target scenario.Target, at time.Duration) scenario.Fault {
+	f := scenario.Fault{At: at, Kind: scenario.RollingRestart, Target: target, Duration: brokerDowntime, Pause: delayBetweenBrokerRestarts, Topic: -1}
+	isGroup := target.Kind == scenario.TargetGroupMember
 	if isGroup {
-		f.Duration, f.Pause = memberDowntime, memberRestartGap
+		f.Duration, f.Pause = consumerDowntime, delayBetweenConsumerRestarts
 	}
-	for _, userFault := range d.original.Faults {
-		if userFault.Kind == f.Kind && userFault.Process == nil && (userFault.Target.Kind == scenario.TargetMember) == isGroup && userFault.Target.Group == target.Group {
+	for _, userFault := range d.userSpec.Faults {
+		if userFault.Kind == f.Kind && userFault.Process == nil && (userFault.Target.Kind == scenario.TargetGroupMember) == isGroup && userFault.Target.Group == target.Group {
 			f.Duration, f.Pause = userFault.Duration, userFault.Pause
 		}
 	}
 	return f
 }
 
-// deployFaults returns the faults that restart all members of a group, as a deployment does.
-func (d *Drill) deployFaults(group scenario.Target, at time.Duration) (all []scenario.Fault) {
-	g, f := &d.base.Groups[group.Group], d.rollingRestart(group, at)
-	if g.InitialPods() <= largeGroupPods || g.Autoscaler != nil {
+// consumerDeploymentFaults returns the faults that restart all members of a group, as a deployment does.
+func (d *Drill) consumerDeploymentFaults(group scenario.Target, at time.Duration) (all []scenario.Fault) {
+	g, f := &d.faultFreeSpec.Groups[group.Group], d.rollingRestartFault(group, at)
+	if g.InitialPodCount() <= maxPodsForOneByOneRestart || g.Autoscaler != nil {
 		return []scenario.Fault{f}
 	}
 	for m := range g.Members {
 		group.Node = m + 1
-		wave := time.Duration(g.PodOf(m)*deployWaves/g.InitialPods()) * (f.Duration + g.Startup + f.Pause)
+		wave := time.Duration(g.PodOf(m)*deploymentBatchCount/g.InitialPodCount()) * (f.Duration + g.Startup + f.Pause)
 		all = append(all, scenario.Fault{At: at + wave, Kind: scenario.ConsumerStop, Target: group, Duration: f.Duration, Topic: -1})
 	}
 	return all
@@ -175,7 +178,7 @@ func (d *Drill) describeHealthyDay() string {
 	seconds := func(t time.Duration) string { return result.FormatQuantity(t.Seconds(), "s") }
 	text := fmt.Sprintf("the load with %s of noise, a deploy of each group, garbage collection that stops a broker for %s and a member of each group %d times for %s; "+
 		"once a week a rolling restart that takes each broker away for %s",
-		result.FormatPercent(loadNoise), seconds(brokerGCPause), len(gcPauseWindows()), seconds(memberGCPause), seconds(d.rollingRestart(scenario.Target{}, 0).Duration))
+		result.FormatPercent(relativeLoadStdDev), seconds(brokerGCPause), len(gcPauseWindowStarts()), seconds(consumerGCPause), seconds(d.rollingRestartFault(scenario.Target{}, 0).Duration))
 	if d.modelName == "batch" {
 		text += "; all in " + seconds(batchModelDayLength) + ", as the scenario cannot run as a day"
 	}

@@ -16,10 +16,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// GenerateRules returns a rule file fitted to the cluster, and its quality. The file is parsed and
-// evaluated like any user-written rule file.
+// GenerateRules returns a Prometheus rule file fitted to the cluster, and a rating of how well its
+// rules detect failures. To rate the file, it parses and evaluates it like any user-written rule
+// file.
 func (d *Drill) GenerateRules(ctx context.Context) (string, *quality.Quality, error) {
-	all, err := d.evaluateSignals(ctx)
+	all, err := d.evaluateRuleTemplates(ctx)
 	if err != nil {
 		return "", nil, err
 	}
@@ -38,7 +39,7 @@ func (d *Drill) GenerateRules(ctx context.Context) (string, *quality.Quality, er
 	for _, sentence := range q.Limitations {
 		head = append(head, yamlComment("Limit: "+sentence+"."))
 	}
-	for _, sentence := range q.Skipped {
+	for _, sentence := range q.SkippedFailures {
 		head = append(head, yamlComment("Not simulated: "+sentence+"."))
 	}
 	head = append(head, yamlComment("A healthy day has "+q.HealthyDayDescription+". Write the rules again when the load or the cluster changes."))
@@ -70,8 +71,9 @@ func promDuration(t time.Duration) string {
 	}
 }
 
-// ruleGroupName returns the name of a signal's rule group, built from its scope labels.
-func (s *signal) ruleGroupName() string {
+// ruleGroupName returns the name of the Prometheus rule group for this rule, built from its
+// cluster, topic or consumer group labels.
+func (s *ruleTemplate) ruleGroupName() string {
 	parts := []string{"kafka"}
 	for _, l := range s.scopeLabels {
 		parts = append(parts, l.Name, l.Value)
@@ -84,9 +86,9 @@ func (s *signal) ruleGroupName() string {
 func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 	var b strings.Builder
 	b.WriteString("groups:\n")
-	step, group := d.base.Scrape.EffectiveInterval(), ""
+	step, group := d.faultFreeSpec.Scrape.EffectiveInterval(), ""
 	for _, x := range all {
-		if x.forScrapes < 0 {
+		if x.forDurationInScrapes < 0 {
 			continue
 		}
 		if x.ruleGroupName() != group {
@@ -94,18 +96,18 @@ func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 			fmt.Fprintf(&b, "  - name: %s\n    interval: %s\n    rules:\n", group, promDuration(step))
 		}
 		expr := x.expr
-		if x.kind != booleanCondition {
-			expr += map[kind]string{tooHigh: " > ", tooLow: " < "}[x.kind] + strconv.FormatFloat(x.ruleThreshold(), 'f', -1, 64)
+		if x.conditionKind != booleanCondition {
+			expr += map[conditionKind]string{alertAboveThreshold: " > ", alertBelowThreshold: " < "}[x.conditionKind] + strconv.FormatFloat(x.ruleThreshold(), 'f', -1, 64)
 		}
 		fmt.Fprintf(&b, "      - alert: %s\n        expr: |-\n          %s\n", x.name, expr)
-		if x.forScrapes > 0 {
-			fmt.Fprintf(&b, "        for: %s\n", promDuration(time.Duration(x.forScrapes)*step))
+		if x.forDurationInScrapes > 0 {
+			fmt.Fprintf(&b, "        for: %s\n", promDuration(time.Duration(x.forDurationInScrapes)*step))
 		}
 		fmt.Fprintf(&b, "        labels:\n          severity: %s\n", x.severity)
 		for _, l := range x.scopeLabels {
 			fmt.Fprintf(&b, "          %s: %q\n", l.Name, l.Value)
 		}
-		fmt.Fprintf(&b, "        annotations:\n          summary: %q\n          description: %q\n", x.summary, x.firstAction)
+		fmt.Fprintf(&b, "        annotations:\n          summary: %q\n          description: %q\n", x.summary, x.firstResponseAdvice)
 	}
 	return b.String()
 }
@@ -115,20 +117,20 @@ func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sentences []string) {
 	within := result.FormatQuantity(d.DetectionDeadline.Seconds(), "s")
 	for n, f := range d.failures {
-		if f.isSignificant() && !q.Failures[n].Detected {
+		if f.isSignificant() && !q.Failures[n].DetectedInTime {
 			impact := ""
 			if f.describeImpact() != "" {
 				impact = ", which " + f.describeImpact() + ","
 			}
-			sentences = append(sentences, fmt.Sprintf("%q%s cannot be detected within %s without false alarms: %s", f.name, impact, within, d.describeFalseAlarmCost(all, n)))
+			sentences = append(sentences, fmt.Sprintf("%q%s cannot be detected within %s without false alarms: %s", f.name, impact, within, d.describeFalseAlarmsNeededToDetect(all, n)))
 		}
 	}
 	var omitted, late []string
 	for _, x := range all {
 		name := strings.TrimSuffix(x.name+" of"+strings.TrimPrefix(x.ruleGroupName(), "kafka"), " of")
-		if x.forScrapes < 0 {
+		if x.forDurationInScrapes < 0 {
 			omitted = append(omitted, name)
-		} else if x.kind == tooHigh && d.missesIntendedFailure(x, q) {
+		} else if x.conditionKind == alertAboveThreshold && d.failsToDetectExpectedFailure(x, q) {
 			late = append(late, name)
 		}
 	}
@@ -140,40 +142,41 @@ func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sent
 	}
 	if n := q.FalseAlarmsPerMonth(); n > 1 {
 		sentences = append(sentences, fmt.Sprintf("%s a month come although none did on the days by which thresholds were found: healthy days differ much; try more --days",
-			result.Plural(int(math.Ceil(n)), "false alarm")))
+			result.FormatCount(int(math.Ceil(n)), "false alarm")))
 	}
 	return sentences
 }
 
-// missesIntendedFailure reports whether a rule fails to detect its intended failure although
-// another rule, such as the same rule for another group, detects it.
-func (d *Drill) missesIntendedFailure(x *fittedRule, q *quality.Quality) bool {
+// failsToDetectExpectedFailure reports whether rule x does not detect a failure that it was
+// designed for, although some other rule does. The other rule may be the same alert for another
+// consumer group.
+func (d *Drill) failsToDetectExpectedFailure(x *fittedRule, q *quality.Quality) bool {
 	for n, f := range d.failures {
-		if f.intendedRule == x.name && q.Failures[n].Detected && slices.ContainsFunc(x.failureProfiles[n], func(p severityProfile) bool { return p[0] > 0 && p[x.forScrapes] <= x.threshold }) {
+		if f.expectedAlertName == x.name && q.Failures[n].DetectedInTime && slices.ContainsFunc(x.peaksByFailureRun[n], func(p sustainedPeaks) bool { return p[0] > 0 && p[x.forDurationInScrapes] <= x.threshold }) {
 			return true
 		}
 	}
 	return false
 }
 
-// describeFalseAlarmCost describes the false alarms of the least noisy rule that would detect a
-// failure in all of its runs.
-func (d *Drill) describeFalseAlarmCost(all []*fittedRule, failure int) string {
-	fewest, sentence := d.HealthyDays+1, "it does not show in any series at every phase of scrapes that are "+result.FormatQuantity(d.base.Scrape.EffectiveInterval().Seconds(), "s")+" apart"
+// describeFalseAlarmsNeededToDetect describes how many false alarms it would take to detect a
+// failure in all of its runs. It reports on the rule that would have the fewest.
+func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int) string {
+	fewest, sentence := d.HealthyDays+1, "it does not show in any series at every phase of scrapes that are "+result.FormatQuantity(d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), "s")+" apart"
 	for _, x := range all {
-		for forScrapes := range x.healthyProfiles[0] {
+		for forScrapes := range x.peaksByHealthyDay[0] {
 			level, noisy := math.Inf(1), 0
-			for _, p := range x.failureProfiles[failure] {
+			for _, p := range x.peaksByFailureRun[failure] {
 				level = min(level, p[forScrapes])
 			}
-			for _, p := range x.healthyProfiles {
-				if minMargin*p[max(forScrapes-1, 0)] >= level {
+			for _, p := range x.peaksByHealthyDay {
+				if minThresholdFactor*p[max(forScrapes-1, 0)] >= level {
 					noisy++
 				}
 			}
 			if level > x.minThreshold && noisy < fewest {
 				fewest, sentence = noisy, fmt.Sprintf("it looks like a restart, a deploy or a pause, and a %s that fires for it would fire, or all but fire, on %d of %s",
-					x.name, noisy, result.Plural(d.HealthyDays, "healthy day"))
+					x.name, noisy, result.FormatCount(d.HealthyDays, "healthy day"))
 			}
 		}
 	}

@@ -15,21 +15,22 @@ import (
 type Quality struct {
 	Scenario              string     `json:"scenario"`
 	DetectionDeadline     float64    `json:"within"`          // time within which a failure must be detected
-	ScrapeInterval        float64    `json:"scrape_interval"` // also the uncertainty of all detection times
+	ScrapeInterval        float64    `json:"scrape_interval"` // time between scrapes, which limits the precision of detection times
 	HealthyDays           int        `json:"healthy_days"`
-	HealthyDayDescription string     `json:"healthy"` // describes the events of a healthy day
+	HealthyDayDescription string     `json:"healthy"` // the routine events, such as deployments, of a day without failures
 	Rules                 []Rule     `json:"rules"`
 	Failures              []Failure  `json:"failures"`
 	RedundantRules        [][]string `json:"same"`    // groups of rules that detect the same failures at the same time
-	Skipped               []string   `json:"skipped"` // failures that were not simulated, with the reasons
-	Limitations           []string   `json:"limits"`  // where generated rules cannot be both timely and free of false alarms
+	SkippedFailures       []string   `json:"skipped"` // failures that were not simulated, with the reasons
+	Limitations           []string   `json:"limits"`  // sentences on failures that generated rules cannot detect in time without false alarms
 }
 
-// A Rule holds the healthy-day results of all alerting rules with one name.
+// A Rule holds the false alarm rate and the errors of all alerting rules with one name, from
+// simulated days without failures.
 type Rule struct {
 	Name                string   `json:"rule"`
 	FalseAlarmsPerMonth float64  `json:"false_a_month"`
-	AlwaysFires         bool     `json:"always,omitempty"` // fires for more than half of the healthy time
+	AlwaysFires         bool     `json:"always,omitempty"` // the rule fires more than half of the time on days without failures
 	UnknownSelectors    []string `json:"unknown,omitempty"`
 	LacksSeries         bool     `json:"blind,omitempty"`
 	Error               string   `json:"error,omitempty"`
@@ -42,32 +43,32 @@ type Rule struct {
 
 // A Failure is one kind of simulated failure and how the rules responded to it.
 type Failure struct {
-	Name          string      `json:"failure"`
-	Impact        string      `json:"harm"`    // describes lost records and violated objectives; "" if there are none
-	IsSignificant bool        `json:"matters"` // has an impact or persists until an operator intervenes
-	Runs          int         `json:"runs"`
-	Alerts        []Detection `json:"alerts"`  // in the same order as Quality.Rules
-	First         Detection   `json:"first"`   // earliest alert of each run, named after the most reliable and fastest rule
-	Detected      bool        `json:"noticed"` // detected within the deadline in every run
+	Name              string      `json:"failure"`
+	Impact            string      `json:"harm"`    // describes lost records and violated objectives; "" if there are none
+	IsSignificant     bool        `json:"matters"` // the failure has an impact, or persists until an operator intervenes
+	Runs              int         `json:"runs"`
+	DetectionsByRule  []Detection `json:"alerts"`  // one entry for each rule, in the order of Quality.Rules
+	EarliestDetection Detection   `json:"first"`   // earliest alert in each run; its Rule is the most reliable, then fastest, rule
+	DetectedInTime    bool        `json:"noticed"` // some rule fired within the detection deadline in every run
 }
 
 // A Detection records how often and how soon a rule fired for a failure.
 type Detection struct {
-	Rule       string            `json:"rule"`
-	FiredRuns  int               `json:"fired"` // number of runs in which the rule fired
-	TimeToFire result.AlertTimes `json:"after"`
+	Rule          string            `json:"rule"`
+	FiredRunCount int               `json:"fired"` // number of runs in which the rule fired
+	TimeToFire    result.AlertTimes `json:"after"`
 }
 
 // DaysPerMonth is the length of the month to which false alarm rates refer.
 const DaysPerMonth = 30
 
-// AddHealthyDays fills in q.Rules from the alerts of all healthy days, whose total length is
-// seconds.
+// AddHealthyDays fills in q.Rules from the alerts that fired on the simulated days without
+// failures. seconds is the total length of those days.
 func (q *Quality) AddHealthyDays(healthy []result.Alert, seconds float64) {
 	for _, a := range result.MergeAlertsByName(healthy) {
 		q.Rules = append(q.Rules, Rule{
 			Name: a.Rule, FalseAlarmsPerMonth: float64(a.False) * DaysPerMonth / float64(q.HealthyDays), AlwaysFires: float64(a.FalseTime) > seconds/2, UnknownSelectors: a.Unknown, LacksSeries: a.Blind, Error: a.Error,
-			SimilarSeries: a.Nearest, ReportedProblem: a.DescribeTrouble(),
+			SimilarSeries: a.Nearest, ReportedProblem: a.DescribeProblemsWithoutFault(),
 		})
 	}
 }
@@ -82,18 +83,18 @@ func (q *Quality) AddFailure(f Failure, alerts []result.Alert) {
 	best := Detection{}
 	for i := range q.Rules {
 		r := &q.Rules[i]
-		detection := Detection{Rule: r.Name, TimeToFire: result.SummarizeAlertTimes(nil)}
+		detection := Detection{Rule: r.Name, TimeToFire: result.SummarizeAlertDelays(nil)}
 		if at, ok := indexByName[r.Name]; ok && !r.LacksSeries {
-			detection.FiredRuns, detection.TimeToFire = named[at].DetectedRuns(), named[at].After
-			result.KeepEarliest(first, named[at].Times)
+			detection.FiredRunCount, detection.TimeToFire = named[at].RunsWithFaultDetected(), named[at].After
+			result.KeepEarliestTimes(first, named[at].Times)
 		}
-		if detection.FiredRuns > best.FiredRuns || detection.FiredRuns == best.FiredRuns && detection.TimeToFire.P50 < best.TimeToFire.P50 {
+		if detection.FiredRunCount > best.FiredRunCount || detection.FiredRunCount == best.FiredRunCount && detection.TimeToFire.P50 < best.TimeToFire.P50 {
 			best = detection
 		}
-		f.Alerts = append(f.Alerts, detection)
+		f.DetectionsByRule = append(f.DetectionsByRule, detection)
 	}
-	f.First = Detection{best.Rule, len(result.DropNaN(first)), result.SummarizeAlertTimes(first)}
-	f.Detected = f.First.FiredRuns == f.Runs && float64(f.First.TimeToFire.Max) <= q.DetectionDeadline
+	f.EarliestDetection = Detection{best.Rule, len(result.DropNaN(first)), result.SummarizeAlertDelays(first)}
+	f.DetectedInTime = f.EarliestDetection.FiredRunCount == f.Runs && float64(f.EarliestDetection.TimeToFire.Max) <= q.DetectionDeadline
 	q.Failures = append(q.Failures, f)
 }
 
@@ -106,8 +107,8 @@ func (q *Quality) FindRedundantRules() {
 		redundant := []string{q.Rules[i].Name}
 		for k := i + 1; k < len(q.Rules) && !taken[i] && q.DetectsAnyFailure(i); k++ {
 			if !taken[k] && !slices.ContainsFunc(q.Failures, func(f Failure) bool {
-				a, b := &f.Alerts[i], &f.Alerts[k]
-				return a.FiredRuns != b.FiredRuns || math.Abs(float64(a.TimeToFire.P50-b.TimeToFire.P50)) > q.ScrapeInterval
+				a, b := &f.DetectionsByRule[i], &f.DetectionsByRule[k]
+				return a.FiredRunCount != b.FiredRunCount || math.Abs(float64(a.TimeToFire.P50-b.TimeToFire.P50)) > q.ScrapeInterval
 			}) {
 				redundant, taken[k] = append(redundant, q.Rules[k].Name), true
 			}
@@ -120,7 +121,7 @@ func (q *Quality) FindRedundantRules() {
 
 // DetectsAnyFailure reports whether the rule with the given index fires for any failure.
 func (q *Quality) DetectsAnyFailure(rule int) bool {
-	return slices.ContainsFunc(q.Failures, func(f Failure) bool { return f.Alerts[rule].FiredRuns > 0 })
+	return slices.ContainsFunc(q.Failures, func(f Failure) bool { return f.DetectionsByRule[rule].FiredRunCount > 0 })
 }
 
 // FalseAlarmsPerMonth returns the total false alarm rate of all rules that have the series they

@@ -9,8 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// IsUnchanged reports whether two scenarios give the same results, so that one set of runs serves
-// both. The hash leaves out Strimzi's pod names, but alert rules may select series by them.
+// IsUnchanged reports whether two versions of a scenario give the same results, so that only one
+// needs to be simulated. Equal hashes are not enough if the scenario has alert rules: the hash
+// omits Strimzi's pod names, which a rule may use to select time series.
 func IsUnchanged(before, now *scenario.Spec) bool {
 	samePods := func(a, b scenario.Cluster) bool { return reflect.DeepEqual(a.Strimzi, b.Strimzi) }
 	return before.SHA256 == now.SHA256 && (len(now.Alerts) == 0 || slices.EqualFunc(before.Clusters, now.Clusters, samePods))
@@ -30,19 +31,19 @@ func (c *ScenarioReport) checkAlerts(in *Input) {
 		byRule[now[i].Rule] = i
 	}
 	for _, was := range result.MergeAlertsByName(in.Baseline.Set.Alerts) {
-		if was.Blind || was.DetectedRuns() == 0 {
+		if was.Blind || was.RunsWithFaultDetected() == 0 {
 			continue
 		}
 		f := Finding{Severity: SeverityInfo, Detail: fmt.Sprintf("it fired %s after the fault, in %d of %s",
-			result.FormatQuantity(result.RoundSignificant(float64(was.After.P50), 3), "s"), was.DetectedRuns(), result.Plural(was.Faulted, "run"))}
+			result.FormatQuantity(result.RoundSignificant(float64(was.After.P50), 3), "s"), was.RunsWithFaultDetected(), result.FormatCount(was.Faulted, "run"))}
 		switch i, found := byRule[was.Rule]; {
 		case !found:
 			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" has no rule any more"
-		case now[i].Blind && in.Scope == ScopePerTopic: // the alert's series may have moved to another scenario
+		case now[i].Blind && in.Scope == ScopePerTopic: // the time series that the rule queries may have moved to another scenario
 			f.Message = "the alert " + was.Rule + " has no series in this scenario"
 		case now[i].Blind:
-			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" is silenced: no series matches "+now[i].DescribeUnknown()
-		case now[i].DetectedRuns() > 0:
+			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" is silenced: no series matches "+now[i].DescribeUnmatchedSelectors()
+		case now[i].RunsWithFaultDetected() > 0:
 			continue
 		case in.Baseline.Spec.EqualIgnoringAlerts(in.Current.Spec):
 			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" is silenced: the same fault does not set it off any more"

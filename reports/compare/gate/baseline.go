@@ -19,43 +19,43 @@ import (
 const FormatVersion = 1
 
 // A Baseline is a snapshot of scenarios against which later changes are checked. It stores each
-// scenario's text and the settings files that it reads, plus its guarantees and figures for people
-// who review the diff.
+// scenario's text and imported settings files. It also stores each scenario's guarantees and key
+// metric values, so that reviewers can see them change in a diff.
 type Baseline struct {
-	FormatVersion int     `yaml:"baseline"`
-	Scenarios     []Entry `yaml:"scenarios"`
-	Complete      bool    `yaml:"complete"` // written last, so a truncated file lacks it
+	FormatVersion int             `yaml:"baseline"`
+	Scenarios     []BaselineEntry `yaml:"scenarios"`
+	IsComplete    bool            `yaml:"complete"` // the last key in the file; if it is missing, the file was truncated
 }
 
-// An Entry is one scenario stored in a baseline.
-type Entry struct {
-	Name       string            `yaml:"scenario"`
-	Source     string            `yaml:"source"` // path of the scenario file
-	Guarantees []string          `yaml:"guarantees"`
-	Figures    map[string]string `yaml:"figures"`
-	Overrides  []string          `yaml:"set"` // --set overrides, as PATH=VALUE
-	Text       string            `yaml:"text"`
-	Files      []scenario.File   `yaml:"files"` // files that the scenario reads, such as Kafka settings
+// An BaselineEntry is one scenario stored in a baseline.
+type BaselineEntry struct {
+	Name             string            `yaml:"scenario"`
+	Source           string            `yaml:"source"` // path of the scenario file
+	Guarantees       []string          `yaml:"guarantees"`
+	KeyFiguresByName map[string]string `yaml:"figures"`
+	Overrides        []string          `yaml:"set"` // --set overrides, as PATH=VALUE
+	ScenarioText     string            `yaml:"text"`
+	Files            []scenario.File   `yaml:"files"` // files that the scenario reads, such as Kafka settings
 }
 
 // NewEntry returns the baseline entry for a scenario that was read from source.
-func NewEntry(source string, spec *scenario.Spec, guarantees []string, figures []Figure) Entry {
-	e := Entry{Name: spec.Name, Source: source, Guarantees: guarantees, Text: spec.Text, Files: spec.Files, Figures: map[string]string{}}
+func NewEntry(source string, spec *scenario.Spec, guarantees []string, figures []KeyFigure) BaselineEntry {
+	e := BaselineEntry{Name: spec.Name, Source: source, Guarantees: guarantees, ScenarioText: spec.Text, Files: spec.Files, KeyFiguresByName: map[string]string{}}
 	for _, o := range spec.Overrides {
 		e.Overrides = append(e.Overrides, o.String())
 	}
 	for _, f := range figures {
-		e.Figures[f.Name] = f.Value
+		e.KeyFiguresByName[f.Name] = f.Value
 	}
 	return e
 }
 
 // Find returns the entry of the named scenario, or nil if the baseline has none.
-func (b *Baseline) Find(name string) *Entry {
+func (b *Baseline) Find(name string) *BaselineEntry {
 	if b == nil {
 		return nil
 	}
-	i := slices.IndexFunc(b.Scenarios, func(e Entry) bool { return e.Name == name })
+	i := slices.IndexFunc(b.Scenarios, func(e BaselineEntry) bool { return e.Name == name })
 	if i < 0 {
 		return nil
 	}
@@ -64,7 +64,7 @@ func (b *Baseline) Find(name string) *Entry {
 
 // WithEntry returns a copy of the baseline in which e replaces the entry with the same name, or is
 // appended if there is none.
-func (b *Baseline) WithEntry(e Entry) *Baseline {
+func (b *Baseline) WithEntry(e BaselineEntry) *Baseline {
 	out := &Baseline{}
 	if b != nil {
 		out.Scenarios = slices.Clone(b.Scenarios)
@@ -93,14 +93,14 @@ func Read(source []byte) (*Baseline, error) {
 		return nil, errors.New("this is no baseline; write one with --update-baseline under another name")
 	case err == nil && b.FormatVersion != FormatVersion || b.FormatVersion > FormatVersion:
 		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim", b.FormatVersion, FormatVersion)
-	case err != nil && !hasKey(source, "complete:"), err == nil && !b.Complete:
+	case err != nil && !hasKey(source, "complete:"), err == nil && !b.IsComplete:
 		return nil, errors.New("the end of the file is missing; take it from version control, or delete it and write it again with --update-baseline")
 	case err != nil:
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return nil, fmt.Errorf("%s; take the file from version control, or delete it and write it again with --update-baseline", first)
 	}
 	for i := range b.Scenarios {
-		if e := &b.Scenarios[i]; e.Name == "" || e.Text == "" {
+		if e := &b.Scenarios[i]; e.Name == "" || e.ScenarioText == "" {
 			return nil, fmt.Errorf("entry %d has no scenario or no text; take the file from version control, or delete it and write it again with --update-baseline", i+1)
 		}
 	}
@@ -134,7 +134,7 @@ func (b *Baseline) Write(w io.Writer) error {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%sbaseline: %d\nscenarios:\n", fileHeader, FormatVersion)
 	entries := slices.Clone(b.Scenarios)
-	slices.SortStableFunc(entries, func(x, y Entry) int { return strings.Compare(x.Name, y.Name) })
+	slices.SortStableFunc(entries, func(x, y BaselineEntry) int { return strings.Compare(x.Name, y.Name) })
 	for i := range entries {
 		entries[i].write(&out)
 	}
@@ -145,19 +145,19 @@ func (b *Baseline) Write(w io.Writer) error {
 	return nil
 }
 
-func (e *Entry) write(out *strings.Builder) {
+func (e *BaselineEntry) write(out *strings.Builder) {
 	fmt.Fprintf(out, "\n- scenario: %s\n  source: %s\n", quoteYAML(e.Name), quoteYAML(e.Source))
 	writeYAMLList(out, "guarantees", e.Guarantees)
-	if len(e.Figures) > 0 {
+	if len(e.KeyFiguresByName) > 0 {
 		out.WriteString("  figures:\n")
-		for _, f := range keyFigureSpecs() {
-			if value, ok := e.Figures[f.title()]; ok {
+		for _, f := range keyMetricStatistics() {
+			if value, ok := e.KeyFiguresByName[f.title()]; ok {
 				fmt.Fprintf(out, "    %s: %s\n", f.title(), quoteYAML(value))
 			}
 		}
 	}
 	writeYAMLList(out, "set", e.Overrides)
-	fmt.Fprintf(out, "  text: %s\n", formatBlockScalar(e.Text, "    "))
+	fmt.Fprintf(out, "  text: %s\n", formatBlockScalar(e.ScenarioText, "    "))
 	if len(e.Files) > 0 {
 		out.WriteString("  files:\n")
 		for _, f := range e.Files {

@@ -11,30 +11,31 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Scope selects which figures can be compared between two versions of a scenario.
-type Scope uint8
+// ComparisonScope selects which metrics can be compared between two versions of a scenario: the
+// totals, only the per-topic values, or none.
+type ComparisonScope uint8
 
 // The scopes of a comparison with the baseline.
 const (
-	ScopeTotals   Scope = iota
-	ScopePerTopic       // topics moved between scenarios, so the totals are not comparable
-	ScopeNone           // the scenario shares topics with the stored one, but is not its successor
+	ScopeTotals   ComparisonScope = iota
+	ScopePerTopic                 // topics moved between scenarios, so the totals are not comparable
+	ScopeNone                     // the scenario only shares topics with the baseline scenario, so no metrics are compared
 )
 
 // A Change describes the differences between a scenario and the baseline that can be found without
 // simulation.
 type Change struct {
-	StoredScenario                  // the closest matching scenario in the baseline
-	OriginScenarios        []string // names of the stored scenarios that this one's topics come from
-	Scope                  Scope
-	Weakened, Strengthened []string // weakened guarantees and objectives; strengthened guarantees
-	UntestedFaults         []string // faults that the objectives are no longer tested against
-	Notes                  []string // what was renamed, split, added or removed
-	renames                renameTable
+	StoredScenario                                      // the closest matching scenario in the baseline
+	OriginScenarios                            []string // names of the baseline scenarios from which this scenario's topics come
+	Scope                                      ComparisonScope
+	WeakenedGuarantees, StrengthenedGuarantees []string // descriptions of changed guarantees; the first list includes loosened objectives
+	UntestedFaults                             []string // descriptions of injected faults that the objectives are no longer tested against
+	Notes                                      []string // remarks on renamed, split, added or removed scenarios, topics and clients
+	renames                                    renameTable
 }
 
-// changeOf describes how a current scenario differs from the stored scenarios linked to it. It
-// returns nil for a new scenario.
+// changeOf describes how a current scenario differs from the baseline scenarios that it was matched
+// with. It returns nil for a new scenario.
 func changeOf(to *scenarioNode) *Change {
 	if len(to.links) == 0 {
 		return nil
@@ -43,20 +44,20 @@ func changeOf(to *scenarioNode) *Change {
 	c := &Change{StoredScenario: StoredScenario{first.from.entry, first.from.spec}, Scope: scopeOf(first), renames: first.renames}
 	for _, l := range to.links {
 		c.OriginScenarios = append(c.OriginScenarios, l.from.entry.Name)
-		c.Weakened, c.Strengthened = append(c.Weakened, describeGuaranteeChanges(l.diff.Weaker)...), append(c.Strengthened, describeGuaranteeChanges(l.diff.Stronger)...)
+		c.WeakenedGuarantees, c.StrengthenedGuarantees = append(c.WeakenedGuarantees, describeGuaranteeChanges(l.guaranteeDiff.Weaker)...), append(c.StrengthenedGuarantees, describeGuaranteeChanges(l.guaranteeDiff.Stronger)...)
 		switch origin := fmt.Sprintf("scenario %s (%s)", l.from.entry.Name, l.from.source); {
-		case l != first || !to.hasPrimaryLink:
+		case l != first || !to.hasWholeScenarioMatch:
 			var moved []string
-			for _, t := range l.topics {
-				moved = append(moved, to.setup.TopicName(t.After))
+			for _, t := range l.topicPairs {
+				moved = append(moved, to.guaranteeSetup.TopicName(t.After))
 			}
 			c.Notes = append(c.Notes, "topics compared with "+origin+": "+abbreviateNames(moved))
 		case l.from.entry.Name != to.spec.Name:
 			c.Notes = append(c.Notes, "renamed: compared with "+origin)
-		case path.Base(l.from.source) != path.Base(to.source): // ignore the directory, which depends on where check is run
+		case path.Base(l.from.source) != path.Base(to.source): // ignore the directory, which depends on where `kafkasim check` is run
 			c.Notes = append(c.Notes, "file renamed: compared with "+origin)
 		}
-		c.noteRenames(l)
+		c.addRenameNotes(l)
 	}
 	for _, kind := range entityKinds() {
 		var known []string
@@ -65,20 +66,20 @@ func changeOf(to *scenarioNode) *Change {
 				known = append(known, r.newName)
 			}
 		}
-		c.addNote("added", kind, namesExcept(namesOf(to.spec, kind), known))
+		c.addNote("added", kind, namesExcept(entityNamesOf(to.spec, kind), known))
 	}
 	return c
 }
 
-func scopeOf(l *scenarioLink) Scope {
+func scopeOf(l *scenarioLink) ComparisonScope {
 	switch {
-	case len(l.from.links) == 1 && len(l.to.links) == 1 && l.to.hasPrimaryLink:
+	case len(l.from.links) == 1 && len(l.to.links) == 1 && l.to.hasWholeScenarioMatch:
 		return ScopeTotals
-	case l.to.hasPrimaryLink || !l.from.hasPrimaryLink:
+	case l.to.hasWholeScenarioMatch || !l.from.hasWholeScenarioMatch:
 		return ScopePerTopic
 	}
-	moved := l.from.topicsNotKept(false)
-	if slices.ContainsFunc(l.topics, func(t guarantee.Pair) bool { return slices.Contains(moved, t.Before) }) {
+	moved := l.from.movedOrRenamedTopicIndexes(false)
+	if slices.ContainsFunc(l.topicPairs, func(t guarantee.Pair) bool { return slices.Contains(moved, t.Before) }) {
 		return ScopePerTopic
 	}
 	return ScopeNone
@@ -96,13 +97,13 @@ func (c *Change) addNote(verb, kind string, names []string) {
 	}
 }
 
-// noteRenames adds notes about the topics, producers and groups that were renamed, split or merged.
-func (c *Change) noteRenames(l *scenarioLink) {
+// addRenameNotes adds notes about the topics, producers and groups that were renamed, split or merged.
+func (c *Change) addRenameNotes(l *scenarioLink) {
 	for _, kind := range entityKinds() {
 		var renamed, split, merged []string
 		names := l.renames[kind]
 		for _, r := range names.pairs {
-			switch successors, origins := names.successors[r.oldName], names.origins[r.newName]; {
+			switch successors, origins := names.newNamesByOldName[r.oldName], names.oldNamesByNewName[r.newName]; {
 			case len(successors) > 1:
 				if r.newName == successors[0] {
 					split = append(split, r.oldName+" into "+strings.Join(successors[:min(len(successors), maxListedNames)], " + "))
@@ -121,9 +122,9 @@ func (c *Change) noteRenames(l *scenarioLink) {
 	}
 }
 
-// noteRemovals adds notes about the topics, producers, groups and faults of a stored scenario that
-// none of its successors has.
-func noteRemovals(from *scenarioNode) {
+// addRemovalNotes adds notes about the topics, producers, consumer groups and injected faults of a
+// baseline scenario that no longer appear in any current scenario matched with it.
+func addRemovalNotes(from *scenarioNode) {
 	c := from.links[0].to.change
 	for _, kind := range entityKinds() {
 		var kept []string
@@ -132,14 +133,14 @@ func noteRemovals(from *scenarioNode) {
 				kept = append(kept, r.oldName)
 			}
 		}
-		c.addNote("removed", kind, namesExcept(namesOf(from.spec, kind), kept))
+		c.addNote("removed", kind, namesExcept(entityNamesOf(from.spec, kind), kept))
 	}
 	faults := 0
 	for _, l := range from.links {
 		faults += len(l.to.spec.Faults)
 	}
 	if n := len(from.spec.Faults) - faults; n > 0 {
-		c.Notes = append(c.Notes, result.Plural(n, "fault")+" removed, so the objectives are tested against fewer failures")
+		c.Notes = append(c.Notes, result.FormatCount(n, "fault")+" removed, so the objectives are tested against fewer failures")
 	}
 }
 
@@ -166,7 +167,7 @@ func abbreviateNames(names []string) string {
 func describeGuaranteeChanges(changes []guarantee.Change) []string {
 	var lines []string
 	for _, c := range changes {
-		lines = append(lines, abbreviateNames(c.Subjects)+": "+c.Description)
+		lines = append(lines, abbreviateNames(c.AffectedTopicsAndClients)+": "+c.Description)
 	}
 	return lines
 }
@@ -181,7 +182,8 @@ func ReportDeleted(s StoredScenario) (ScenarioReport, bool) {
 	return c, len(c.Findings) > 0
 }
 
-// GuaranteeLines returns a scenario's guarantees as a baseline lists them for reviewers.
+// GuaranteeLines returns one line of text for each of a scenario's guarantees and retention limits.
+// The baseline file stores these lines for reviewers.
 func GuaranteeLines(spec *scenario.Spec) []string {
 	var lines []string
 	for _, g := range append(guarantee.ForScenario(spec), guarantee.DescribeRetention(spec)...) {

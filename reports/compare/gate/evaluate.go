@@ -23,31 +23,34 @@ type ScenarioResult struct {
 type Input struct {
 	Source  string
 	Current ScenarioResult
-	// CurrentFigures are the key figures from the scenario's configured number of runs, which is
-	// what a baseline stores.
-	CurrentFigures []Figure
-	// Baseline is the stored scenario, rerun with this version of kafkasim, or nil if the baseline
-	// does not contain it. Unchanged is true if it is equivalent to the current scenario.
+	// CurrentFigures holds the key metric values of the current scenario. They come from the number
+	// of runs configured in the scenario, like the values stored in a baseline.
+	CurrentFigures []KeyFigure
+	// Baseline is the stored version of the scenario, rerun with this version of kafkasim, or nil
+	// if the baseline file does not contain the scenario. IsUnchanged is true if the stored and
+	// current versions give the same results.
 	Baseline        *ScenarioResult
-	Unchanged       bool
+	IsUnchanged     bool
 	BaselineFigures map[string]string // key figures stored in the baseline file
-	// Weakened, Strengthened, Notes and Scope are copied from the scenario's Change.
-	Weakened, Strengthened, Notes []string
-	Scope                         Scope
-	Alpha                         float64 // significance level for this scenario's tests
-	FailOnVersionDrift            bool    // also fail if only the kafkasim version changed the figures
-	ReportOnly                    bool    // without a baseline, missed objectives do not fail the check
-	RefutedGuarantee              string  // description of a guarantee that the runs violated
+	// WeakenedGuarantees, StrengthenedGuarantees, Notes and Scope are copied from the Change that
+	// Match returned for the scenario.
+	WeakenedGuarantees, StrengthenedGuarantees, Notes []string
+	Scope                                             ComparisonScope
+	SignificanceLevel                                 float64 // significance level for this scenario's tests
+	FailOnVersionDrift                                bool    // also fail if the scenario is unchanged but this kafkasim version gives different results
+	ReportOnly                                        bool    // if there is no baseline, report failed objectives without failing the check
+	RefutedGuarantee                                  string  // description of a guarantee that the runs violated
 }
 
-// tolerancePercent is the largest regression of a figure that still passes.
-const tolerancePercent = 5
+// regressionTolerancePercent is the largest regression of a metric, in percent of its baseline
+// value, that still passes.
+const regressionTolerancePercent = 5
 
 // Evaluate checks one simulated scenario against its objectives and its baseline.
 func Evaluate(in *Input) (ScenarioReport, error) {
 	c := EvaluateWithoutRuns(in)
-	c.Runs, c.IsNew, c.TotalObjectives = in.Current.Set.Replications, in.Baseline == nil, len(in.Current.Set.Objectives)
-	c.IsUnchanged = in.Baseline != nil && in.Unchanged && len(in.Weakened) == 0 // enabling compaction weakens a guarantee without changing the results
+	c.RunCount, c.IsNew, c.TotalObjectives = in.Current.Set.Replications, in.Baseline == nil, len(in.Current.Set.Objectives)
+	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0 // enabling compaction weakens a guarantee without changing the results
 	if in.RefutedGuarantee != "" {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.RefutedGuarantee})
 	}
@@ -55,10 +58,10 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	c.checkAlerts(in)
 	switch {
 	case in.Baseline == nil, in.Scope == ScopeNone:
-	case in.Unchanged:
+	case in.IsUnchanged:
 		c.checkVersionDrift(in)
 	default:
-		if err := c.compareFigures(in); err != nil {
+		if err := c.compareKeyFigures(in); err != nil {
 			return c, err
 		}
 	}
@@ -74,17 +77,17 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 func EvaluateWithoutRuns(in *Input) ScenarioReport {
 	c := ScenarioReport{Name: in.Current.Spec.Name, Source: in.Source}
 	for i := range in.Current.Spec.Warnings {
-		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.ReportOnly { // with ReportOnly, the warning was already shown for the scenario itself
+		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.ReportOnly { // in ReportOnly mode, the scenario's warnings have already been printed
 			c.Findings = append(c.Findings, Finding{Severity: SeverityWarning, Message: "warning: " + w.Message, Line: w.Line})
 		}
 	}
-	for _, message := range in.Weakened {
+	for _, message := range in.WeakenedGuarantees {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: message})
 	}
 	for _, message := range in.Notes {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: message})
 	}
-	for _, message := range in.Strengthened {
+	for _, message := range in.StrengthenedGuarantees {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
 	}
 	return c
@@ -99,8 +102,8 @@ func EvaluateTimedOut(in *Input) ScenarioReport {
 	return c
 }
 
-// checkObjectives adds a finding for each objective that does not pass. An objective that the
-// baseline also misses is marked as known.
+// checkObjectives adds a finding for each objective that does not pass. If the objective did no
+// better in the baseline, the finding has SeverityPreexisting.
 func (c *ScenarioReport) checkObjectives(in *Input) {
 	for i := range in.Current.Set.Objectives {
 		o := &in.Current.Set.Objectives[i]
@@ -111,7 +114,7 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 		f := Finding{Severity: SeverityFailure, Message: o.Expression + ": " + o.Verdict.String(), Detail: o.Words, Line: findObjectiveLine(in.Current.Spec.Text, o.Expression)}
 		if o.Verdict == result.Fail {
 			f.Message = o.Expression + " does not hold"
-			if o.Observed == o.Observed { // false only for NaN
+			if o.Observed == o.Observed { // a value equals itself unless it is NaN
 				f.Message += ": it is " + result.FormatQuantity(o.Observed, o.Unit)
 			}
 		} else {
@@ -120,16 +123,16 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 		if in.ReportOnly && in.Baseline == nil {
 			f.Severity = SeverityInfo
 		}
-		if in.Baseline != nil && isKnownFailure(in.Baseline.Set.Objectives, o) {
-			f.Severity = SeverityKnown
+		if in.Baseline != nil && isPreexistingFailure(in.Baseline.Set.Objectives, o) {
+			f.Severity = SeverityPreexisting
 		}
 		c.Findings = append(c.Findings, f)
 	}
 }
 
-// isKnownFailure reports whether an objective that does not pass now had an equally bad or worse
+// isPreexistingFailure reports whether an objective that does not pass now had an equally bad or worse
 // verdict in the baseline.
-func isKnownFailure(before []result.ObjectiveResult, now *result.ObjectiveResult) bool {
+func isPreexistingFailure(before []result.ObjectiveResult, now *result.ObjectiveResult) bool {
 	i := slices.IndexFunc(before, func(o result.ObjectiveResult) bool { return o.Expression == now.Expression })
 	if i < 0 {
 		return false
@@ -148,8 +151,8 @@ func findObjectiveLine(text, expression string) int {
 	return strings.Count(before, "\n") + 1
 }
 
-// checkVersionDrift reports figures that differ from the baseline although the scenario is
-// unchanged, which means that the kafkasim version changed them.
+// checkVersionDrift reports key metric values that differ from those in the baseline file although
+// the scenario is unchanged. Such differences are caused by a different kafkasim version.
 func (c *ScenarioReport) checkVersionDrift(in *Input) {
 	if in.BaselineFigures == nil || in.Current.Set.Partial {
 		return
@@ -167,18 +170,18 @@ func (c *ScenarioReport) checkVersionDrift(in *Input) {
 	c.Findings = append(c.Findings, f)
 }
 
-// compareFigures compares the key figures of the current and baseline scenarios in paired runs, and
+// compareKeyFigures compares the key figures of the current and baseline scenarios in paired runs, and
 // adds findings for regressions and improvements.
-func (c *ScenarioReport) compareFigures(in *Input) error {
+func (c *ScenarioReport) compareKeyFigures(in *Input) error {
 	metrics := comparedRowTitles()
 	if in.Scope == ScopePerTopic {
 		metrics = perTopicRowPatterns()
 	} else if in.Baseline.Set.Years != nil && in.Current.Set.Years != nil {
 		c.compareYearlyDurability(in.Baseline.Set, in.Current.Set)
-		metrics = slices.DeleteFunc(metrics, isCoveredByNines)
+		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
 	}
 	comparison, err := compare.Compare(compare.Input{Set: in.Baseline.Set}, compare.Input{Set: in.Current.Set}, compare.Options{
-		Alpha: in.Alpha, MetricPatterns: metrics, FailOnRegression: true, TolerancePercent: tolerancePercent,
+		Alpha: in.SignificanceLevel, MetricPatterns: metrics, FailOnRegression: true, TolerancePercent: regressionTolerancePercent,
 	})
 	if in.Scope == ScopePerTopic && (errors.Is(err, compare.ErrNoMetric) || err == nil && len(comparison.Rows) == 0) {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: "figures were not compared, because the baseline's totals cover other topics"})
@@ -188,11 +191,11 @@ func (c *ScenarioReport) compareFigures(in *Input) error {
 		return fmt.Errorf("comparing %s with the baseline: %w", in.Current.Spec.Name, err)
 	}
 	var better []string
-	equal := len(comparison.Rows) > 0 && len(in.Current.Set.Alerts)+len(in.Baseline.Set.Alerts) == 0 && len(in.Weakened)+len(in.Strengthened) == 0
+	equal := len(comparison.Rows) > 0 && len(in.Current.Set.Alerts)+len(in.Baseline.Set.Alerts) == 0 && len(in.WeakenedGuarantees)+len(in.StrengthenedGuarantees) == 0
 	for i := range comparison.Rows {
 		r := &comparison.Rows[i]
 		equal = equal && (r.Verdict == compare.Equal || r.Verdict == compare.NoData)
-		message := fmt.Sprintf("%s %s → %s", r.Title(), result.FormatQuantity(float64(r.A.Value), r.Unit), result.FormatQuantity(float64(r.B.Value), r.Unit))
+		message := fmt.Sprintf("%s %s → %s", r.Title(), result.FormatQuantity(float64(r.EstimateA.Value), r.Unit), result.FormatQuantity(float64(r.EstimateB.Value), r.Unit))
 		switch {
 		case r.IsRegression && !isNegligibleDurabilityDrop(r):
 			c.Findings = append(c.Findings, Finding{
@@ -211,7 +214,7 @@ func (c *ScenarioReport) compareFigures(in *Input) error {
 	if len(better) > 0 {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + strings.Join(better, "; ")})
 	}
-	if comparison.Gate.Verdict == compare.GateNoData {
+	if comparison.RegressionCheck.Verdict == compare.GateNoData {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "too few runs to compare the figures with the baseline's"})
 	}
 	return nil
@@ -226,5 +229,5 @@ func isNegligibleDurabilityDrop(r *compare.Row) bool {
 	if !strings.HasPrefix(r.Metric, "durability.") {
 		return false
 	}
-	return math.Log10(1-float64(r.B.Value))-math.Log10(1-float64(r.A.Value)) < ninesTolerance // nines are −log10 of the fraction lost
+	return math.Log10(1-float64(r.EstimateB.Value))-math.Log10(1-float64(r.EstimateA.Value)) < ninesTolerance // nines are −log10 of the fraction lost
 }

@@ -11,15 +11,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// resultWithLosses returns a result of 20 runs, each of which loses between lost and lost+4
-// acknowledged records.
+// resultWithLosses returns a result of 20 runs. The number of acknowledged records lost in each run
+// cycles from the given value to that value plus 4.
 func resultWithLosses(t *testing.T, lost float64, verdicts ...result.ObjectiveResult) *result.Set {
 	t.Helper()
 	var runs []*resulttest.RunBuilder
 	for i := range 20 {
-		runs = append(runs, resulttest.NewRunBuilder().Count("acked", 10000).Count("delivered", 9000).Count("lost.acked", lost+float64(i%5)))
+		runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("acked", 10000).WithRecordCount("delivered", 9000).WithRecordCount("lost.acked", lost+float64(i%5)))
 	}
-	set := resulttest.NewSet(t, resulttest.SampleHeader(), runs...)
+	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 	set.Objectives = verdicts
 	return set
 }
@@ -38,48 +38,48 @@ func TestEvaluateClassifiesChanges(t *testing.T) {
 	for _, c := range []struct {
 		name        string
 		in          Input
-		state       State
+		state       CheckState
 		wantMessage string
 	}{
-		{"a new scenario that holds", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Pass))}}, NewScenario, ""},
-		{"a new scenario that does not", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}}, Regressed, none + " does not hold: it is 3"},
-		{"what cannot be said yet", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Inconclusive))}}, Inconclusive, "inconclusive"},
+		{"a new scenario that holds", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Pass))}}, StateNew, ""},
+		{"a new scenario that does not", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}}, StateRegressed, none + " does not hold: it is 3"},
+		{"what cannot be said yet", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Inconclusive))}}, StateInconclusive, "inconclusive"},
 		{
 			"a failure that the baseline has too",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9, objectiveResult(none, result.Fail)), Unchanged: true},
-			OK, "does not hold",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9, objectiveResult(none, result.Fail)), IsUnchanged: true},
+			StateOK, "does not hold",
 		},
 		{
 			"a failure that it has not",
 			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9, objectiveResult(none, result.Pass))},
-			Regressed, "does not hold",
+			StateRegressed, "does not hold",
 		},
 		{
 			"a new objective that fails",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9), Unchanged: true},
-			Regressed, "does not hold",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9), IsUnchanged: true},
+			StateRegressed, "does not hold",
 		},
-		{"a lost guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0)}, Baseline: before(0), Weakened: []string{"1 copy, and not 2"}}, Regressed, "1 copy, and not 2"},
-		{"a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 300)}, Baseline: before(100)}, Regressed, "records.lost.acked 102 → 302"},
-		{"a better figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(300)}, OK, "better: records.lost.acked 302 → 102"},
-		{"a change without an effect", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(100)}, OK, "the change has no effect on any figure"},
-		{"hardly a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 103)}, Baseline: before(100)}, OK, ""},
+		{"a lost guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0)}, Baseline: before(0), WeakenedGuarantees: []string{"1 copy, and not 2"}}, StateRegressed, "1 copy, and not 2"},
+		{"a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 300)}, Baseline: before(100)}, StateRegressed, "records.lost.acked 102 → 302"},
+		{"a better figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(300)}, StateOK, "better: records.lost.acked 302 → 102"},
+		{"a change without an effect", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(100)}, StateOK, "the change has no effect on any figure"},
+		{"hardly a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 103)}, Baseline: before(100)}, StateOK, ""},
 		{
 			"another version of the program",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), Unchanged: true, BaselineFigures: map[string]string{"records.lost.acked": "8"}, CurrentFigures: []Figure{{"records.lost.acked", "9"}}},
-			OK, "records.lost.acked 8 → 9",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), IsUnchanged: true, BaselineFigures: map[string]string{"records.lost.acked": "8"}, CurrentFigures: []KeyFigure{{"records.lost.acked", "9"}}},
+			StateOK, "records.lost.acked 8 → 9",
 		},
 		{
 			"another version, for this repository",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), Unchanged: true, BaselineFigures: map[string]string{"records.lost.acked": "8"}, CurrentFigures: []Figure{{"records.lost.acked", "9"}}, FailOnVersionDrift: true},
-			Regressed, "other figures",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), IsUnchanged: true, BaselineFigures: map[string]string{"records.lost.acked": "8"}, CurrentFigures: []KeyFigure{{"records.lost.acked", "9"}}, FailOnVersionDrift: true},
+			StateRegressed, "other figures",
 		},
-		{"a refuted guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, RefutedGuarantee: "records are lost"}, Regressed, "records are lost"},
-		{"a standard fault without a baseline", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, ReportOnly: true}, NewScenario, "does not hold"},
+		{"a refuted guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, RefutedGuarantee: "records are lost"}, StateRegressed, "records are lost"},
+		{"a standard fault without a baseline", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, ReportOnly: true}, StateNew, "does not hold"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			c.in.Alpha = 0.05
+			c.in.SignificanceLevel = 0.05
 			got, err := Evaluate(&c.in)
 			if err != nil {
 				t.Fatal(err)
@@ -128,10 +128,10 @@ objectives:
 		{"the setting that is spoken of", strings.Replace(text, "acks: all", "acks: 1", 1), "min.insync.replicas=1", Finding{Severity: SeverityFailure, Message: "1 copy (acks=1)"}, "kafka/payments.yaml:5"},
 		{"another key", strings.Replace(text, "10/s", "99/s", 1), safe, Finding{Severity: SeverityFailure, Message: "worse: lag.time", Line: 7}, "kafka/payments.yaml:5"},
 		{"a new objective", text + "  - max(lag.time) < 1 s\n", safe, Finding{Severity: SeverityFailure, Message: "max(lag.time) < 1 s does not hold", Line: 8}, ":8"},
-		{"what was known", text, "", Finding{Severity: SeverityKnown, Message: "records.lost.acked == 0 does not hold", Line: 7}, ":7"},
+		{"what was known", text, "", Finding{Severity: SeverityPreexisting, Message: "records.lost.acked == 0 does not hold", Line: 7}, ":7"},
 	} {
 		one := ScenarioReport{Source: "kafka/payments.yaml", Findings: []Finding{c.finding}}
-		one.LocateFindings(before, parse(c.text, c.file))
+		one.SetFindingLocations(before, parse(c.text, c.file))
 		if got := fmt.Sprintf("%s:%d", one.Findings[0].File, one.Findings[0].Line); got != c.want {
 			t.Errorf("%s: it stands at %s, want %s", c.name, got, c.want)
 		}
@@ -158,17 +158,17 @@ func TestReportExitCode(t *testing.T) {
 		return c
 	}
 	for _, c := range []struct {
-		cases []ScenarioReport
-		want  int
+		reports []ScenarioReport
+		want    int
 	}{
 		{nil, 0},
-		{[]ScenarioReport{withFindings(), withFindings(SeverityInfo, SeverityKnown)}, 0},
+		{[]ScenarioReport{withFindings(), withFindings(SeverityInfo, SeverityPreexisting)}, 0},
 		{[]ScenarioReport{withFindings(SeverityInconclusive), withFindings()}, 98},
-		{[]ScenarioReport{withFindings(SeverityInconclusive), withFindings(SeverityKnown, SeverityFailure)}, 99},
+		{[]ScenarioReport{withFindings(SeverityInconclusive), withFindings(SeverityPreexisting, SeverityFailure)}, 99},
 		{[]ScenarioReport{withFindings(SeverityFailure), {IsInvalid: true}}, 104},
 	} {
-		if got := (&Report{Scenarios: c.cases}).ExitCode(); got != c.want {
-			t.Errorf("%+v: %d, want %d", c.cases, got, c.want)
+		if got := (&Report{Scenarios: c.reports}).ExitCode(); got != c.want {
+			t.Errorf("%+v: %d, want %d", c.reports, got, c.want)
 		}
 	}
 }

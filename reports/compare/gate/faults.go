@@ -10,28 +10,28 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// faultExposure counts the faults of one kind that a scenario's objectives are tested against. Each
-// failure in a failure trace counts as one fault.
-type faultExposure struct {
-	hasRandom      bool          // a random process causes faults throughout the run
-	scheduledCount int           // faults that begin at a fixed time before the end of the run
-	lastStart      time.Duration // start time of the last scheduled fault
-	// beginInWarmup counts the scheduled faults that begin during the warm-up, and endInWarmup
-	// those that also end during it.
-	beginInWarmup, endInWarmup int
+// faultCoverage counts the injected faults of one kind that a scenario's objectives are tested
+// against. Each failure in a replayed failure trace counts as one fault.
+type faultCoverage struct {
+	hasRandomFaults bool          // a random process causes faults throughout the run
+	scheduledCount  int           // faults that begin at a fixed time before the end of the run
+	lastFaultStart  time.Duration // start time of the last scheduled fault
+	// startedInWarmupCount counts the scheduled faults that begin during the warm-up.
+	// endedInWarmupCount counts the faults that both begin and end during the warm-up.
+	startedInWarmupCount, endedInWarmupCount int
 }
 
-func faultExposureOf(spec *scenario.Spec, kind scenario.FaultKind) faultExposure {
-	var e faultExposure
+func faultCoverageOf(spec *scenario.Spec, kind scenario.FaultKind) faultCoverage {
+	var e faultCoverage
 	add := func(at, length time.Duration) {
 		if at >= spec.Duration {
 			return
 		}
-		e.scheduledCount, e.lastStart = e.scheduledCount+1, max(e.lastStart, at)
+		e.scheduledCount, e.lastFaultStart = e.scheduledCount+1, max(e.lastFaultStart, at)
 		if at < spec.Warmup {
-			e.beginInWarmup++
+			e.startedInWarmupCount++
 			if length <= spec.Warmup-at {
-				e.endInWarmup++
+				e.endedInWarmupCount++
 			}
 		}
 	}
@@ -41,7 +41,7 @@ func faultExposureOf(spec *scenario.Spec, kind scenario.FaultKind) faultExposure
 		case f.Process == nil:
 			add(f.At, f.Duration)
 		case len(f.Process.Failures) == 0:
-			e.hasRandom = true
+			e.hasRandomFaults = true
 		default:
 			for _, failure := range f.Process.Failures {
 				add(failure.At, 0) // the failure's duration may be random, so only its start counts
@@ -51,21 +51,22 @@ func faultExposureOf(spec *scenario.Spec, kind scenario.FaultKind) faultExposure
 	return e
 }
 
-func (e faultExposure) hasFaults() bool { return e.hasRandom || e.scheduledCount > 0 }
+func (e faultCoverage) hasFaults() bool { return e.hasRandomFaults || e.scheduledCount > 0 }
 
-// compareFaults reports the faults that a stored scenario's objectives are no longer tested against.
-func compareFaults(from *scenarioNode) {
+// findUntestedFaults finds the injected faults that a baseline scenario's objectives are no longer
+// tested against, and records them in the Change of the matching current scenario.
+func findUntestedFaults(from *scenarioNode) {
 	if len(from.spec.Objectives) == 0 {
 		return
 	}
 	for _, kind := range scenario.AllFaultKinds() {
-		was := faultExposureOf(from.spec, kind)
+		was := faultCoverageOf(from.spec, kind)
 		if !was.hasFaults() {
 			continue
 		}
 		kept := false
 		for _, l := range from.links {
-			is := faultExposureOf(l.to.spec, kind)
+			is := faultCoverageOf(l.to.spec, kind)
 			if !is.hasFaults() {
 				continue
 			}
@@ -81,24 +82,28 @@ func compareFaults(from *scenarioNode) {
 	}
 }
 
-// describeHiddenFault explains how the end of the run or the warm-up now hides a fault of a kind that
-// both scenarios have. It returns "" if no fault is hidden.
-func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is faultExposure) string {
+// describeHiddenFault explains why an injected fault no longer affects the objectives although the
+// scenario still contains it: the run now ends too early, or the fault falls within the warm-up. It
+// returns "" if neither applies.
+func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is faultCoverage) string {
 	before, after := l.from.spec, l.to.spec
 	formatDuration := func(d time.Duration) string { return result.FormatQuantity(d.Seconds(), "s") }
-	isShorter := func(now, old time.Duration) bool { return now.Seconds() < old.Seconds()*(1-tolerancePercent/100.0) }
-	// A fault is hidden if more faults now fall within the warm-up and fewer fall after it.
+	isShorter := func(now, old time.Duration) bool {
+		return now.Seconds() < old.Seconds()*(1-regressionTolerancePercent/100.0)
+	}
+	// The warm-up hides an injected fault from the objectives if, compared with the baseline, more
+	// faults fall within the warm-up and fewer fall after it.
 	hides := func(old, now int) bool { return now > old && is.scheduledCount-now < was.scheduledCount-old }
-	random := was.hasRandom && is.hasRandom
+	random := was.hasRandomFaults && is.hasRandomFaults
 	switch {
-	case is.scheduledCount < was.scheduledCount && was.lastStart >= after.Duration:
+	case is.scheduledCount < was.scheduledCount && was.lastFaultStart >= after.Duration:
 		return fmt.Sprintf("duration shortened: the run ends at %s, so the objectives are no longer tested against the %s fault at %s",
-			formatDuration(after.Duration), kind, formatDuration(was.lastStart))
+			formatDuration(after.Duration), kind, formatDuration(was.lastFaultStart))
 	case random && isShorter(after.Duration, before.Duration):
 		return fmt.Sprintf("duration shortened from %s to %s: the objectives are tested against fewer random %s faults",
 			formatDuration(before.Duration), formatDuration(after.Duration), kind)
-	case !hasObjectiveAfterWarmup(before) || !hasObjectiveAfterWarmup(after):
-	case hides(was.beginInWarmup, is.beginInWarmup), hides(was.endInWarmup, is.endInWarmup),
+	case !hasObjectiveExcludingWarmup(before) || !hasObjectiveExcludingWarmup(after):
+	case hides(was.startedInWarmupCount, is.startedInWarmupCount), hides(was.endedInWarmupCount, is.endedInWarmupCount),
 		random && isShorter(after.Duration-after.Warmup, before.Duration-before.Warmup):
 		return fmt.Sprintf("objectives loosened: the warmup of %s now hides a %s fault from the objectives on lag, latency and stalls",
 			formatDuration(after.Warmup), kind)
@@ -106,10 +111,10 @@ func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is fault
 	return ""
 }
 
-// hasObjectiveAfterWarmup reports whether a scenario has an objective on a metric that excludes the warm-up.
-func hasObjectiveAfterWarmup(spec *scenario.Spec) bool {
+// hasObjectiveExcludingWarmup reports whether a scenario has an objective on a metric that excludes the warm-up.
+func hasObjectiveExcludingWarmup(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
-		name, _ := result.SplitName(o.Metric)
+		name, _ := result.SplitMetricName(o.Metric)
 		return strings.HasPrefix(name, "lag.") || strings.HasSuffix(name, ".latency") || name == "produce.stall"
 	})
 }

@@ -6,22 +6,22 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A Figure is a named result value of a scenario, formatted for people who review the baseline's
-// diff.
-type Figure struct{ Name, Value string }
+// A KeyFigure is the name and formatted value of one important metric of a scenario. The baseline
+// file stores it for people who review the diff.
+type KeyFigure struct{ Name, Value string }
 
-// A figureSpec selects one statistic of a metric: its mean per run, its pooled ratio, or a
+// A metricStatistic selects one statistic of a metric: its mean per run, its pooled ratio, or a
 // quantile.
-type figureSpec struct {
-	metric   string
-	quantile float64 // 0 selects the mean
-	column   string  // name of the quantile in the title, such as "p99"
+type metricStatistic struct {
+	metric       string
+	quantile     float64 // quantile to report, from 0 to 1; 0 selects the mean instead
+	quantileName string  // name of the quantile in the title, such as "p99"
 }
 
-// keyFigureSpecs returns the figures that a baseline stores: lost and duplicated records, producer
-// stalls, latency, consumer lag and consumer cost.
-func keyFigureSpecs() []figureSpec {
-	return []figureSpec{
+// keyMetricStatistics returns the statistics that a baseline file stores for each scenario: lost
+// and duplicated records, producer stalls, latency, consumer lag and consumer cost.
+func keyMetricStatistics() []metricStatistic {
+	return []metricStatistic{
 		{"records.generated", 0, ""},
 		{"records.lost.acked", 0, ""},
 		{"records.lost.buffer", 0, ""},
@@ -47,8 +47,8 @@ func keyFigureSpecs() []figureSpec {
 
 // comparedRowTitles returns the titles of the comparison rows that are checked for regressions.
 func comparedRowTitles() []string {
-	titles := make([]string, 0, len(keyFigureSpecs()))
-	for _, f := range keyFigureSpecs() {
+	titles := make([]string, 0, len(keyMetricStatistics()))
+	for _, f := range keyMetricStatistics() {
 		titles = append(titles, f.title())
 	}
 	return titles
@@ -56,26 +56,26 @@ func comparedRowTitles() []string {
 
 // perTopicRowPatterns returns patterns that match the per-topic rows of the key figures.
 func perTopicRowPatterns() []string {
-	titles := make([]string, 0, len(keyFigureSpecs()))
-	for _, f := range keyFigureSpecs() {
+	titles := make([]string, 0, len(keyMetricStatistics()))
+	for _, f := range keyMetricStatistics() {
 		f.metric += "{*topic=*}"
 		titles = append(titles, f.title())
 	}
 	return titles
 }
 
-func (f figureSpec) title() string {
-	if f.column == "" {
+func (f metricStatistic) title() string {
+	if f.quantileName == "" {
 		return f.metric
 	}
-	return f.metric + " " + f.column
+	return f.metric + " " + f.quantileName
 }
 
 // KeyFigures returns the figures of a result that a baseline stores. Unobserved metrics and zero
 // counts are omitted.
-func KeyFigures(set *result.Set) []Figure {
-	var all []Figure
-	for _, f := range keyFigureSpecs() {
+func KeyFigures(set *result.Set) []KeyFigure {
+	var all []KeyFigure
+	for _, f := range keyMetricStatistics() {
 		m, found := set.Metric(f.metric)
 		if !found {
 			continue
@@ -85,7 +85,7 @@ func KeyFigures(set *result.Set) []Figure {
 			value = quantileOf(m, f.quantile)
 		}
 		if text := result.FormatQuantity(value, m.Unit); value == value && (value != 0 || m.Kind != result.Count) { // value == value excludes NaN
-			all = append(all, Figure{f.title(), text})
+			all = append(all, KeyFigure{f.title(), text})
 		}
 	}
 	return all
@@ -107,13 +107,13 @@ func quantileOf(m *result.Metric, p float64) float64 {
 
 // describeChangedFigures describes each figure that differs between before and after. A missing
 // figure counts as 0.
-func describeChangedFigures(before map[string]string, after []Figure) []string {
+func describeChangedFigures(before map[string]string, after []KeyFigure) []string {
 	now := map[string]string{}
 	for _, f := range after {
 		now[f.Name] = f.Value
 	}
 	var descriptions []string
-	for _, f := range keyFigureSpecs() {
+	for _, f := range keyMetricStatistics() {
 		name := f.title()
 		if was, is := cmp.Or(before[name], "0"), cmp.Or(now[name], "0"); was != is {
 			descriptions = append(descriptions, name+" "+was+" → "+is)

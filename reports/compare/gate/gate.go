@@ -15,30 +15,30 @@ import (
 	"slices"
 )
 
-// State is the overall outcome of checking one scenario.
-type State uint8
+// CheckState is the overall outcome of checking one scenario.
+type CheckState uint8
 
 // The states of a checked scenario, from best to worst.
 const (
-	OK           State = iota // nothing got worse
-	NewScenario               // not in the baseline, and nothing fails
-	Inconclusive              // not enough data to decide
-	Regressed                 // something fails that did not fail before
-	Invalid                   // the file is not a valid scenario
+	StateOK           CheckState = iota // the scenario is no worse than in the baseline
+	StateNew                            // the scenario is not in the baseline, and passes all checks
+	StateInconclusive                   // not enough data to decide
+	StateRegressed                      // the scenario fails a check that the baseline passed
+	StateInvalid                        // the file is not a valid scenario
 )
 
 // String returns the one-word name of the state.
-func (s State) String() string {
+func (s CheckState) String() string {
 	switch s {
-	case OK:
+	case StateOK:
 		return "ok"
-	case NewScenario:
+	case StateNew:
 		return "new"
-	case Inconclusive:
+	case StateInconclusive:
 		return "unsettled"
-	case Regressed:
+	case StateRegressed:
 		return "worse"
-	case Invalid:
+	case StateInvalid:
 		return "broken"
 	}
 	return "?"
@@ -51,8 +51,8 @@ type Severity uint8
 const (
 	SeverityInfo         Severity = iota // for information only
 	SeverityNotice                       // a rename, addition or removal; always shown
-	SeverityWarning                      // the files may have been interpreted differently than intended
-	SeverityKnown                        // a problem that the baseline also has
+	SeverityWarning                      // the scenario's files may not mean what their author intended
+	SeverityPreexisting                  // a problem that the baseline also has
 	SeverityInconclusive                 // not enough data to decide
 	SeverityFailure
 )
@@ -70,40 +70,40 @@ type Finding struct {
 type ScenarioReport struct {
 	Name             string
 	Source           string // file path, or the name of a built-in scenario
-	Runs             int
+	RunCount         int
 	PassedObjectives int
 	TotalObjectives  int
 	IsNew            bool
-	IsUnchanged      bool // equivalent to the baseline; any edits do not affect the results
+	IsUnchanged      bool // the scenario gives the same results as its baseline version
 	IsInvalid        bool
 	Findings         []Finding // sorted by descending severity
 	ElapsedSeconds   float64   // wall-clock duration of the check
 }
 
 // State returns the scenario's overall state, derived from its most severe finding.
-func (c *ScenarioReport) State() State {
+func (c *ScenarioReport) State() CheckState {
 	worst := SeverityInfo
 	for i := range c.Findings {
 		worst = max(worst, c.Findings[i].Severity)
 	}
 	switch {
 	case c.IsInvalid:
-		return Invalid
+		return StateInvalid
 	case worst == SeverityFailure:
-		return Regressed
+		return StateRegressed
 	case worst == SeverityInconclusive:
-		return Inconclusive
+		return StateInconclusive
 	case c.IsNew:
-		return NewScenario
+		return StateNew
 	}
-	return OK
+	return StateOK
 }
 
-// AcceptFindings downgrades failing and inconclusive findings to SeverityKnown. It is used when the
-// current state becomes the new baseline.
-func (c *ScenarioReport) AcceptFindings() {
+// MarkFindingsPreexisting downgrades failing and inconclusive findings to SeverityPreexisting. It
+// is used when the current scenario becomes the new baseline.
+func (c *ScenarioReport) MarkFindingsPreexisting() {
 	for i := range c.Findings {
-		c.Findings[i].Severity = min(c.Findings[i].Severity, SeverityKnown)
+		c.Findings[i].Severity = min(c.Findings[i].Severity, SeverityPreexisting)
 	}
 }
 
@@ -120,7 +120,7 @@ type Report struct {
 }
 
 // CountInState returns the number of scenarios in the given state.
-func (r *Report) CountInState(state State) int {
+func (r *Report) CountInState(state CheckState) int {
 	n := 0
 	for i := range r.Scenarios {
 		if r.Scenarios[i].State() == state {
@@ -133,9 +133,9 @@ func (r *Report) CountInState(state State) int {
 // SortedWorstFirst returns the scenario reports ordered from the worst state to the best. Reports
 // in the same state keep their order.
 func (r *Report) SortedWorstFirst() []ScenarioReport {
-	cases := slices.Clone(r.Scenarios)
-	slices.SortStableFunc(cases, func(a, b ScenarioReport) int { return cmp.Compare(b.State(), a.State()) })
-	return cases
+	reports := slices.Clone(r.Scenarios)
+	slices.SortStableFunc(reports, func(a, b ScenarioReport) int { return cmp.Compare(b.State(), a.State()) })
+	return reports
 }
 
 // Exit codes of `kafkasim check` (docs/contract.md).
@@ -148,18 +148,18 @@ const (
 
 // ExitCode returns the process exit code for the worst state in the report.
 func (r *Report) ExitCode() int {
-	worst := OK
+	worst := StateOK
 	for i := range r.Scenarios {
 		worst = max(worst, r.Scenarios[i].State())
 	}
 	switch worst {
-	case Invalid:
+	case StateInvalid:
 		return exitInvalid
-	case Regressed:
+	case StateRegressed:
 		return exitRegressed
-	case Inconclusive:
+	case StateInconclusive:
 		return exitInconclusive
-	case OK, NewScenario:
+	case StateOK, StateNew:
 	}
 	return exitOK
 }

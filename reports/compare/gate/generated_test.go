@@ -13,8 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A testProject is a generated directory of scenario files. Values are drawn from small sets, so
-// topics and clients often look alike.
+// A testProject is a randomly generated directory of scenario files. Each setting has only a few
+// possible values, so topics and clients often look alike and are hard to match.
 type testProject struct {
 	random      *rand.Rand
 	files       []*testFile
@@ -22,30 +22,30 @@ type testProject struct {
 }
 
 type testFile struct {
-	source, name, comment   string
-	racks, duration, warmup int   // duration and warmup are in seconds
-	crashTimes              []int // seconds at which a broker crashes
-	objectives              []string
-	topics                  []*testTopic
-	added                   bool
+	path, name, comment                       string
+	rackCount, durationSeconds, warmupSeconds int
+	crashTimesSeconds                         []int // seconds at which a broker crashes
+	objectives                                []string
+	topics                                    []*testTopic
+	isNotInBaseline                           bool
 }
 
 type testTopic struct {
-	name                         string
-	partitions, replicas, minISR int
-	retentionMS, retentionBytes  int
-	cleanupPolicy                string
-	uncleanElection, added       bool
-	producers, groups            []*testClient
+	name                             string
+	partitions, replicas, minISR     int
+	retentionMS, retentionBytes      int
+	cleanupPolicy                    string
+	uncleanElection, isNotInBaseline bool
+	producers, consumerGroups        []*testClient
 }
 
 type testClient struct {
-	name          string
-	rateOrMembers int
-	setting       string // a producer's config, or a group's commit mode
-	offsetReset   string
-	maxLagSeconds int // limit of the group's lag objective; 0 for none
-	added         bool
+	name                        string
+	producerRateOrConsumerCount int
+	producerConfigOrCommitMode  string // a producer's config, or a group's commit mode
+	offsetReset                 string
+	maxLagSeconds               int // limit of the group's lag objective; 0 for none
+	isNotInBaseline             bool
 }
 
 func pickOne[T any](p *testProject, values ...T) T { return values[p.random.IntN(len(values))] }
@@ -59,24 +59,24 @@ func (p *testProject) newName() string {
 const safeProducerConfig, safeCommitMode = "acks: all", "after_each_poll"
 
 func (p *testProject) newProducer(setting string) *testClient {
-	return &testClient{name: p.newName(), rateOrMembers: pickOne(p, 100, 200, 400), setting: setting}
+	return &testClient{name: p.newName(), producerRateOrConsumerCount: pickOne(p, 100, 200, 400), producerConfigOrCommitMode: setting}
 }
 
 func (p *testProject) newGroup(commit string) *testClient {
-	return &testClient{name: p.newName(), rateOrMembers: pickOne(p, 2, 4), setting: commit, offsetReset: "earliest", maxLagSeconds: 60}
+	return &testClient{name: p.newName(), producerRateOrConsumerCount: pickOne(p, 2, 4), producerConfigOrCommitMode: commit, offsetReset: "earliest", maxLagSeconds: 60}
 }
 
 func (p *testProject) newTopic() *testTopic {
 	return &testTopic{
 		name: p.newName(), partitions: pickOne(p, 6, 12), replicas: 3, minISR: 2, retentionMS: pickOne(p, 86400000, 604800000), retentionBytes: pickOne(p, -1, 1<<30),
-		cleanupPolicy: "delete",
-		producers:     []*testClient{p.newProducer(safeProducerConfig), p.newProducer(pickOne(p, safeProducerConfig, "acks: 1"))},
-		groups:        []*testClient{p.newGroup(safeCommitMode), p.newGroup(pickOne(p, safeCommitMode, "before_processing"))},
+		cleanupPolicy:  "delete",
+		producers:      []*testClient{p.newProducer(safeProducerConfig), p.newProducer(pickOne(p, safeProducerConfig, "acks: 1"))},
+		consumerGroups: []*testClient{p.newGroup(safeCommitMode), p.newGroup(pickOne(p, safeCommitMode, "before_processing"))},
 	}
 }
 
 func (p *testProject) addFile(topics ...*testTopic) *testFile {
-	f := &testFile{source: p.newName() + ".yaml", name: p.newName(), racks: 3, duration: 60, crashTimes: []int{20, 40}, topics: topics}
+	f := &testFile{path: p.newName() + ".yaml", name: p.newName(), rackCount: 3, durationSeconds: 60, crashTimesSeconds: []int{20, 40}, topics: topics}
 	f.objectives = []string{"records.lost.acked == 0", "max(produce.stall) < 30 s"}
 	p.files = append(p.files, f)
 	return f
@@ -91,7 +91,7 @@ func newProject(seed uint64) *testProject {
 
 func (f *testFile) toYAML() string {
 	var topics, producers, groups, faults []string
-	for _, at := range f.crashTimes {
+	for _, at := range f.crashTimesSeconds {
 		faults = append(faults, fmt.Sprintf("{at: %d s, kind: broker_crash, target: broker 1, duration: 5 s}", at))
 	}
 	objectives := slices.Clone(f.objectives)
@@ -99,17 +99,17 @@ func (f *testFile) toYAML() string {
 		topics = append(topics, fmt.Sprintf("{name: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d, retention.ms: %d, retention.bytes: %d, unclean.leader.election.enable: %t, cleanup.policy: %q}}",
 			t.name, t.partitions, t.replicas, t.minISR, t.retentionMS, t.retentionBytes, t.uncleanElection, t.cleanupPolicy))
 		for _, c := range t.producers {
-			producers = append(producers, fmt.Sprintf("{name: %s, topic: %s, rate: %d/s, record_size: 1 KB, config: {%s}}", c.name, t.name, c.rateOrMembers, c.setting))
+			producers = append(producers, fmt.Sprintf("{name: %s, topic: %s, rate: %d/s, record_size: 1 KB, config: {%s}}", c.name, t.name, c.producerRateOrConsumerCount, c.producerConfigOrCommitMode))
 		}
-		for _, c := range t.groups {
-			groups = append(groups, fmt.Sprintf("{group: %s, topics: [%s], members: %d, processing: {time: 1 ms}, commit: %s, config: {auto.offset.reset: %s}}", c.name, t.name, c.rateOrMembers, c.setting, c.offsetReset))
+		for _, c := range t.consumerGroups {
+			groups = append(groups, fmt.Sprintf("{group: %s, topics: [%s], members: %d, processing: {time: 1 ms}, commit: %s, config: {auto.offset.reset: %s}}", c.name, t.name, c.producerRateOrConsumerCount, c.producerConfigOrCommitMode, c.offsetReset))
 			if c.maxLagSeconds > 0 {
 				objectives = append(objectives, fmt.Sprintf("max(lag.time{group=%s}) < %d s", c.name, c.maxLagSeconds))
 			}
 		}
 	}
 	const next = "\n  - "
-	return fmt.Sprintf("# %s\nscenario: %s\nduration: %d s\nwarmup: %d s\ncluster: {brokers: 6, racks: %d, controllers: 3}\n", f.comment, f.name, f.duration, f.warmup, f.racks) +
+	return fmt.Sprintf("# %s\nscenario: %s\nduration: %d s\nwarmup: %d s\ncluster: {brokers: 6, racks: %d, controllers: 3}\n", f.comment, f.name, f.durationSeconds, f.warmupSeconds, f.rackCount) +
 		"faults: [" + strings.Join(faults, ", ") + "]\n" +
 		"topics:" + next + strings.Join(topics, next) + "\nproducers:" + next + strings.Join(producers, next) +
 		"\nconsumers:" + next + strings.Join(groups, next) + "\nobjectives:" + next + strings.Join(objectives, next) + "\n"
@@ -133,27 +133,27 @@ func (p *testProject) parse(t *testing.T, cache map[string]*scenario.Spec) []Cur
 		if cache[text] == nil {
 			cache[text] = mustParse(t, text)
 		}
-		all = append(all, CurrentScenario{f.source, cache[text]})
+		all = append(all, CurrentScenario{f.path, cache[text]})
 	}
 	return all
 }
 
 func (p *testProject) pickFile() *testFile {
-	return pickOne(p, slices.DeleteFunc(slices.Clone(p.files), func(f *testFile) bool { return f.added })...)
+	return pickOne(p, slices.DeleteFunc(slices.Clone(p.files), func(f *testFile) bool { return f.isNotInBaseline })...)
 }
 
-// pickTopic picks a random topic that is in the baseline or was split from one that is.
+// pickTopic picks a random topic that existed in the baseline, or was split from a baseline topic.
 func (p *testProject) pickTopic() (*testFile, *testTopic) {
 	f := p.pickFile()
-	return f, pickOne(p, slices.DeleteFunc(slices.Clone(f.topics), func(t *testTopic) bool { return t.added })...)
+	return f, pickOne(p, slices.DeleteFunc(slices.Clone(f.topics), func(t *testTopic) bool { return t.isNotInBaseline })...)
 }
 
-// pickClient picks a random producer or group with the given setting that is in the baseline or was
-// split from one that is.
+// pickClient picks a random producer or consumer group with the given setting. The client existed
+// in the baseline, or was split from a baseline client.
 func (p *testProject) pickClient(setting string) *testClient {
 	for {
 		_, t := p.pickTopic()
-		if c := pickOne(p, slices.Concat(t.producers, t.groups)...); c.setting == setting && !c.added {
+		if c := pickOne(p, slices.Concat(t.producers, t.consumerGroups)...); c.producerConfigOrCommitMode == setting && !c.isNotInBaseline {
 			return c
 		}
 	}
@@ -177,7 +177,7 @@ func (p *testProject) renameClients(clients []*testClient) {
 func (p *testProject) splitClients(clients []*testClient) []*testClient {
 	var halves []*testClient
 	for _, c := range clients {
-		c.rateOrMembers /= 2
+		c.producerRateOrConsumerCount /= 2
 		half := *c
 		half.name = p.newName()
 		halves = append(halves, &half)
@@ -186,15 +186,19 @@ func (p *testProject) splitClients(clients []*testClient) []*testClient {
 }
 
 func (p *testProject) renameAll() {
-	p.forEachTopic(func(t *testTopic) { t.name = p.newName(); p.renameClients(t.producers); p.renameClients(t.groups) })
+	p.forEachTopic(func(t *testTopic) {
+		t.name = p.newName()
+		p.renameClients(t.producers)
+		p.renameClients(t.consumerGroups)
+	})
 	for _, f := range p.files {
-		f.source, f.name = p.newName()+".yaml", p.newName()
+		f.path, f.name = p.newName()+".yaml", p.newName()
 	}
 }
 
 func (p *testProject) reorder() {
 	slices.Reverse(p.files)
-	p.forEachTopic(func(t *testTopic) { slices.Reverse(t.producers); slices.Reverse(t.groups) })
+	p.forEachTopic(func(t *testTopic) { slices.Reverse(t.producers); slices.Reverse(t.consumerGroups) })
 	for _, f := range p.files {
 		slices.Reverse(f.topics)
 		slices.Reverse(f.objectives)
@@ -212,11 +216,11 @@ type projectEdit struct {
 	apply func(*testProject)
 }
 
-func onRandomTopic(change func(*testProject, *testTopic)) func(*testProject) {
+func editOfRandomTopic(change func(*testProject, *testTopic)) func(*testProject) {
 	return func(p *testProject) { _, t := p.pickTopic(); change(p, t) }
 }
 
-func onAllTopics(change func(*testProject, *testTopic)) func(*testProject) {
+func editOfAllTopics(change func(*testProject, *testTopic)) func(*testProject) {
 	return func(p *testProject) { p.forEachTopic(func(t *testTopic) { change(p, t) }) }
 }
 
@@ -224,23 +228,25 @@ func cosmeticEdits() []projectEdit {
 	return []projectEdit{
 		{"add a comment", func(p *testProject) { p.pickFile().comment = "a comment" }},
 		{"reorder", (*testProject).reorder},
-		{"rename producers", onAllTopics(func(p *testProject, t *testTopic) { p.renameClients(t.producers) })},
-		{"rename groups", onAllTopics(func(p *testProject, t *testTopic) { p.renameClients(t.groups) })},
-		{"rename topics", onAllTopics(func(p *testProject, t *testTopic) { t.name = p.newName() })},
+		{"rename producers", editOfAllTopics(func(p *testProject, t *testTopic) { p.renameClients(t.producers) })},
+		{"rename groups", editOfAllTopics(func(p *testProject, t *testTopic) { p.renameClients(t.consumerGroups) })},
+		{"rename topics", editOfAllTopics(func(p *testProject, t *testTopic) { t.name = p.newName() })},
 		{"rename a scenario", func(p *testProject) { p.pickFile().name = p.newName() }},
-		{"rename a file", func(p *testProject) { p.pickFile().source = "moved/" + p.newName() + ".yaml" }},
+		{"rename a file", func(p *testProject) { p.pickFile().path = "moved/" + p.newName() + ".yaml" }},
 		{"rename everything", (*testProject).renameAll},
 		{"rename and reorder everything", func(p *testProject) { p.renameAll(); p.reorder() }},
-		{"split producers", onAllTopics(func(p *testProject, t *testTopic) { t.producers = append(t.producers, p.splitClients(t.producers)...) })},
-		{"split and rename producers", onAllTopics(func(p *testProject, t *testTopic) {
+		{"split producers", editOfAllTopics(func(p *testProject, t *testTopic) { t.producers = append(t.producers, p.splitClients(t.producers)...) })},
+		{"split and rename producers", editOfAllTopics(func(p *testProject, t *testTopic) {
 			t.producers = append(t.producers, p.splitClients(t.producers)...)
 			p.renameClients(t.producers)
 		})},
-		{"split groups", onAllTopics(func(p *testProject, t *testTopic) { t.groups = append(t.groups, p.splitClients(t.groups)...) })},
+		{"split groups", editOfAllTopics(func(p *testProject, t *testTopic) {
+			t.consumerGroups = append(t.consumerGroups, p.splitClients(t.consumerGroups)...)
+		})},
 		{"split a topic", func(p *testProject) {
 			f, t := p.pickTopic()
 			half := *t
-			half.name, half.producers, half.groups = p.newName(), p.splitClients(t.producers), p.splitClients(t.groups)
+			half.name, half.producers, half.consumerGroups = p.newName(), p.splitClients(t.producers), p.splitClients(t.consumerGroups)
 			f.topics = append(f.topics, &half)
 		}},
 		{"split a file", (*testProject).splitFile},
@@ -248,60 +254,63 @@ func cosmeticEdits() []projectEdit {
 		{"merge files", func(p *testProject) {
 			p.files[0].topics, p.files = append(p.files[0].topics, p.files[1].topics...), p.files[:1]
 		}},
-		{"add a producer", onRandomTopic(func(p *testProject, t *testTopic) {
-			t.producers = append(t.producers, &testClient{name: p.newName(), rateOrMembers: 30, setting: safeProducerConfig, added: true})
+		{"add a producer", editOfRandomTopic(func(p *testProject, t *testTopic) {
+			t.producers = append(t.producers, &testClient{name: p.newName(), producerRateOrConsumerCount: 30, producerConfigOrCommitMode: safeProducerConfig, isNotInBaseline: true})
 		})},
-		{"add a group", onRandomTopic(func(p *testProject, t *testTopic) {
-			t.groups = append(t.groups, &testClient{name: p.newName(), rateOrMembers: 1, setting: "after_processing", offsetReset: "latest", added: true})
+		{"add a group", editOfRandomTopic(func(p *testProject, t *testTopic) {
+			t.consumerGroups = append(t.consumerGroups, &testClient{name: p.newName(), producerRateOrConsumerCount: 1, producerConfigOrCommitMode: "after_processing", offsetReset: "latest", isNotInBaseline: true})
 		})},
 		{"add a weak topic", func(p *testProject) {
 			f, t := p.pickFile(), p.newTopic()
-			t.replicas, t.minISR, t.retentionMS, t.added = 1, 1, 60000, true
+			t.replicas, t.minISR, t.retentionMS, t.isNotInBaseline = 1, 1, 60000, true
 			f.topics = append(f.topics, t)
 		}},
-		{"add a file", func(p *testProject) { p.addFile(p.newTopic()).added = true }},
-		{"remove a producer", onRandomTopic(func(_ *testProject, t *testTopic) { t.producers = t.producers[:1] })},
+		{"add a file", func(p *testProject) { p.addFile(p.newTopic()).isNotInBaseline = true }},
+		{"remove a producer", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.producers = t.producers[:1] })},
 		{"reword objectives", func(p *testProject) {
 			p.pickFile().objectives = []string{"max(records.lost.acked)<=0", "max(produce.stall) < 0.5 min"}
 		}},
-		{"move the faults", func(p *testProject) { p.pickFile().crashTimes = []int{25, 45} }},
-		{"a warm-up that ends before the faults", func(p *testProject) { p.pickFile().warmup = 10 }},
-		{"a shorter run with all faults", func(p *testProject) { p.pickFile().duration = 55 }},
-		{"tighten objectives", onAllTopics(func(_ *testProject, t *testTopic) { t.groups[0].maxLagSeconds = 30 })},
+		{"move the faults", func(p *testProject) { p.pickFile().crashTimesSeconds = []int{25, 45} }},
+		{"a warm-up that ends before the faults", func(p *testProject) { p.pickFile().warmupSeconds = 10 }},
+		{"a shorter run with all faults", func(p *testProject) { p.pickFile().durationSeconds = 55 }},
+		{"tighten objectives", editOfAllTopics(func(_ *testProject, t *testTopic) { t.consumerGroups[0].maxLagSeconds = 30 })},
 	}
 }
 
 func weakeningEdits() []projectEdit {
 	producer := func(setting string) func(*testProject) {
-		return func(p *testProject) { p.pickClient(safeProducerConfig).setting = setting }
+		return func(p *testProject) { p.pickClient(safeProducerConfig).producerConfigOrCommitMode = setting }
 	}
 	return []projectEdit{
 		{"acks=1", producer("acks: 1")},
 		{"acks=0", producer("acks: 0")},
 		{"no idempotence", producer("acks: all, enable.idempotence: false")},
-		{"a new producer with acks=0", onRandomTopic(func(p *testProject, t *testTopic) { t.producers = append(t.producers, p.newProducer("acks: 0")) })},
-		{"fewer replicas", onRandomTopic(func(_ *testProject, t *testTopic) { t.replicas = 2 })},
-		{"lower min.insync.replicas", onRandomTopic(func(_ *testProject, t *testTopic) { t.minISR = 1 })},
-		{"unclean elections", onRandomTopic(func(_ *testProject, t *testTopic) { t.uncleanElection = true })},
-		{"shorter retention", onRandomTopic(func(_ *testProject, t *testTopic) { t.retentionMS = 60000 })},
-		{"smaller retention", onRandomTopic(func(_ *testProject, t *testTopic) { t.retentionBytes = 1 << 20 })},
-		{"compaction", onRandomTopic(func(_ *testProject, t *testTopic) { t.cleanupPolicy = "compact" })},
-		{"compaction with deletion", onRandomTopic(func(_ *testProject, t *testTopic) { t.cleanupPolicy = "compact,delete" })},
+		{"a new producer with acks=0", editOfRandomTopic(func(p *testProject, t *testTopic) { t.producers = append(t.producers, p.newProducer("acks: 0")) })},
+		{"fewer replicas", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.replicas = 2 })},
+		{"lower min.insync.replicas", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.minISR = 1 })},
+		{"unclean elections", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.uncleanElection = true })},
+		{"shorter retention", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.retentionMS = 60000 })},
+		{"smaller retention", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.retentionBytes = 1 << 20 })},
+		{"compaction", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.cleanupPolicy = "compact" })},
+		{"compaction with deletion", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.cleanupPolicy = "compact,delete" })},
 		{"split off a topic that no group reads", func(p *testProject) {
 			f, t := p.pickTopic()
 			half := *t
-			half.name, half.producers, half.groups = t.name+"-eu", p.splitClients(t.producers), nil
+			half.name, half.producers, half.consumerGroups = t.name+"-eu", p.splitClients(t.producers), nil
 			f.topics = append(f.topics, &half)
 		}},
-		{"a warm-up that hides a fault", func(p *testProject) { p.pickFile().warmup = 30 }},
-		{"a run that ends before a fault", func(p *testProject) { f := p.pickFile(); f.duration, f.crashTimes = 30, f.crashTimes[:1] }},
+		{"a warm-up that hides a fault", func(p *testProject) { p.pickFile().warmupSeconds = 30 }},
+		{"a run that ends before a fault", func(p *testProject) {
+			f := p.pickFile()
+			f.durationSeconds, f.crashTimesSeconds = 30, f.crashTimesSeconds[:1]
+		}},
 		{"remove the faults", func(p *testProject) {
 			for _, f := range p.files {
-				f.crashTimes = nil
+				f.crashTimesSeconds = nil
 			}
 		}},
-		{"fewer racks", func(p *testProject) { p.pickFile().racks = 2 }},
-		{"commit before processing", func(p *testProject) { p.pickClient(safeCommitMode).setting = "before_processing" }},
+		{"fewer racks", func(p *testProject) { p.pickFile().rackCount = 2 }},
+		{"commit before processing", func(p *testProject) { p.pickClient(safeCommitMode).producerConfigOrCommitMode = "before_processing" }},
 		{"auto.offset.reset=latest", func(p *testProject) { p.pickClient(safeCommitMode).offsetReset = "latest" }},
 		{"remove an objective", func(p *testProject) { f := p.pickFile(); f.objectives = f.objectives[1:] }},
 		{"loosen an objective", func(p *testProject) {
@@ -316,17 +325,17 @@ func weakeningEdits() []projectEdit {
 	}
 }
 
-// checkWithoutRuns compares two sets of scenarios without simulating them, and returns the failures
-// and notes.
+// checkWithoutRuns compares two lists of scenarios without simulating them, and returns the failure
+// messages and notes.
 func checkWithoutRuns(before, after []CurrentScenario) (failures, notes []string) {
 	var stored []StoredScenario
 	for _, c := range before {
-		stored = append(stored, StoredScenario{&Entry{Name: c.Spec.Name, Source: c.Source}, c.Spec})
+		stored = append(stored, StoredScenario{&BaselineEntry{Name: c.Spec.Name, Source: c.Source}, c.Spec})
 	}
 	changes, deleted := Match(stored, after)
 	for _, c := range changes {
 		if c != nil {
-			failures, notes = slices.Concat(failures, c.Weakened, c.UntestedFaults), append(notes, c.Notes...)
+			failures, notes = slices.Concat(failures, c.WeakenedGuarantees, c.UntestedFaults), append(notes, c.Notes...)
 		}
 	}
 	for _, s := range deleted {

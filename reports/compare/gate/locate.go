@@ -17,10 +17,11 @@ type changedLine struct {
 	line    int
 }
 
-// LocateFindings points each failing or inconclusive finding at the changed line that caused it:
-// the line of a setting that the finding mentions, or else the first changed line. A finding that
-// already points at a newly added line, such as a new objective, keeps its position.
-func (c *ScenarioReport) LocateFindings(before, now *scenario.Spec) {
+// SetFindingLocations sets the file and line of each failing or inconclusive finding to the edit
+// that probably caused it. This is the line of a changed setting that the finding mentions, or else
+// the first changed line. A finding that already points at a newly added line, such as a new
+// objective, keeps its position.
+func (c *ScenarioReport) SetFindingLocations(before, now *scenario.Spec) {
 	if before == nil {
 		return
 	}
@@ -44,7 +45,7 @@ func findChangedLines(before, now *scenario.Spec) []changedLine {
 	var all []changedLine
 	forEachSetting(now, func(key string, e scenario.EffectiveSetting) {
 		from := e.Source
-		if e.DefaultOf != "" { // the setting is no longer set, so use the file that set it before
+		if e.DefaultSource != "" { // the setting now has its default value, so point at the file that used to set it
 			from, _, _ = strings.Cut(previous[key].Source, ":")
 		}
 		if previous[key].Value != e.Value && e.Status == kafkaconfig.Modelled && from != "" && from != "--set" {
@@ -62,7 +63,7 @@ func findChangedLines(before, now *scenario.Spec) []changedLine {
 
 func forEachSetting(s *scenario.Spec, visit func(group string, e scenario.EffectiveSetting)) {
 	for _, group := range s.EffectiveSettings() {
-		for _, owner := range group.Paths {
+		for _, owner := range group.ComponentPaths {
 			for _, e := range group.Settings {
 				visit(owner+"/"+e.Name, e)
 			}

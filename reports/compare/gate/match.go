@@ -11,7 +11,7 @@ import (
 
 // A StoredScenario is a baseline entry together with its parsed scenario.
 type StoredScenario struct {
-	Entry *Entry
+	Entry *BaselineEntry
 	Spec  *scenario.Spec
 }
 
@@ -21,39 +21,40 @@ type CurrentScenario struct {
 	Spec   *scenario.Spec
 }
 
-// A scenarioLink connects a stored scenario to a current one that has some or all of its topics.
+// A scenarioLink connects a baseline scenario to a current scenario that contains some or all of
+// the baseline scenario's topics.
 type scenarioLink struct {
-	from, to *scenarioNode
-	topics   []guarantee.Pair
-	diff     guarantee.Diff
-	renames  renameTable
+	from, to      *scenarioNode
+	topicPairs    []guarantee.Pair
+	guaranteeDiff guarantee.Diff
+	renames       renameTable
 }
 
 // A scenarioNode is a stored or current scenario together with its links to matching scenarios.
 type scenarioNode struct {
-	source         string
-	entry          *Entry // nil for a current scenario
-	spec           *scenario.Spec
-	setup          *guarantee.Setup
-	links          []*scenarioLink // the first link leads to the closest match
-	hasPrimaryLink bool            // the first link matches whole scenarios, not just topics
-	change         *Change         // set only for a current scenario that has links
+	source                string
+	entry                 *BaselineEntry // nil for a current scenario
+	spec                  *scenario.Spec
+	guaranteeSetup        *guarantee.Setup
+	links                 []*scenarioLink // links to matching scenarios, with the closest match first
+	hasWholeScenarioMatch bool            // links[0] matches the scenario as a whole, not just some moved topics
+	change                *Change         // differences from the baseline; set only for a current scenario with a match
 }
 
-// Match finds the stored scenarios with which each current scenario is compared, and performs all
+// Match finds the baseline scenarios with which each current scenario is compared, and performs all
 // comparisons that need no simulation. It tracks scenarios that were renamed, moved, split or
-// merged. The stored slice must contain only scenarios that have the name of a current one or whose
-// file no longer exists.
+// merged. Each element of stored must either share its name with a current scenario or come from a
+// file that no longer exists.
 //
-// It returns one Change per current scenario, which is nil for a new scenario, and the stored
-// scenarios that have no topic left.
+// Match returns one Change per current scenario, which is nil for a new scenario. It also returns
+// the deleted baseline scenarios, whose topics appear in no current scenario.
 func Match(stored []StoredScenario, current []CurrentScenario) (changes []*Change, deleted []StoredScenario) {
 	before, after := make([]*scenarioNode, len(stored)), make([]*scenarioNode, len(current))
 	for i, s := range stored {
-		before[i] = &scenarioNode{source: s.Entry.Source, entry: s.Entry, spec: s.Spec, setup: guarantee.NewSetup(s.Spec)}
+		before[i] = &scenarioNode{source: s.Entry.Source, entry: s.Entry, spec: s.Spec, guaranteeSetup: guarantee.NewSetup(s.Spec)}
 	}
 	for i, c := range current {
-		after[i] = &scenarioNode{source: c.Source, spec: c.Spec, setup: guarantee.NewSetup(c.Spec)}
+		after[i] = &scenarioNode{source: c.Source, spec: c.Spec, guaranteeSetup: guarantee.NewSetup(c.Spec)}
 	}
 	linkPairsWhere(before, after, func(from, to *scenarioNode) bool { return from.entry.Name == to.spec.Name })
 	linkPairsWhere(before, after, func(from, to *scenarioNode) bool { return from.source == to.source })
@@ -62,8 +63,8 @@ func Match(stored []StoredScenario, current []CurrentScenario) (changes []*Chang
 	linkMovedTopics(before, after, guarantee.SameWorkload)
 	for _, from := range before {
 		for _, l := range from.links {
-			l.addSplitParts()
-			l.diff = guarantee.Compare(from.setup, l.to.setup, l.topics)
+			l.addSplitTopics()
+			l.guaranteeDiff = guarantee.Compare(from.guaranteeSetup, l.to.guaranteeSetup, l.topicPairs)
 			l.renames = renamesOf(l)
 		}
 	}
@@ -76,9 +77,9 @@ func Match(stored []StoredScenario, current []CurrentScenario) (changes []*Chang
 			deleted = append(deleted, stored[i])
 			continue
 		}
-		compareObjectives(from)
-		compareFaults(from)
-		noteRemovals(from)
+		findWeakenedObjectives(from)
+		findUntestedFaults(from)
+		addRemovalNotes(from)
 	}
 	return changes, deleted
 }
@@ -86,47 +87,48 @@ func Match(stored []StoredScenario, current []CurrentScenario) (changes []*Chang
 // addLink adds pairs of topics to the link between two scenarios, creating the link if needed.
 func addLink(from, to *scenarioNode, topics []guarantee.Pair) {
 	if i := slices.IndexFunc(from.links, func(l *scenarioLink) bool { return l.to == to }); i >= 0 {
-		from.links[i].topics = append(from.links[i].topics, topics...)
+		from.links[i].topicPairs = append(from.links[i].topicPairs, topics...)
 		return
 	}
-	l := &scenarioLink{from: from, to: to, topics: topics}
+	l := &scenarioLink{from: from, to: to, topicPairs: topics}
 	from.links, to.links = append(from.links, l), append(to.links, l)
 }
 
 func matchAllTopics(from, to *scenarioNode) []guarantee.Pair {
-	return guarantee.MatchTopics(from.setup, to.setup, from.setup.AllTopics(), to.setup.AllTopics(), guarantee.AnySimilarity)
+	return guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, from.guaranteeSetup.AllTopicIndices(), to.guaranteeSetup.AllTopicIndices(), guarantee.AnySimilarity)
 }
 
-// linkPairsWhere links stored and current scenarios one to one where isSame is true and neither has
-// a primary link yet.
+// linkPairsWhere links baseline and current scenarios one to one wherever isSame returns true. It
+// skips scenarios that are already matched as a whole.
 func linkPairsWhere(before, after []*scenarioNode, isSame func(from, to *scenarioNode) bool) {
 	for _, from := range before {
 		for _, to := range after {
-			if !from.hasPrimaryLink && !to.hasPrimaryLink && isSame(from, to) {
+			if !from.hasWholeScenarioMatch && !to.hasWholeScenarioMatch && isSame(from, to) {
 				addLink(from, to, matchAllTopics(from, to))
-				from.hasPrimaryLink, to.hasPrimaryLink = true, true
+				from.hasWholeScenarioMatch, to.hasWholeScenarioMatch = true, true
 			}
 		}
 	}
 }
 
-// linkMostSimilar links the scenarios whose name and file have both changed. They must share a topic,
-// and the most similar texts are linked first.
+// linkMostSimilar links baseline and current scenarios whose name and file path have both changed.
+// Two scenarios can be linked only if they share a topic. The pairs with the most similar text are
+// linked first.
 func linkMostSimilar(before, after []*scenarioNode) {
 	type option struct {
 		from, to   *scenarioNode
 		similarity float64
 	}
-	var options []option
+	var candidates []option
 	for _, from := range before {
 		for _, to := range after {
-			if !from.hasPrimaryLink && !to.hasPrimaryLink {
-				options = append(options, option{from, to, textSimilarity(from.spec, to.spec)})
+			if !from.hasWholeScenarioMatch && !to.hasWholeScenarioMatch {
+				candidates = append(candidates, option{from, to, textSimilarity(from.spec, to.spec)})
 			}
 		}
 	}
-	slices.SortStableFunc(options, func(a, b option) int { return cmp.Compare(b.similarity, a.similarity) })
-	for _, o := range options {
+	slices.SortStableFunc(candidates, func(a, b option) int { return cmp.Compare(b.similarity, a.similarity) })
+	for _, o := range candidates {
 		linkPairsWhere([]*scenarioNode{o.from}, []*scenarioNode{o.to}, func(from, to *scenarioNode) bool { return len(matchAllTopics(from, to)) > 0 })
 	}
 }
@@ -155,49 +157,50 @@ func textSimilarity(a, b *scenario.Spec) float64 {
 }
 
 // linkMovedTopics links stored scenarios to the other scenarios that their topics have moved to.
-func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchLevel) {
+func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchStrictness) {
 	for _, from := range before {
 		for _, to := range after {
-			if from.hasPrimaryLink && from.links[0].to == to {
+			if from.hasWholeScenarioMatch && from.links[0].to == to {
 				continue
 			}
-			left := from.unpairedTopics()
-			if evidence == guarantee.SameName && from.hasPrimaryLink {
-				left = from.topicsNotKept(len(to.links) == 0)
+			left := from.unpairedTopicIndexes()
+			if evidence == guarantee.SameName && from.hasWholeScenarioMatch {
+				left = from.movedOrRenamedTopicIndexes(len(to.links) == 0)
 			}
 			if len(left) == 0 {
 				continue
 			}
-			if topics := guarantee.MatchTopics(from.setup, to.setup, left, to.unpairedTopics(), evidence); len(topics) > 0 {
+			if topics := guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, left, to.unpairedTopicIndexes(), evidence); len(topics) > 0 {
 				addLink(from, to, topics)
 			}
 		}
 	}
 }
 
-// addSplitParts handles topics that moved to another scenario and were split there. It pairs each
-// with the new topics that were split from it.
-func (l *scenarioLink) addSplitParts() {
-	unpaired := l.to.unpairedTopics()
-	if len(unpaired) == 0 || l.from.hasPrimaryLink && l == l.from.links[0] { // a primary link already includes the split topics
+// addSplitTopics handles a topic that moved to another scenario and was split into several topics
+// there. It adds a pair to the link for the original topic and each new topic.
+func (l *scenarioLink) addSplitTopics() {
+	unpaired := l.to.unpairedTopicIndexes()
+	if len(unpaired) == 0 || l.from.hasWholeScenarioMatch && l == l.from.links[0] { // a whole-scenario match has already paired the split topics
 		return
 	}
 	var from, to []int
-	for _, t := range l.topics {
+	for _, t := range l.topicPairs {
 		from, to = append(from, t.Before), append(to, t.After)
 	}
-	for _, t := range guarantee.MatchTopics(l.from.setup, l.to.setup, from, append(to, unpaired...), guarantee.AnySimilarity) {
+	for _, t := range guarantee.MatchTopics(l.from.guaranteeSetup, l.to.guaranteeSetup, from, append(to, unpaired...), guarantee.AnySimilarity) {
 		if slices.Contains(unpaired, t.After) {
-			l.topics = append(l.topics, t)
+			l.topicPairs = append(l.topicPairs, t)
 		}
 	}
 }
 
-// unpairedTopics returns the topics of a scenario that none of its links covers.
-func (n *scenarioNode) unpairedTopics() []int {
+// unpairedTopicIndexes returns the indexes of the scenario's topics that are not yet paired with a
+// topic of another scenario.
+func (n *scenarioNode) unpairedTopicIndexes() []int {
 	paired := make([]bool, len(n.spec.Topics))
 	for _, l := range n.links {
-		for _, t := range l.topics {
+		for _, t := range l.topicPairs {
 			if n == l.from {
 				paired[t.Before] = true
 			} else {
@@ -205,20 +208,21 @@ func (n *scenarioNode) unpairedTopics() []int {
 			}
 		}
 	}
-	return slices.DeleteFunc(n.setup.AllTopics(), func(t int) bool { return paired[t] })
+	return slices.DeleteFunc(n.guaranteeSetup.AllTopicIndices(), func(t int) bool { return paired[t] })
 }
 
-// topicsNotKept returns the topics of a stored scenario that its closest match does not have under
-// the same name. If both the scenario's name and its file are gone, any new scenario may have been
-// split from it, so all topics are returned when forNew is true.
-func (n *scenarioNode) topicsNotKept(forNew bool) []int {
+// movedOrRenamedTopicIndexes returns the topics of a baseline scenario that its closest current
+// match does not have under the same name. If forNewScenario is true and both the name and the file
+// of the baseline scenario are gone, it returns all topics, because any new scenario may have been
+// split from the old one.
+func (n *scenarioNode) movedOrRenamedTopicIndexes(forNewScenario bool) []int {
 	l := n.links[0]
-	if forNew && n.entry.Name != l.to.spec.Name && n.source != l.to.source {
-		return n.setup.AllTopics()
+	if forNewScenario && n.entry.Name != l.to.spec.Name && n.source != l.to.source {
+		return n.guaranteeSetup.AllTopicIndices()
 	}
 	kept := make([]bool, len(n.spec.Topics))
-	for _, t := range l.topics {
+	for _, t := range l.topicPairs {
 		kept[t.Before] = kept[t.Before] || n.spec.Topics[t.Before].Name == l.to.spec.Topics[t.After].Name
 	}
-	return slices.DeleteFunc(n.setup.AllTopics(), func(t int) bool { return kept[t] })
+	return slices.DeleteFunc(n.guaranteeSetup.AllTopicIndices(), func(t int) bool { return kept[t] })
 }

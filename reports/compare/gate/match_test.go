@@ -159,15 +159,15 @@ func TestPodRenameCountsAsChangeOnlyWithAlertRules(t *testing.T) {
 	}
 }
 
-// If a scenario was only renamed, its aligned baseline must equal the current scenario, so that
-// their runs are identical.
-func TestAlignUndoesRenames(t *testing.T) {
+// If only names changed, applying the renames to the baseline scenario must make it equal to the
+// current scenario, so that both give identical runs.
+func TestApplyRenamesMakesBaselineEqualRenamedScenario(t *testing.T) {
 	t.Parallel()
 	text := shopScenario + "objectives:\n  - max(lag.time{group=billing}) < 5 s\n"
 	before := mustParse(t, text)
 	now := mustParse(t, strings.NewReplacer("orders", "sales", "pay", "web", "web", "pay", "billing", "ledger").Replace(text))
-	changes, _ := Match([]StoredScenario{{&Entry{Name: "shop"}, before}}, []CurrentScenario{{Spec: now}})
-	aligned, renamed := changes[0].Align(before, now)
+	changes, _ := Match([]StoredScenario{{&BaselineEntry{Name: "shop"}, before}}, []CurrentScenario{{Spec: now}})
+	aligned, renamed := changes[0].ApplyRenames(before, now)
 	if !renamed || !aligned.EqualIgnoringAlerts(now) || !reflect.DeepEqual(aligned.Objectives, now.Objectives) {
 		t.Errorf("renamed: %t, aligned: %+v", renamed, aligned)
 	}

@@ -9,23 +9,23 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A condition is an objective in a normal form, so that objectives that are written differently can
-// be compared.
-type condition struct {
+// A normalizedObjective is an objective in a canonical form, so that objectives that are written
+// differently can be compared.
+type normalizedObjective struct {
 	scenario.Objective
-	subject string // metric name without labels, or alert(RULE)
-	labels  []scenario.Label
-	metric  scenario.Metric // zero value for an objective on an alert
+	metricOrAlertName string // metric name without labels, or alert(RULE)
+	labels            []scenario.Label
+	metric            scenario.Metric // zero value for an objective on an alert
 }
 
-func conditionOf(o *scenario.Objective) condition {
-	c := condition{Objective: *o}
+func normalizeObjective(o *scenario.Objective) normalizedObjective {
+	c := normalizedObjective{Objective: *o}
 	if o.Alert != nil {
-		c.subject, c.labels = "alert("+o.Alert.Rule+")", o.Alert.Labels
+		c.metricOrAlertName, c.labels = "alert("+o.Alert.Rule+")", o.Alert.Labels
 		return c
 	}
-	subject, labels := result.SplitName(o.Metric)
-	c.subject = subject
+	subject, labels := result.SplitMetricName(o.Metric)
+	c.metricOrAlertName = subject
 	c.metric, _ = scenario.MetricByName(subject)
 	for pair := range strings.SplitSeq(strings.Trim(labels, "{}"), ",") {
 		if name, value, found := strings.Cut(pair, "="); found {
@@ -39,8 +39,8 @@ func conditionOf(o *scenario.Objective) condition {
 		c.Aggregate, c.Quantile = scenario.AggregateQuantile, 0.5
 	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateQuantile, scenario.AggregateProbability:
 	}
-	// Metrics are never negative, so a mean of 0 implies 0 in every run. Counts are integers, so "<
-	// 1" equals "<= 0".
+	// Rewrite equivalent forms to a single one. Metrics are never negative, so a mean of 0 implies
+	// 0 in every run. Counts are integers, so a maximum below 1 is a maximum of 0.
 	if c.Op == scenario.OpEqual && c.Value == 0 {
 		c.Op = scenario.OpLessEqual
 	}
@@ -53,19 +53,19 @@ func conditionOf(o *scenario.Objective) condition {
 	return c
 }
 
-func (c condition) metricWithLabels() string {
+func (c normalizedObjective) metricWithLabels() string {
 	if len(c.labels) == 0 {
-		return c.subject
+		return c.metricOrAlertName
 	}
 	parts := make([]string, len(c.labels))
 	for i, l := range c.labels {
 		parts[i] = l.Name + "=" + l.Value
 	}
-	return c.subject + "{" + strings.Join(parts, ",") + "}"
+	return c.metricOrAlertName + "{" + strings.Join(parts, ",") + "}"
 }
 
-// entityKindOf returns the kind of entity that a label names. Exporters use several label names for
-// consumer groups, and all of them map to "group".
+// entityKindOf returns the kind of entity, such as "topic", that a metric label refers to.
+// Prometheus exporters use several label names for consumer groups, and all of them map to "group".
 func entityKindOf(label string) string {
 	if strings.Contains(strings.ToLower(label), "group") {
 		return "group"
@@ -73,9 +73,9 @@ func entityKindOf(label string) string {
 	return label
 }
 
-// withRenames returns the condition with its label values translated to the names used by the
+// withRenames returns the objective with its label values translated to the names used by the
 // current scenario.
-func (c condition) withRenames(names renameTable) condition {
+func (c normalizedObjective) withRenames(names renameTable) normalizedObjective {
 	c.labels = slices.Clone(c.labels)
 	for i, l := range c.labels {
 		c.labels[i].Value = names[entityKindOf(l.Name)].currentName(l.Value)
@@ -83,9 +83,11 @@ func (c condition) withRenames(names renameTable) condition {
 	return c
 }
 
-func isUpperBound(op scenario.Op) bool { return op == scenario.OpLess || op == scenario.OpLessEqual }
+func isUpperBound(op scenario.ComparisonOp) bool {
+	return op == scenario.OpLess || op == scenario.OpLessEqual
+}
 
-func isLowerBound(op scenario.Op) bool {
+func isLowerBound(op scenario.ComparisonOp) bool {
 	return op == scenario.OpGreater || op == scenario.OpGreaterEqual
 }
 
@@ -95,7 +97,7 @@ func isAlmostEqual(a, b float64) bool { return math.Abs(a-b) <= 1e-15*math.Abs(b
 
 // boundImplies reports whether every x that satisfies "x op value" also satisfies "x otherOp
 // other".
-func boundImplies(op scenario.Op, value float64, otherOp scenario.Op, other float64) bool {
+func boundImplies(op scenario.ComparisonOp, value float64, otherOp scenario.ComparisonOp, other float64) bool {
 	inclusive := otherOp == scenario.OpLessEqual || otherOp == scenario.OpGreaterEqual
 	switch {
 	case isAlmostEqual(value, other):
@@ -107,9 +109,9 @@ func boundImplies(op scenario.Op, value float64, otherOp scenario.Op, other floa
 	return isLowerBound(otherOp) && (isLowerBound(op) || op == scenario.OpEqual)
 }
 
-// quantileRank returns the condition's aggregate as a quantile, from 0 for the minimum to 1 for the
-// maximum. It returns NaN for a mean or a probability.
-func (c condition) quantileRank() float64 {
+// aggregateAsQuantile returns the objective's aggregate function as a quantile, from 0 for the
+// minimum to 1 for the maximum. It returns NaN for a mean or a probability.
+func (c normalizedObjective) aggregateAsQuantile() float64 {
 	switch c.Aggregate {
 	case scenario.AggregateMin:
 		return 0
@@ -123,13 +125,13 @@ func (c condition) quantileRank() float64 {
 }
 
 // implies reports whether c is at least as strict as other.
-func (c condition) implies(other condition) bool {
-	return c.subject == other.subject && c.coversLabelsOf(other) && c.isAsStrictAs(other)
+func (c normalizedObjective) implies(other normalizedObjective) bool {
+	return c.metricOrAlertName == other.metricOrAlertName && c.coversLabelsOf(other) && c.isAsStrictAs(other)
 }
 
 // isAsStrictAs reports whether the aggregate and limit of c are at least as strict as those of
-// other, which must have the same subject.
-func (c condition) isAsStrictAs(other condition) bool {
+// other. Both objectives must refer to the same metric or alert.
+func (c normalizedObjective) isAsStrictAs(other normalizedObjective) bool {
 	switch {
 	case c.Alert != nil && (c.Alert.Never || other.Alert.Never):
 		return c.Alert.Never == other.Alert.Never
@@ -138,93 +140,97 @@ func (c condition) isAsStrictAs(other condition) bool {
 	case !boundImplies(c.Op, c.Value, other.Op, other.Value):
 		return false
 	case c.Aggregate == scenario.AggregateProbability || other.Aggregate == scenario.AggregateProbability:
-		return c.Aggregate == other.Aggregate && c.hasStricterEvent(other)
+		return c.Aggregate == other.Aggregate && c.hasStricterProbabilityEvent(other)
 	case c.Aggregate == other.Aggregate && isAlmostEqual(c.Quantile, other.Quantile):
 		return true
 	case isUpperBound(other.Op):
-		return c.quantileRank() == 1 || c.quantileRank() > other.quantileRank()
+		return c.aggregateAsQuantile() == 1 || c.aggregateAsQuantile() > other.aggregateAsQuantile()
 	}
-	return isLowerBound(other.Op) && (c.quantileRank() == 0 || c.quantileRank() < other.quantileRank())
+	return isLowerBound(other.Op) && (c.aggregateAsQuantile() == 0 || c.aggregateAsQuantile() < other.aggregateAsQuantile())
 }
 
-// hasStricterEvent reports whether the event inside c's P(...) makes it at least as strict as
-// other. An upper bound on a probability is stricter for a wider event, and a lower bound for a
-// narrower one.
-func (c condition) hasStricterEvent(other condition) bool {
+// hasStricterProbabilityEvent compares two objectives of the form P(event) and reports whether c's
+// event makes c at least as strict as other. An upper limit on the probability is stricter if the
+// event is wider. A lower limit is stricter if the event is narrower.
+func (c normalizedObjective) hasStricterProbabilityEvent(other normalizedObjective) bool {
 	wider, narrower := boundImplies(other.InnerOp, other.InnerValue, c.InnerOp, c.InnerValue), boundImplies(c.InnerOp, c.InnerValue, other.InnerOp, other.InnerValue)
 	return wider && narrower || wider && isUpperBound(other.Op) || narrower && isLowerBound(other.Op)
 }
 
-// coversLabelsOf reports whether c applies to everything that other's labels select.
-func (c condition) coversLabelsOf(other condition) bool {
+// coversLabelsOf reports whether objective c also applies to the topics, clients or alerts that the
+// labels of objective other select.
+func (c normalizedObjective) coversLabelsOf(other normalizedObjective) bool {
 	subset := func(a, b []scenario.Label) bool {
 		return !slices.ContainsFunc(a, func(l scenario.Label) bool { return !slices.Contains(b, l) })
 	}
-	if c.Alert != nil && !c.Alert.Never { // with more labels, fewer alerts can satisfy the objective
+	if c.Alert != nil && !c.Alert.Never { // an objective that requires an alert is stricter with more labels, because fewer alerts match
 		return subset(other.labels, c.labels)
 	}
 	wider := c.Alert != nil || c.boundsEveryValue() || c.metric.Kind == scenario.CountMetric && isUpperBound(c.Op) && c.Aggregate != scenario.AggregateProbability
 	return subset(c.labels, other.labels) && (wider || len(c.labels) == len(other.labels))
 }
 
-// boundsEveryValue reports whether the condition limits every individual value. Such a condition
-// holds for the total if and only if it holds for each label value.
-func (c condition) boundsEveryValue() bool {
+// boundsEveryValue reports whether the objective limits every individual observation, as a limit on
+// the maximum does. Such an objective holds for the unlabeled metric if and only if it holds for
+// each label value, such as each topic.
+func (c normalizedObjective) boundsEveryValue() bool {
 	if c.metric.Kind == scenario.DistributionMetric {
-		return c.quantileRank() == 1 && isUpperBound(c.Op) || c.quantileRank() == 0 && isLowerBound(c.Op)
+		return c.aggregateAsQuantile() == 1 && isUpperBound(c.Op) || c.aggregateAsQuantile() == 0 && isLowerBound(c.Op)
 	}
-	return c.quantileRank() == 1 && c.Op == scenario.OpLessEqual && c.Value == 0
+	return c.aggregateAsQuantile() == 1 && c.Op == scenario.OpLessEqual && c.Value == 0
 }
 
-// compareObjectives reports the objectives of a stored scenario that were removed or loosened.
-func compareObjectives(from *scenarioNode) {
-	current := make([][]condition, len(from.links))
+// findWeakenedObjectives finds the objectives of a baseline scenario that were removed or loosened,
+// and records them in the Change of the matching current scenario.
+func findWeakenedObjectives(from *scenarioNode) {
+	current := make([][]normalizedObjective, len(from.links))
 	for i, l := range from.links {
 		for k := range l.to.spec.Objectives {
-			current[i] = append(current[i], conditionOf(&l.to.spec.Objectives[k]))
+			current[i] = append(current[i], normalizeObjective(&l.to.spec.Objectives[k]))
 		}
 	}
 	for i := range from.spec.Objectives {
-		was := conditionOf(&from.spec.Objectives[i])
+		was := normalizeObjective(&from.spec.Objectives[i])
 		k := findLinkMissingObjective(from, was, current)
 		if k < 0 {
 			continue
 		}
 		text := "objective removed: " + was.Expression
-		// The objective counts as loosened if a current objective has the same subject and was not
-		// already in the baseline.
-		if j := slices.IndexFunc(current[k], func(is condition) bool {
-			return is.subject == was.subject && !slices.ContainsFunc(from.spec.Objectives, func(o scenario.Objective) bool { return o.Expression == is.Expression })
+		// Report the objective as loosened rather than removed if the current scenario has a new
+		// objective on the same metric or alert.
+		if j := slices.IndexFunc(current[k], func(is normalizedObjective) bool {
+			return is.metricOrAlertName == was.metricOrAlertName && !slices.ContainsFunc(from.spec.Objectives, func(o scenario.Objective) bool { return o.Expression == is.Expression })
 		}); j >= 0 {
 			text = "objective loosened: " + current[k][j].Expression + "; before: " + was.Expression
 		}
 		c := from.links[k].to.change
-		c.Weakened = append(c.Weakened, text)
+		c.WeakenedGuarantees = append(c.WeakenedGuarantees, text)
 	}
 }
 
-// findLinkMissingObjective returns the index of the link to a successor scenario that lacks a
-// stored objective, or -1 if the objective is kept. After a scenario is split, each topic needs the
-// objective in at least one of the scenarios that contain the topic.
-func findLinkMissingObjective(from *scenarioNode, was condition, current [][]condition) int {
+// findLinkMissingObjective returns the index in from.links of a current scenario that lacks the
+// given baseline objective, or -1 if the objective is preserved. If the baseline scenario was
+// split, each topic needs the objective in at least one of the scenarios that now contain the
+// topic.
+func findLinkMissingObjective(from *scenarioNode, was normalizedObjective, current [][]normalizedObjective) int {
 	covered := map[int]bool{}
 	var lacking []int
 	for k, l := range from.links {
-		switch required := requiredConditions(l, was); {
+		switch required := requiredObjectives(l, was); {
 		case len(required) == 0:
-		case slices.ContainsFunc(required, func(r condition) bool { return !isImpliedBy(r, current[k], l.to.spec) }):
+		case slices.ContainsFunc(required, func(r normalizedObjective) bool { return !isImpliedBy(r, current[k], l.to.spec) }):
 			lacking = append(lacking, k)
 		case was.Alert != nil:
 			return -1
 		default:
-			covered[-1] = true // a successor keeps the objective, even if it shares no topic
-			for _, t := range l.topics {
+			covered[-1] = true // placeholder: some current scenario keeps the objective, even if no topics are paired
+			for _, t := range l.topicPairs {
 				covered[t.Before] = true
 			}
 		}
 	}
 	for _, k := range lacking {
-		for _, t := range from.links[k].topics {
+		for _, t := range from.links[k].topicPairs {
 			if !covered[t.Before] {
 				return k
 			}
@@ -236,25 +242,26 @@ func findLinkMissingObjective(from *scenarioNode, was condition, current [][]con
 	return -1
 }
 
-// requiredConditions returns the conditions that a successor scenario must have to preserve a
-// stored condition. There is one for each part of an entity that was split, and none if the
-// successor does not have the entity.
-func requiredConditions(l *scenarioLink, was condition) []condition {
-	isGroupMetric := slices.Contains(was.metric.Labels, "group") && !slices.Contains(was.metric.Labels, "producer")
+// requiredObjectives returns the objectives that a current scenario must have to preserve one
+// baseline objective. If the objective refers to a topic or client that was split, each resulting
+// topic or client needs its own objective. The result is empty if the current scenario does not
+// have that topic or client.
+func requiredObjectives(l *scenarioLink, stored normalizedObjective) []normalizedObjective {
+	isGroupMetric := slices.Contains(stored.metric.Labels, "group") && !slices.Contains(stored.metric.Labels, "producer")
 	if isGroupMetric && len(l.to.spec.Groups) == 0 && len(l.from.links) > 1 {
 		return nil
 	}
-	required := []condition{was}
-	for i, label := range was.labels {
+	required := []normalizedObjective{stored}
+	for i, label := range stored.labels {
 		kind := entityKindOf(label.Name)
-		if !slices.Contains(namesOf(l.from.spec, kind), label.Value) {
+		if !slices.Contains(entityNamesOf(l.from.spec, kind), label.Value) {
 			continue // not a renamable entity: a broker, a resource or an alert label
 		}
-		successors := l.renames[kind].successors[label.Value]
-		if len(successors) == 0 && slices.Contains(namesOf(l.to.spec, kind), label.Value) {
+		successors := l.renames[kind].newNamesByOldName[label.Value]
+		if len(successors) == 0 && slices.Contains(entityNamesOf(l.to.spec, kind), label.Value) {
 			continue
 		}
-		var next []condition
+		var next []normalizedObjective
 		for _, r := range required {
 			for _, name := range successors {
 				r.labels = slices.Clone(r.labels)
@@ -267,19 +274,19 @@ func requiredConditions(l *scenarioLink, was condition) []condition {
 	return required
 }
 
-// isImpliedBy reports whether the current conditions together are at least as strict as the
-// required one.
-func isImpliedBy(required condition, current []condition, spec *scenario.Spec) bool {
-	implied := func(r condition) bool {
-		return slices.ContainsFunc(current, func(is condition) bool { return is.implies(r) })
+// isImpliedBy reports whether the current objectives together are at least as strict as the
+// required objective.
+func isImpliedBy(required normalizedObjective, current []normalizedObjective, spec *scenario.Spec) bool {
+	implied := func(r normalizedObjective) bool {
+		return slices.ContainsFunc(current, func(is normalizedObjective) bool { return is.implies(r) })
 	}
 	if implied(required) || required.Alert != nil {
 		return implied(required)
 	}
 	for _, kind := range append(entityKinds(), "cluster") {
-		names, r := namesOf(spec, kind), required
+		names, r := entityNamesOf(spec, kind), required
 		at := slices.IndexFunc(r.labels, func(l scenario.Label) bool { return l.Name == kind })
-		if at >= 0 && len(names) == 1 { // the label selects the only entity of its kind, so it is redundant
+		if at >= 0 && len(names) == 1 { // a label is redundant if the scenario has only one entity of that kind, such as one topic
 			if r.labels = slices.Delete(slices.Clone(r.labels), at, at+1); implied(r) {
 				return true
 			}

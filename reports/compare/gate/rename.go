@@ -7,8 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// renameTable maps the names in a stored scenario to those in a current one. It is keyed by metric
-// label: topic, producer, group, cluster, service and caller.
+// renameTable maps the names in a baseline scenario to the names in a current scenario. Its key is
+// the kind of entity: topic, producer, group, cluster, service or caller.
 type renameTable map[string]nameMap
 
 type namePair struct{ oldName, newName string }
@@ -16,18 +16,18 @@ type namePair struct{ oldName, newName string }
 // A nameMap holds the matched old and new names of one kind of entity, including names that did not
 // change.
 type nameMap struct {
-	pairs               []namePair // ordered from the most certain match to the least
-	successors, origins map[string][]string
+	pairs                                []namePair // ordered from the most certain match to the least
+	newNamesByOldName, oldNamesByNewName map[string][]string
 }
 
 func newNameMap(before, after []string, pairs []guarantee.Pair) nameMap {
-	m := nameMap{successors: map[string][]string{}, origins: map[string][]string{}}
+	m := nameMap{newNamesByOldName: map[string][]string{}, oldNamesByNewName: map[string][]string{}}
 	seen := map[namePair]bool{}
 	for _, p := range pairs {
 		if r := (namePair{before[p.Before], after[p.After]}); !seen[r] {
 			seen[r] = true
 			m.pairs = append(m.pairs, r)
-			m.successors[r.oldName], m.origins[r.newName] = append(m.successors[r.oldName], r.newName), append(m.origins[r.newName], r.oldName)
+			m.newNamesByOldName[r.oldName], m.oldNamesByNewName[r.newName] = append(m.newNamesByOldName[r.oldName], r.newName), append(m.oldNamesByNewName[r.newName], r.oldName)
 		}
 	}
 	return m
@@ -36,19 +36,19 @@ func newNameMap(before, after []string, pairs []guarantee.Pair) nameMap {
 func renamesOf(l *scenarioLink) renameTable {
 	before, after := l.from.spec, l.to.spec
 	var clusters []guarantee.Pair
-	for _, t := range l.topics {
+	for _, t := range l.topicPairs {
 		clusters = append(clusters, guarantee.Pair{Before: before.Topics[t.Before].Cluster, After: after.Topics[t.After].Cluster})
 	}
 	out := renameTable{}
 	add := func(kind string, pairs []guarantee.Pair) {
-		out[kind] = newNameMap(namesOf(before, kind), namesOf(after, kind), pairs)
+		out[kind] = newNameMap(entityNamesOf(before, kind), entityNamesOf(after, kind), pairs)
 	}
-	add("topic", l.topics)
-	add("producer", l.diff.Producers)
-	add("group", l.diff.Groups)
+	add("topic", l.topicPairs)
+	add("producer", l.guaranteeDiff.Producers)
+	add("group", l.guaranteeDiff.Groups)
 	add("cluster", clusters)
 	for _, kind := range []string{"service", "caller"} {
-		add(kind, pairByNameThenOrder(namesOf(before, kind), namesOf(after, kind)))
+		add(kind, pairByNameThenOrder(entityNamesOf(before, kind), entityNamesOf(after, kind)))
 	}
 	return out
 }
@@ -68,8 +68,8 @@ func pairByNameThenOrder(before, after []string) []guarantee.Pair {
 	return pairs
 }
 
-// nameFields returns pointers to the names of all entities of one kind in a scenario.
-func nameFields(s *scenario.Spec, kind string) []*string {
+// entityNamePointers returns pointers to the names of all entities of one kind in a scenario.
+func entityNamePointers(s *scenario.Spec, kind string) []*string {
 	switch kind {
 	case "topic":
 		return fieldPointers(s.Topics, func(t *scenario.Topic) *string { return &t.Name })
@@ -95,40 +95,40 @@ func fieldPointers[T any](all []T, field func(*T) *string) []*string {
 	return out
 }
 
-func namesOf(s *scenario.Spec, kind string) []string {
+func entityNamesOf(s *scenario.Spec, kind string) []string {
 	var names []string
-	for _, name := range nameFields(s, kind) {
+	for _, name := range entityNamePointers(s, kind) {
 		names = append(names, *name)
 	}
 	return names
 }
 
-// currentName translates a name in the stored scenario to its name in the current one. Distinct
-// names stay distinct.
+// currentName translates a name in the baseline scenario to the corresponding name in the current
+// scenario. Two different baseline names never translate to the same name.
 func (m nameMap) currentName(oldName string) string {
-	for _, newName := range m.successors[oldName] {
-		if m.origins[newName][0] == oldName {
+	for _, newName := range m.newNamesByOldName[oldName] {
+		if m.oldNamesByNewName[newName][0] == oldName {
 			return newName
 		}
 	}
-	if len(m.origins[oldName]) > 0 { // another entity now uses this name
+	if len(m.oldNamesByNewName[oldName]) > 0 { // another entity has taken over the old name, so add a suffix to keep them distinct
 		return oldName + "~"
 	}
 	return oldName
 }
 
-// Align returns a copy of a stored scenario that uses the current scenario's names, and reports
-// whether any name changed. Random streams, replica placement and group coordinators all derive
-// from names, so without this a mere rename would change the figures.
+// ApplyRenames returns a copy of the baseline scenario that uses the current scenario's names, and
+// reports whether any name changed. Random number streams, replica placement and group coordinators
+// all derive from names, so a mere rename would otherwise change the results.
 //
-// An objective that is equivalent to one in the current scenario takes the current wording, so that
-// a known failure is recognized.
-func (c *Change) Align(before, now *scenario.Spec) (aligned *scenario.Spec, renamed bool) {
+// A baseline objective that is equivalent to a current objective also takes the current wording, so
+// that a preexisting failure is recognized.
+func (c *Change) ApplyRenames(before, now *scenario.Spec) (aligned *scenario.Spec, renamed bool) {
 	s := *before
 	s.Topics, s.Producers, s.Groups = slices.Clone(s.Topics), slices.Clone(s.Producers), slices.Clone(s.Groups)
 	s.Clusters, s.Services, s.Requests = slices.Clone(s.Clusters), slices.Clone(s.Services), slices.Clone(s.Requests)
 	for _, kind := range append(entityKinds(), "cluster", "service", "caller") {
-		for _, name := range nameFields(&s, kind) {
+		for _, name := range entityNamePointers(&s, kind) {
 			current := c.renames[kind].currentName(*name)
 			renamed, *name = renamed || current != *name, current
 		}
@@ -142,12 +142,12 @@ func (c *Change) Align(before, now *scenario.Spec) (aligned *scenario.Spec, rena
 	s.Objectives = slices.Clone(s.Objectives)
 	for i := range s.Objectives {
 		o := &s.Objectives[i]
-		was := conditionOf(o).withRenames(c.renames)
+		was := normalizeObjective(o).withRenames(c.renames)
 		if o.Alert == nil {
 			o.Metric = was.metricWithLabels()
 		}
 		for k := range now.Objectives {
-			if current := conditionOf(&now.Objectives[k]); current.implies(was) && was.implies(current) {
+			if current := normalizeObjective(&now.Objectives[k]); current.implies(was) && was.implies(current) {
 				o.Expression = now.Objectives[k].Expression
 			}
 		}

@@ -9,8 +9,8 @@ import (
 )
 
 // compareYearlyDurability compares the durability, in nines, of two results of the yearly model.
-// These are expected values, so they reveal losses that are too rare to appear in most runs. A
-// regression is reported with the cause whose losses grew most.
+// The yearly model computes expected losses, so it reveals losses that are too rare to appear in
+// most runs. A regression is reported together with the cause whose losses grew most.
 func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
 	for _, x := range []struct{ name, lossPrefix string }{{"durability.acked.nines", "lost.acked"}, {"durability.end_to_end.nines", "lost."}} {
 		was, _ := before.Metric(x.name)
@@ -22,7 +22,7 @@ func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
 		switch {
 		case hasSignificantlyFewerNines(is, was):
 			c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: "worse: " + message, Detail: describeLargestIncrease(before.Years, now.Years, x.lossPrefix)})
-			return // the remaining metric would repeat this finding
+			return // the end-to-end durability would only repeat this finding
 		case hasSignificantlyFewerNines(was, is):
 			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
 			return
@@ -70,8 +70,8 @@ func describeLargestIncrease(before, now *result.YearlyResult, lossPrefix string
 	return message
 }
 
-// isCoveredByNines reports whether a figure is a record count or durability metric, which the
-// yearly model's comparison of nines already covers.
-func isCoveredByNines(figure string) bool {
+// isCoveredByYearlyDurability reports whether the named figure is a record count or a durability
+// metric. compareYearlyDurability already checks these for results of the yearly model.
+func isCoveredByYearlyDurability(figure string) bool {
 	return strings.HasPrefix(figure, "records.") || strings.HasPrefix(figure, "durability.")
 }

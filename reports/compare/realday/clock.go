@@ -16,12 +16,12 @@ import (
 // A runClock maps timestamps to the local time of the simulated run. Prometheus timestamps, which
 // are in UTC, are converted to that local time.
 type runClock struct {
-	start             timeseries.ClockTime
-	hasStart          bool          // a trace or the user gave the start time; otherwise midnight is assumed
-	utcOffset         time.Duration // how far local time is ahead of UTC
-	hasUserOffset     bool          // the user specified the UTC offset
-	isOffsetAmbiguous bool          // the UTC offset is needed but could not be inferred
-	isUTC             bool          // all timestamps and the local time are in UTC
+	startTime            timeseries.ClockTime
+	hasExplicitStartTime bool          // the traffic trace or the user gave the start time; otherwise midnight is assumed
+	utcOffset            time.Duration // how far local time is ahead of UTC
+	hasUserUTCOffset     bool          // the user specified the UTC offset
+	isOffsetAmbiguous    bool          // the UTC offset is needed but could not be inferred
+	isUTC                bool          // all timestamps and the local time are in UTC
 }
 
 // newRunClock returns the clock of a run, given the start times from its traffic trace and from the
@@ -30,12 +30,12 @@ func newRunClock(trace, user string) runClock {
 	traceStart, err := timeseries.ParseClockTime(trace)
 	userStart, userErr := timeseries.ParseClockTime(user)
 	if userErr != nil {
-		return runClock{start: traceStart, hasStart: err == nil}
+		return runClock{startTime: traceStart, hasExplicitStartTime: err == nil}
 	}
 	if userStart.Date == 0 {
 		userStart.Date = traceStart.Date
 	}
-	return runClock{start: userStart, hasStart: true, utcOffset: userStart.UTCOffset, hasUserOffset: userStart.HasZone}
+	return runClock{startTime: userStart, hasExplicitStartTime: true, utcOffset: userStart.UTCOffset, hasUserUTCOffset: userStart.HasZone}
 }
 
 // localTime returns m in the run's local time, measured from 1970 if m has a date and from midnight
@@ -49,25 +49,25 @@ func (c *runClock) localTime(m timeseries.ClockTime) time.Duration {
 }
 
 // startTimeOfDay returns the local time of day at which the run begins.
-func (c *runClock) startTimeOfDay() time.Duration { return timeOfDay(c.localTime(c.start)) }
+func (c *runClock) startTimeOfDay() time.Duration { return timeOfDay(c.localTime(c.startTime)) }
 
 // timeOfDay returns the time since the most recent midnight.
 func timeOfDay(at time.Duration) time.Duration { return (at%day + day) % day }
 
-// offsetOf returns the offset of a file's first timestamp from the start of the run. It uses dates
-// if the file and the run overlap by at least a quarter of the shorter one, and times of day
-// otherwise. If wraps is true, values from the next day may be used for the same time of day at the
-// start of the run.
-func (c *runClock) offsetOf(t *timeseries.Times, end time.Duration) (offset time.Duration, wraps bool) {
+// offsetFromRunStart returns the offset of a file's first timestamp from the start of the run. If
+// the file and the run overlap by at least a quarter of the shorter of the two, their dates are
+// used. Otherwise only the times of day are matched. If wraps is true, measurements from the
+// following day may fill in the same times of day at the start of the run.
+func (c *runClock) offsetFromRunStart(t *timeseries.Times, end time.Duration) (offset time.Duration, wraps bool) {
 	if !t.IsWallClock {
 		return 0, false
 	}
 	span := t.At[len(t.At)-1]
-	offset = c.localTime(t.ClockTime) - c.localTime(c.start)
-	if t.Date != 0 && c.start.Date != 0 && min(end, offset+span)-max(0, offset) >= min(end, span)/4 {
+	offset = c.localTime(t.ClockTime) - c.localTime(c.startTime)
+	if t.Date != 0 && c.startTime.Date != 0 && min(end, offset+span)-max(0, offset) >= min(end, span)/4 {
 		return offset, false
 	}
-	if offset = timeOfDay(offset); offset > time.Hour && offset-day+span >= end { // the file's next day covers the whole run
+	if offset = timeOfDay(offset); offset > time.Hour && offset-day+span >= end { // the file's second day covers the whole run, so use that day
 		return offset - day, false
 	}
 	return offset, true
@@ -75,8 +75,8 @@ func (c *runClock) offsetOf(t *timeseries.Times, end time.Duration) (offset time
 
 // alignColumn shifts a column onto the timeline of a run that lasts until end, and drops the values
 // outside the run.
-func (c *runClock) alignColumn(t *timeseries.Times, column *Column, end time.Duration) Column {
-	offset, wraps := c.offsetOf(t, end)
+func (c *runClock) alignColumn(t *timeseries.Times, column *MeasuredColumn, end time.Duration) MeasuredColumn {
+	offset, wraps := c.offsetFromRunStart(t, end)
 	after := column.shiftAndClip(0, end, offset)
 	if !wraps {
 		return after
@@ -101,9 +101,9 @@ func utcOffsets() []time.Duration {
 }
 
 // inferUTCOffset determines the offset of local time from UTC when only some timestamps have a time
-// zone. It picks the offset at which the measured traffic best fits the run's traffic, or else a
-// non-UTC offset given in one of the timestamps. It returns a warning if the offset was guessed or
-// remains unknown.
+// zone. It picks the offset at which the measured traffic best fits the simulated traffic. If no
+// offset fits clearly, it uses a non-UTC offset given in one of the timestamps. It returns a
+// warning if the offset was guessed or remains unknown.
 func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (warning string) {
 	var zoned, unzoned []string
 	var declaredOffset time.Duration
@@ -114,27 +114,27 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 			unzoned = append(unzoned, name)
 		}
 	}
-	if c.hasStart {
-		add(&c.start, "the run")
+	if c.hasExplicitStartTime {
+		add(&c.startTime, "the run")
 	}
 	var otherZone []*Measurements // files that have a time zone while the run has none, or vice versa
 	for i := range all {
 		if m := &all[i]; m.Times.IsWallClock {
 			add(&m.Times.ClockTime, m.fileName())
-			if c.hasStart && m.Times.HasZone != c.start.HasZone {
+			if c.hasExplicitStartTime && m.Times.HasZone != c.startTime.HasZone {
 				otherZone = append(otherZone, m)
 			}
 		}
 	}
-	if !c.hasUserOffset {
+	if !c.hasUserUTCOffset {
 		c.utcOffset = declaredOffset
 	}
 	c.isUTC = len(unzoned) == 0 && c.utcOffset == 0
-	if c.hasUserOffset || len(zoned) == 0 || len(unzoned) == 0 {
+	if c.hasUserUTCOffset || len(zoned) == 0 || len(unzoned) == 0 {
 		return ""
 	}
-	best, isConfident := bestFit(utcOffsets(), func(utcOffset time.Duration) float64 {
-		return run.fitError(&runClock{start: c.start, hasStart: true, utcOffset: utcOffset}, otherZone)
+	best, isConfident := bestFittingOffset(utcOffsets(), func(utcOffset time.Duration) float64 {
+		return run.shapeMismatch(&runClock{startTime: c.startTime, hasExplicitStartTime: true, utcOffset: utcOffset}, otherZone)
 	})
 	switch {
 	case isConfident && best != declaredOffset:
@@ -152,7 +152,7 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 // suggestStartTime returns a warning if the simulated and measured traffic would fit much better
 // with the run starting at another time of day. Otherwise it returns "".
 func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (warning string) {
-	if c.isOffsetAmbiguous { // inferUTCOffset has already warned about this
+	if c.isOffsetAmbiguous { // inferUTCOffset has already warned that the clocks may be misaligned
 		return ""
 	}
 	const quarter, minShift = 15 * time.Minute, 30 * time.Minute // time zones differ by at least 30 minutes
@@ -164,16 +164,16 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 	}
 	later := func(offset time.Duration) *runClock {
 		shifted := *c
-		shifted.start.Date, shifted.start.TimeOfDay = 0, c.start.TimeOfDay+offset
+		shifted.startTime.Date, shifted.startTime.TimeOfDay = 0, c.startTime.TimeOfDay+offset
 		return &shifted
 	}
 	best, lowest := time.Duration(0), math.Inf(1)
 	for offset := minShift; offset <= day-minShift; offset += quarter {
-		if fitError := run.fitError(later(offset), clocked); fitError < lowest {
+		if fitError := run.shapeMismatch(later(offset), clocked); fitError < lowest {
 			best, lowest = offset, fitError
 		}
 	}
-	currentError := run.fitError(c, clocked)
+	currentError := run.shapeMismatch(c, clocked)
 	if currentError < 0.02*0.02 || !(lowest < currentError/4) {
 		return ""
 	}
@@ -185,15 +185,15 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 // traffic, or if only the first of several measured days is compared. Otherwise it returns "".
 func (c *runClock) dayMismatchWarning(m *Measurements, end time.Duration) (warning string) {
 	t := &m.Times
-	offset, _ := c.offsetOf(t, end)
+	offset, _ := c.offsetFromRunStart(t, end)
 	date := func(at time.Duration) string { return time.Unix(0, int64(at)).UTC().Format(time.DateOnly) }
 	compared := c.localTime(t.ClockTime) - min(offset, 0)
 	switch left := t.At[len(t.At)-1] + offset - end; {
-	case t.Date != 0 && c.start.Date != 0 && date(compared) != date(c.localTime(c.start)):
-		return fmt.Sprintf("%s is of %s, and the traffic of the run of %s: the same times of day are compared.", m.fileName(), date(compared), date(c.localTime(c.start)))
+	case t.Date != 0 && c.startTime.Date != 0 && date(compared) != date(c.localTime(c.startTime)):
+		return fmt.Sprintf("%s is of %s, and the traffic of the run of %s: the same times of day are compared.", m.fileName(), date(compared), date(c.localTime(c.startTime)))
 	case !t.IsWallClock && left >= day:
 		return fmt.Sprintf("%s has more than the run, of which the first %s are compared.", m.fileName(), result.FormatQuantity(end.Seconds(), "s"))
-	case t.Date != 0 && c.start.Date == 0 && left >= day:
+	case t.Date != 0 && c.startTime.Date == 0 && left >= day:
 		return fmt.Sprintf("%s has several days, of which the first is compared, %s. For another say when the run begins, as in --starts '%s %s'.",
 			m.fileName(), date(compared), date(compared+day), FormatTimeOfDay(c.startTimeOfDay()))
 	}

@@ -7,45 +7,46 @@ import (
 	"time"
 )
 
-// A Column is the time series of one measured quantity in a file.
-type Column struct {
-	Kind  Kind
-	Group string // consumer group; "" for all groups combined
+// A MeasuredColumn is the time series of one measured quantity in a file.
+type MeasuredColumn struct {
+	Quantity      Quantity
+	ConsumerGroup string // consumer group; "" for all groups combined
 	curve
-	gapBefore []bool        // per value: monitoring was down since the previous value
-	step      time.Duration // median interval between consecutive values
+	hasGapBefore   []bool        // for each value, whether monitoring was down since the previous value
+	sampleInterval time.Duration // median interval between consecutive values
 }
 
 // newColumn builds a column, dropping negative and NaN values as unknown. Exporters report a lag of
 // -1 for a group that has never committed (Amazon Managed Service for Prometheus, "Consumer-group
 // metrics").
-func newColumn(kind Kind, group string, at []time.Duration, values []float64) Column {
-	c := Column{Kind: kind, Group: group}
+func newColumn(kind Quantity, group string, at []time.Duration, values []float64) MeasuredColumn {
+	c := MeasuredColumn{Quantity: kind, ConsumerGroup: group}
 	for i, value := range values {
 		if value >= 0 {
 			c.times, c.values = append(c.times, at[i]), append(c.values, value)
 		}
 	}
-	c.detectStepAndGaps()
+	c.detectIntervalAndGaps()
 	return c
 }
 
-// detectStepAndGaps computes the column's median sampling interval and marks its gaps.
-func (c *Column) detectStepAndGaps() {
-	c.gapBefore = detectGaps(c.times)
+// detectIntervalAndGaps computes the column's median sampling interval and marks its gaps.
+func (c *MeasuredColumn) detectIntervalAndGaps() {
+	c.hasGapBefore = detectGaps(c.times)
 	steps := make([]time.Duration, 0, len(c.times))
 	for i := 1; i < len(c.times); i++ {
 		steps = append(steps, c.times[i]-c.times[i-1])
 	}
 	slices.Sort(steps)
 	if len(steps) > 0 {
-		c.step = steps[len(steps)/2]
+		c.sampleInterval = steps[len(steps)/2]
 	}
 }
 
-// detectGaps reports for each timestamp whether monitoring was down before it: nearby samples are
-// regularly spaced, and this one follows after more than three times the usual interval. Irregular
-// data, such as values recorded by hand, has no gaps.
+// detectGaps reports for each timestamp whether monitoring was down before it. This is the case if
+// nearby timestamps are regularly spaced, but this timestamp follows the previous one after more
+// than three times the usual interval. Irregular data, such as values recorded by hand, has no
+// gaps.
 func detectGaps(at []time.Duration) []bool {
 	const windowRadius = 3 // intervals on each side that define the usual spacing
 	all := make([]bool, len(at))
@@ -66,11 +67,11 @@ func detectGaps(at []time.Duration) []bool {
 
 // shiftAndClip returns a copy of the column with offset added to its times, keeping only the values
 // that then fall between from and to.
-func (c *Column) shiftAndClip(from, to, offset time.Duration) Column {
+func (c *MeasuredColumn) shiftAndClip(from, to, offset time.Duration) MeasuredColumn {
 	first := sort.Search(len(c.times), func(i int) bool { return c.times[i]+offset >= from })
 	end := max(first, sort.Search(len(c.times), func(i int) bool { return c.times[i]+offset > to }))
 	clipped := *c
-	clipped.times, clipped.values, clipped.gapBefore = slices.Clone(c.times[first:end]), c.values[first:end], c.gapBefore[first:end]
+	clipped.times, clipped.values, clipped.hasGapBefore = slices.Clone(c.times[first:end]), c.values[first:end], c.hasGapBefore[first:end]
 	for i := range clipped.times {
 		clipped.times[i] += offset
 	}
@@ -78,33 +79,33 @@ func (c *Column) shiftAndClip(from, to, offset time.Duration) Column {
 }
 
 // concat returns a column with the values of c followed by those of later.
-func (c *Column) concat(later Column) Column {
+func (c *MeasuredColumn) concat(later MeasuredColumn) MeasuredColumn {
 	joined := later
 	joined.times = slices.Concat(c.times, later.times)
 	joined.values = slices.Concat(c.values, later.values)
-	joined.gapBefore = slices.Concat(c.gapBefore, later.gapBefore)
+	joined.hasGapBefore = slices.Concat(c.hasGapBefore, later.hasGapBefore)
 	if first := len(c.times); first > 0 && first < len(joined.times) {
-		joined.gapBefore[first] = joined.times[first]-joined.times[first-1] > 3*joined.step
+		joined.hasGapBefore[first] = joined.times[first]-joined.times[first-1] > 3*joined.sampleInterval
 	}
 	return joined
 }
 
 // valueAt returns the column's value at the given time, or NaN within a gap or outside the column's
 // range.
-func (c *Column) valueAt(at time.Duration) float64 {
+func (c *MeasuredColumn) valueAt(at time.Duration) float64 {
 	i, exact := slices.BinarySearch(c.times, at)
 	switch {
 	case exact:
 		return c.values[i]
-	case i == 0 || i == len(c.times) || c.gapBefore[i]:
+	case i == 0 || i == len(c.times) || c.hasGapBefore[i]:
 		return math.NaN()
 	}
 	return c.interpolate(i, at)
 }
 
-// downsample averages the column's values over each step of the run's sampling grid, which is how
-// the run measures incoming traffic.
-func (c *Column) downsample(step time.Duration) Column {
+// downsample averages the column's values over consecutive intervals of length step. The simulation
+// reports incoming traffic as such averages too.
+func (c *MeasuredColumn) downsample(step time.Duration) MeasuredColumn {
 	means := *c
 	means.curve = curve{isStepwise: true}
 	sum, count := 0.0, 0
@@ -116,15 +117,16 @@ func (c *Column) downsample(step time.Duration) Column {
 			sum, count = 0, 0
 		}
 	}
-	means.detectStepAndGaps()
+	means.detectIntervalAndGaps()
 	return means
 }
 
-// coveredSpans returns the gap-free periods of the column, clipped to the range from from to to.
-func (c *Column) coveredSpans(from, to time.Duration) []timeSpan {
+// gapFreePeriods returns the periods in which the column has measurements without gaps, clipped to
+// the interval [from, to].
+func (c *MeasuredColumn) gapFreePeriods(from, to time.Duration) []timeSpan {
 	var all []timeSpan
 	for i, at := range c.times {
-		if i == 0 || c.gapBefore[i] {
+		if i == 0 || c.hasGapBefore[i] {
 			all = append(all, timeSpan{at, at})
 		}
 		all[len(all)-1].to = at

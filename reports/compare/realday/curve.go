@@ -11,7 +11,7 @@ import (
 type curve struct {
 	times      []time.Duration
 	values     []float64
-	isStepwise bool // each value is the mean since the previous one; otherwise interpolate linearly
+	isStepwise bool // if true, each value is the mean since the previous time; if false, values are interpolated linearly
 }
 
 // interpolate returns the curve's value at a time between samples i-1 and i.
@@ -44,8 +44,8 @@ type timeSpan struct{ from, to time.Duration }
 
 // A curveSummary holds the integral, mean and peak of a curve.
 type curveSummary struct {
-	total, mean, peak float64
-	peakTime          time.Duration
+	integral, mean, peak float64
+	peakTime             time.Duration
 }
 
 // isSteady reports whether the peak is within 1 % of the mean.
@@ -65,7 +65,7 @@ func (c *curve) summarize(spans []timeSpan) curveSummary {
 				last = value
 			}
 			if area := (now - before).Seconds() * (value + last) / 2; !math.IsNaN(area) {
-				s.total, length = s.total+area, length+(now-before).Seconds()
+				s.integral, length = s.integral+area, length+(now-before).Seconds()
 			}
 			before, last = now, value
 		}
@@ -80,6 +80,6 @@ func (c *curve) summarize(spans []timeSpan) curveSummary {
 			add(in.to, c.interpolate(i, in.to))
 		}
 	}
-	s.mean = s.total / length
+	s.mean = s.integral / length
 	return s
 }

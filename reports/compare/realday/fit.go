@@ -13,25 +13,25 @@ import (
 // with a file's timestamps.
 type simulatedTraffic struct {
 	curve
-	end time.Duration // duration of the run
+	runDuration time.Duration // duration of the run
 }
 
 func simulatedTrafficOf(set *result.Set, end time.Duration) simulatedTraffic {
 	return simulatedTraffic{combineSeries(set, RecordRate, findSeries(set, RecordRate, "")), end}
 }
 
-// fitError returns the mean squared difference between the shapes of the measured and simulated
+// shapeMismatch returns the mean squared difference between the shapes of the measured and simulated
 // traffic, ignoring their scale. It is 0 for identical shapes and infinite if they overlap too
 // little.
-func (t *simulatedTraffic) fitError(c *runClock, measured []*Measurements) float64 {
+func (t *simulatedTraffic) shapeMismatch(c *runClock, measured []*Measurements) float64 {
 	const minSamples = 8
 	sum, count := 0.0, 0
 	for _, m := range measured {
 		for i := range m.Columns {
-			if m.Columns[i].Kind.isPerGroup() {
+			if m.Columns[i].Quantity.isPerConsumerGroup() {
 				continue
 			}
-			aligned := c.alignColumn(&m.Times, &m.Columns[i], t.end)
+			aligned := c.alignColumn(&m.Times, &m.Columns[i], t.runDuration)
 			var simulated, observed []float64
 			for k, at := range t.times {
 				if value := aligned.valueAt(at); !math.IsNaN(value) {
@@ -62,9 +62,9 @@ func normalizedMSE(a, b []float64) float64 {
 	return sum / float64(len(a))
 }
 
-// bestFit returns the candidate offset with the smallest error. It is confident if every candidate
-// at least an hour away has more than twice that error.
-func bestFit(candidates []time.Duration, errorAt func(time.Duration) float64) (best time.Duration, isConfident bool) {
+// bestFittingOffset returns the candidate time offset with the smallest error. isConfident is true
+// if every candidate at least an hour away from the best one has more than twice its error.
+func bestFittingOffset(candidates []time.Duration, errorAt func(time.Duration) float64) (best time.Duration, isConfident bool) {
 	all := make([]float64, len(candidates))
 	minError := math.Inf(1)
 	for i, candidate := range candidates {

@@ -10,24 +10,24 @@ import (
 )
 
 // Title returns the chart title for the series.
-func (l *Series) Title() string {
-	title := l.Kind.labels().title
-	if l.Group != "" {
-		title += ": " + l.Group
+func (s *SeriesComparison) Title() string {
+	title := s.Quantity.names().chartTitle
+	if s.ConsumerGroup != "" {
+		title += ": " + s.ConsumerGroup
 	}
 	return title
 }
 
-// Name returns the label of one of the series' rows, such as "highest lag".
-func (l *Series) Name(r *Row) string {
+// RowLabel returns the label of one of the series' rows, such as "highest lag".
+func (s *SeriesComparison) RowLabel(r *SummaryRow) string {
 	groupSuffix := ""
-	if l.Group != "" {
-		groupSuffix = " of " + l.Group
+	if s.ConsumerGroup != "" {
+		groupSuffix = " of " + s.ConsumerGroup
 	}
-	value := l.Kind.labels().valueName
+	value := s.Quantity.names().valueNameInSentence
 	switch r.Statistic {
 	case Total:
-		return l.Kind.String() + groupSuffix + ", all together"
+		return s.Quantity.String() + groupSuffix + ", all together"
 	case Peak:
 		return "highest " + value + groupSuffix
 	case Average:
@@ -36,19 +36,19 @@ func (l *Series) Name(r *Row) string {
 	return ""
 }
 
-// Value formats a value of a row with its unit. It rounds to four significant digits, because no
+// FormatRowValue formats a value of a row with its unit. It rounds to four significant digits, because no
 // two real days agree more closely than that.
-func (l *Series) Value(r *Row, value float64) string {
+func (s *SeriesComparison) FormatRowValue(r *SummaryRow, value float64) string {
 	if value > 0 {
 		digit := math.Pow(10, math.Floor(math.Log10(value))-3)
 		value = math.Round(value/digit) * digit
 	}
-	unit := l.Kind.Unit()
-	if l.Kind == ByteRate && r.Statistic == Total {
+	unit := s.Quantity.Unit()
+	if s.Quantity == ByteRate && r.Statistic == Total {
 		unit = "bytes"
 	}
 	text := result.FormatQuantity(value, unit)
-	if l.Kind == RecordRate && r.Statistic == Peak {
+	if s.Quantity == RecordRate && r.Statistic == Peak {
 		text += "/s"
 	}
 	return text
@@ -67,7 +67,7 @@ const noDifferenceText = "the same"
 
 // DescribeDifference describes the simulated value relative to the measured one, such as "17 %
 // less".
-func (r *Row) DescribeDifference() string {
+func (r *SummaryRow) DescribeDifference() string {
 	change := r.Simulated/r.Measured - 1
 	switch {
 	case r.Simulated == r.Measured:
@@ -95,11 +95,11 @@ func formatPercent(share float64) string {
 
 // DescribePeakShift describes how much earlier or later the simulated peak occurs than the measured
 // one. It returns "" if the row is not a peak or either peak is zero.
-func (r *Row) DescribePeakShift() string {
+func (r *SummaryRow) DescribePeakShift() string {
 	if r.Statistic != Peak || r.Simulated == 0 || r.Measured == 0 {
 		return ""
 	}
-	shift := (r.SimulatedAt - r.MeasuredAt).Round(time.Second)
+	shift := (r.SimulatedPeakTime - r.MeasuredPeakTime).Round(time.Second)
 	switch {
 	case shift == 0:
 		return "at the same time"
@@ -114,17 +114,17 @@ func (r *Row) DescribePeakShift() string {
 func (d *Comparison) Summary() string {
 	var all []string
 	for i := range d.Series {
-		l := &d.Series[i]
-		if len(l.Rows) == 0 {
+		series := &d.Series[i]
+		if len(series.SummaryRows) == 0 {
 			continue
 		}
-		text := l.Name(&l.Rows[0]) + ": "
-		if difference := l.Rows[0].DescribeDifference(); difference == noDifferenceText {
+		text := series.RowLabel(&series.SummaryRows[0]) + ": "
+		if difference := series.SummaryRows[0].DescribeDifference(); difference == noDifferenceText {
 			text += noDifferenceText
 		} else {
 			text += "simulated " + difference
 		}
-		if shift := l.Rows[0].DescribePeakShift(); shift != "" {
+		if shift := series.SummaryRows[0].DescribePeakShift(); shift != "" {
 			text += ", " + shift
 		}
 		all = append(all, strings.ToUpper(text[:1])+text[1:]+".")

@@ -16,7 +16,7 @@ import (
 type Measurements struct {
 	Source   string
 	Times    timeseries.Times
-	Columns  []Column
+	Columns  []MeasuredColumn
 	Warnings []string // ambiguities in how the file was interpreted
 	Notes    []string // explanations of how the file was read
 }
@@ -24,25 +24,25 @@ type Measurements struct {
 // fileName returns the name of the source file without its directory.
 func (m *Measurements) fileName() string { return m.Source[strings.LastIndexAny(m.Source, `/\`)+1:] }
 
-// A columnSet holds the table columns that make up one quantity: a single spreadsheet column, or
-// all Prometheus series with the same metric name.
-type columnSet struct {
+// quantityColumns holds the table columns that together make up one measured quantity: a single
+// spreadsheet column, or all Prometheus series with the same metric name.
+type quantityColumns struct {
 	name          string
 	columnIndexes []int
-	kind          Kind
-	group         string // simulated consumer group that the columns belong to, if any
+	quantity      Quantity
+	consumerGroup string // simulated consumer group that the columns belong to, if any
 }
 
-// Read parses measurements over time, either a table exported from a spreadsheet or dashboard, or
-// Prometheus series, which are summed. The quantities are identified by their headings, unless the
-// user set declaredKind to a nonzero Kind. The groups argument lists the consumer groups of the
-// simulated run.
-func Read(source string, text []byte, declaredKind Kind, groups []string) (*Measurements, error) {
+// Read parses measurements over time. The input is either a table exported from a spreadsheet or
+// dashboard, or Prometheus series, which are summed. Each quantity is identified by its heading,
+// unless the user declared it with a nonzero declaredQuantity. The groups argument lists the
+// consumer groups of the simulated run.
+func Read(source string, text []byte, declaredQuantity Quantity, groups []string) (*Measurements, error) {
 	m := &Measurements{Source: source}
 	t, err := timeseries.Read(text)
 	if err == nil {
 		m.Times = t.Times()
-		err = m.readTable(t, declaredKind, groups)
+		err = m.readTable(t, declaredQuantity, groups)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", source, err)
@@ -50,23 +50,23 @@ func Read(source string, text []byte, declaredKind Kind, groups []string) (*Meas
 	return m, nil
 }
 
-func (m *Measurements) readTable(t *timeseries.Table, declaredKind Kind, groups []string) error {
-	sets, ignored, err := m.selectColumns(t, declaredKind, groups)
+func (m *Measurements) readTable(t *timeseries.Table, declaredQuantity Quantity, groups []string) error {
+	sets, ignored, err := m.selectColumns(t, declaredQuantity, groups)
 	if err != nil {
 		return err
 	}
-	sets, others, err := m.splitAllByGroup(t, sets, groups)
+	sets, others, err := m.splitAllByConsumerGroup(t, sets, groups)
 	if err != nil {
 		return err
 	}
 	for i := range sets {
-		set := &sets[i]
-		meaning, values, err := set.combinedValues(t)
+		cols := &sets[i]
+		meaning, values, err := cols.combinedValues(t)
 		if err != nil {
 			return err
 		}
-		if set.kind = set.kind.withUnit(meaning.Unit); set.kind == 0 {
-			return fmt.Errorf("the numbers of %s have a unit that it cannot have", set.name)
+		if cols.quantity = cols.quantity.withUnit(meaning.Unit); cols.quantity == 0 {
+			return fmt.Errorf("the numbers of %s have a unit that it cannot have", cols.name)
 		}
 		if meaning.Warning != "" {
 			m.Warnings = append(m.Warnings, m.fileName()+": "+meaning.Warning)
@@ -74,7 +74,7 @@ func (m *Measurements) readTable(t *timeseries.Table, declaredKind Kind, groups 
 		if meaning.Note != "" {
 			m.Notes = append(m.Notes, m.fileName()+": "+meaning.Note)
 		}
-		m.Columns = append(m.Columns, newColumn(set.kind, set.group, m.Times.At, values))
+		m.Columns = append(m.Columns, newColumn(cols.quantity, cols.consumerGroup, m.Times.At, values))
 	}
 	description := m.describeInterpretation(sets)
 	if ignored = append(ignored, others...); len(ignored) > 0 {
@@ -89,35 +89,35 @@ func (m *Measurements) readTable(t *timeseries.Table, declaredKind Kind, groups 
 
 // describeInterpretation returns a note that states which quantity each column of the file was read
 // as.
-func (m *Measurements) describeInterpretation(sets []columnSet) string {
+func (m *Measurements) describeInterpretation(sets []quantityColumns) string {
 	if len(sets) == 1 && sets[0].name == `""` {
-		return m.fileName() + " is read as " + sets[0].kind.String()
+		return m.fileName() + " is read as " + sets[0].quantity.String()
 	}
 	var description []string
-	for _, set := range sets {
-		description = append(description, set.name+" as "+set.kind.String())
+	for _, cols := range sets {
+		description = append(description, cols.name+" as "+cols.quantity.String())
 	}
 	return "In " + m.fileName() + " " + strings.Replace(joinNames(description), " as ", " is read as ", 1)
 }
 
-// prefixHeadings prepends the standard heading of kind to the headings of the set's columns, so
-// that the table interprets them as that kind.
-func (set *columnSet) prefixHeadings(t *timeseries.Table, kind Kind) {
-	for _, column := range set.columnIndexes {
-		t.Headings[column] = kind.labels().heading + " " + t.Headings[column]
+// prefixHeadings prepends the standard heading of the given quantity to the heading of each column,
+// so that the table reader interprets the columns as that quantity.
+func (cols *quantityColumns) prefixHeadings(t *timeseries.Table, kind Quantity) {
+	for _, column := range cols.columnIndexes {
+		t.Headings[column] = kind.names().columnHeading + " " + t.Headings[column]
 	}
 }
 
-// combinedValues returns the sum of the set's columns, or their maximum for a kind that is
-// aggregated by maximum.
-func (set *columnSet) combinedValues(t *timeseries.Table) (timeseries.HeadingInfo, []float64, error) {
-	if !set.kind.aggregatesByMax() {
-		return t.Column(set.columnIndexes...)
+// combinedValues returns the sum of the columns at each time. For a quantity that is aggregated by
+// maximum, such as lag in seconds, it returns their maximum instead.
+func (cols *quantityColumns) combinedValues(t *timeseries.Table) (timeseries.HeadingInfo, []float64, error) {
+	if !cols.quantity.aggregatesByMax() {
+		return t.ColumnValues(cols.columnIndexes...)
 	}
 	var maxValues []float64
 	var m timeseries.HeadingInfo
-	for _, column := range set.columnIndexes {
-		meaning, values, err := t.Column(column)
+	for _, column := range cols.columnIndexes {
+		meaning, values, err := t.ColumnValues(column)
 		if err != nil {
 			return m, nil, err
 		}
@@ -140,8 +140,10 @@ func CheckNoDuplicates(all []Measurements) error {
 	for i := range all {
 		for _, column := range all[i].Columns {
 			for k := range all[:i] {
-				if slices.ContainsFunc(all[k].Columns, func(other Column) bool { return other.Kind == column.Kind && other.Group == column.Group }) {
-					return fmt.Errorf("both %s and %s have %s; leave one out, or add them up in one file", all[k].Source, all[i].Source, column.Kind)
+				if slices.ContainsFunc(all[k].Columns, func(other MeasuredColumn) bool {
+					return other.Quantity == column.Quantity && other.ConsumerGroup == column.ConsumerGroup
+				}) {
+					return fmt.Errorf("both %s and %s have %s; leave one out, or add them up in one file", all[k].Source, all[i].Source, column.Quantity)
 				}
 			}
 		}
@@ -149,108 +151,110 @@ func CheckNoDuplicates(all []Measurements) error {
 	return nil
 }
 
-// columnSetsOf groups the value columns of a table into sets, one for each quantity.
-func columnSetsOf(t *timeseries.Table) []columnSet {
-	var all []columnSet
-	for _, column := range t.Values() {
+// groupColumnsByQuantity groups the value columns of a table by the quantity that they measure.
+func groupColumnsByQuantity(t *timeseries.Table) []quantityColumns {
+	var all []quantityColumns
+	for _, column := range t.ValueColumnIndexes() {
 		name := t.Headings[column]
-		if t.HasSeries {
+		if t.HasLabeledSeries {
 			name, _, _ = strings.Cut(name, "{")
 		}
-		index := slices.IndexFunc(all, func(set columnSet) bool { return t.HasSeries && set.name == name })
+		index := slices.IndexFunc(all, func(cols quantityColumns) bool { return t.HasLabeledSeries && cols.name == name })
 		if index < 0 {
-			index, all = len(all), append(all, columnSet{name: name, kind: kindFromHeading(t.Headings[column])})
+			index, all = len(all), append(all, quantityColumns{name: name, quantity: quantityFromHeading(t.Headings[column])})
 		}
 		all[index].columnIndexes = append(all[index].columnIndexes, column)
 	}
 	return all
 }
 
-// selectColumns returns the column sets that can be compared with a run, and the names of the
-// ignored ones.
-func (m *Measurements) selectColumns(t *timeseries.Table, declaredKind Kind, groups []string) (sets []columnSet, ignored []string, err error) {
-	all := columnSetsOf(t)
+// selectColumns returns the table columns that can be compared with a run, grouped by quantity, and
+// the names of the ignored columns.
+func (m *Measurements) selectColumns(t *timeseries.Table, declaredQuantity Quantity, groups []string) (sets []quantityColumns, ignored []string, err error) {
+	all := groupColumnsByQuantity(t)
 	if len(all) == 0 {
 		return nil, nil, errors.New("there are no numbers beside the times")
 	}
-	if declaredKind != 0 {
-		return m.selectColumnsOfKind(t, all, declaredKind, groups)
+	if declaredQuantity != 0 {
+		return m.selectColumnsOfQuantity(t, all, declaredQuantity, groups)
 	}
-	hasHeadings := t.HasSeries || slices.ContainsFunc(all, func(set columnSet) bool { return set.name != "" })
-	for i, set := range all {
-		if !hasHeadings { // without headings, assume the order rate, lag, members
-			set.kind = append([]Kind{RecordRate, Lag, Members}, make([]Kind, i)...)[i]
-			set.name = "column " + strconv.Itoa(i+2)
+	hasHeadings := t.HasLabeledSeries || slices.ContainsFunc(all, func(cols quantityColumns) bool { return cols.name != "" })
+	for i, cols := range all {
+		if !hasHeadings { // without headings, assume that the columns are record rate, lag and consumer count
+			cols.quantity = append([]Quantity{RecordRate, TotalLagRecords, ConsumerCount}, make([]Quantity, i)...)[i]
+			cols.name = "column " + strconv.Itoa(i+2)
 		} else {
-			set.name = strconv.Quote(set.name)
+			cols.name = strconv.Quote(cols.name)
 		}
-		if set.kind == 0 {
-			ignored = append(ignored, set.name)
+		if cols.quantity == 0 {
+			ignored = append(ignored, cols.name)
 			continue
 		}
-		if set.kind == LagTime && kindFromKeywords(t.Headings[set.columnIndexes[0]]) != LagTime { // the heading lacks a time unit, as in EstimatedMaxTimeLag
-			set.prefixHeadings(t, LagTime)
+		if cols.quantity == LagTime && quantityFromKeywords(t.Headings[cols.columnIndexes[0]]) != LagTime { // the heading lacks a time unit, as in EstimatedMaxTimeLag
+			cols.prefixHeadings(t, LagTime)
 		}
-		sets = append(sets, set)
+		sets = append(sets, cols)
 	}
 	if len(sets) > 0 {
 		return sets, ignored, nil
 	}
 	problem := "it does not say what " + joinNames(ignored) + " is"
-	if t.HasSeries && all[0].name == "" {
+	if t.HasLabeledSeries && all[0].name == "" {
 		problem = "an answer to sum(...) or rate(...) has no name"
 	}
-	return nil, nil, fmt.Errorf("%s; say what it holds, as in --with lag=%s: %s", problem, m.Source, KindPrefixes())
+	return nil, nil, fmt.Errorf("%s; say what it holds, as in --with lag=%s: %s", problem, m.Source, DescribeQuantityPrefixes())
 }
 
-// selectColumnsOfKind returns the column sets that match the kind declared by the user, and the
-// names of the ignored ones.
-func (m *Measurements) selectColumnsOfKind(t *timeseries.Table, all []columnSet, declaredKind Kind, groups []string) (sets []columnSet, ignored []string, err error) {
-	matches := func(set columnSet) bool { return len(all) == 1 || set.kind.baseKind() == declaredKind.baseKind() }
-	if !slices.ContainsFunc(all, matches) && declaredKind.isPerGroup() { // the headings may be just consumer group names
-		matches = func(set columnSet) bool { return groupNamedIn(set.name, groups) != "" }
+// selectColumnsOfQuantity returns the table columns that match the quantity declared by the user,
+// and the names of the ignored columns.
+func (m *Measurements) selectColumnsOfQuantity(t *timeseries.Table, all []quantityColumns, declaredQuantity Quantity, groups []string) (sets []quantityColumns, ignored []string, err error) {
+	matches := func(cols quantityColumns) bool {
+		return len(all) == 1 || cols.quantity.baseQuantity() == declaredQuantity.baseQuantity()
+	}
+	if !slices.ContainsFunc(all, matches) && declaredQuantity.isPerConsumerGroup() { // the headings may be just consumer group names
+		matches = func(cols quantityColumns) bool { return consumerGroupNamedIn(cols.name, groups) != "" }
 	}
 	if !slices.ContainsFunc(all, matches) {
-		return nil, nil, fmt.Errorf("none of its %d columns is called %s; call one so, or leave only that beside the times", len(all), declaredKind)
+		return nil, nil, fmt.Errorf("none of its %d columns is called %s; call one so, or leave only that beside the times", len(all), declaredQuantity)
 	}
-	for _, set := range all {
-		if !matches(set) {
-			ignored = append(ignored, strconv.Quote(set.name))
+	for _, cols := range all {
+		if !matches(cols) {
+			ignored = append(ignored, strconv.Quote(cols.name))
 			continue
 		}
-		// A heading may refine the declared kind with a unit, such as lag in ms. Otherwise the
-		// declared kind applies.
-		if set.kind != declaredKind && (set.kind.baseKind() != declaredKind || set.kind == 0) {
-			set.prefixHeadings(t, declaredKind)
-			if set.kind = kindFromKeywords(t.Headings[set.columnIndexes[0]]); set.kind.baseKind() != declaredKind.baseKind() {
-				set.kind = declaredKind
+		// A column heading may refine the quantity that the user declared by giving a unit, such as
+		// lag in ms. Otherwise the declared quantity applies.
+		if cols.quantity != declaredQuantity && (cols.quantity.baseQuantity() != declaredQuantity || cols.quantity == 0) {
+			cols.prefixHeadings(t, declaredQuantity)
+			if cols.quantity = quantityFromKeywords(t.Headings[cols.columnIndexes[0]]); cols.quantity.baseQuantity() != declaredQuantity.baseQuantity() {
+				cols.quantity = declaredQuantity
 			}
 		}
-		set.name = strconv.Quote(set.name)
-		sets = append(sets, set)
+		cols.name = strconv.Quote(cols.name)
+		sets = append(sets, cols)
 	}
 	return sets, ignored, nil
 }
 
-// splitAllByGroup splits column sets that cover several consumer groups into one set per group. It
-// drops the sets that belong to no simulated group, and returns their names.
-func (m *Measurements) splitAllByGroup(t *timeseries.Table, sets []columnSet, groups []string) (all []columnSet, ignored []string, err error) {
-	for _, set := range sets {
-		perGroup, others := []columnSet{set}, []string(nil)
-		if set.kind.isPerGroup() {
-			perGroup, others = m.splitByGroup(t, set, groups)
+// splitAllByConsumerGroup splits the columns of each measured quantity by consumer group. It drops
+// the columns that belong to no simulated consumer group, and returns their names.
+func (m *Measurements) splitAllByConsumerGroup(t *timeseries.Table, sets []quantityColumns, groups []string) (all []quantityColumns, ignored []string, err error) {
+	for _, cols := range sets {
+		perGroup, others := []quantityColumns{cols}, []string(nil)
+		if cols.quantity.isPerConsumerGroup() {
+			perGroup, others = m.splitByConsumerGroup(t, cols, groups)
 		}
 		ignored = append(ignored, others...)
 		for _, next := range perGroup {
-			index := slices.IndexFunc(all, func(other columnSet) bool {
-				return other.kind == next.kind && (other.group == "" || next.group == "" || other.group == next.group)
+			index := slices.IndexFunc(all, func(other quantityColumns) bool {
+				return other.quantity == next.quantity && (other.consumerGroup == "" || next.consumerGroup == "" || other.consumerGroup == next.consumerGroup)
 			})
 			switch {
 			case index < 0:
 				all = append(all, next)
-			case all[index].group == next.group:
-				return nil, nil, fmt.Errorf("both %s and %s are %s; leave one", all[index].name, next.name, next.kind)
-			case next.group == "": // its group is unknown, so prefer the set that names a group
+			case all[index].consumerGroup == next.consumerGroup:
+				return nil, nil, fmt.Errorf("both %s and %s are %s; leave one", all[index].name, next.name, next.quantity)
+			case next.consumerGroup == "": // prefer columns that name a consumer group to columns that do not
 				ignored = append(ignored, next.name)
 			default:
 				ignored = append(ignored, all[index].name)
@@ -261,13 +265,13 @@ func (m *Measurements) splitAllByGroup(t *timeseries.Table, sets []columnSet, gr
 	return all, ignored, nil
 }
 
-// splitByGroup splits a column set into one set for each simulated consumer group that it covers,
-// and returns the names of the other groups' sets. If it covers no simulated group, the set is
-// returned whole.
-func (m *Measurements) splitByGroup(t *timeseries.Table, combined columnSet, groups []string) (perGroup []columnSet, ignored []string) {
-	if !t.HasSeries {
-		combined.group = groupNamedIn(combined.name, groups)
-		return []columnSet{combined}, nil
+// splitByConsumerGroup splits the columns of one quantity by simulated consumer group, and also
+// returns the names of the columns of groups that are not simulated. If no column belongs to a
+// simulated group, the columns are returned unsplit.
+func (m *Measurements) splitByConsumerGroup(t *timeseries.Table, combined quantityColumns, groups []string) (perGroup []quantityColumns, ignored []string) {
+	if !t.HasLabeledSeries {
+		combined.consumerGroup = consumerGroupNamedIn(combined.name, groups)
+		return []quantityColumns{combined}, nil
 	}
 	label := regexp.MustCompile(`(?i)\b(?:consumer[_ ]?)?group(?:[_ ]?id)?="([^"]*)"`)
 	var names []string
@@ -279,7 +283,7 @@ func (m *Measurements) splitByGroup(t *timeseries.Table, combined columnSet, gro
 		index := slices.Index(names, name)
 		if index < 0 {
 			index, names = len(names), append(names, name)
-			perGroup = append(perGroup, columnSet{name: combined.name + " of " + name, kind: combined.kind, group: name})
+			perGroup = append(perGroup, quantityColumns{name: combined.name + " of " + name, quantity: combined.quantity, consumerGroup: name})
 		}
 		perGroup[index].columnIndexes = append(perGroup[index].columnIndexes, column)
 	}
@@ -287,21 +291,21 @@ func (m *Measurements) splitByGroup(t *timeseries.Table, combined columnSet, gro
 	if !slices.ContainsFunc(names, isSimulatedGroup) {
 		if len(names) > 1 && len(names) != len(groups) {
 			m.Warnings = append(m.Warnings, fmt.Sprintf("%s has the %s of %d groups, of which the run has none, and all are added up: %s. Give the run's group the name of the real one.",
-				m.fileName(), combined.kind, len(names), joinNames(names)))
+				m.fileName(), combined.quantity, len(names), joinNames(names)))
 		}
-		return []columnSet{combined}, nil
+		return []quantityColumns{combined}, nil
 	}
-	return slices.DeleteFunc(perGroup, func(set columnSet) bool {
-		if !isSimulatedGroup(set.group) {
-			ignored = append(ignored, set.name)
+	return slices.DeleteFunc(perGroup, func(cols quantityColumns) bool {
+		if !isSimulatedGroup(cols.consumerGroup) {
+			ignored = append(ignored, cols.name)
 		}
-		return !isSimulatedGroup(set.group)
+		return !isSimulatedGroup(cols.consumerGroup)
 	}), ignored
 }
 
-// groupNamedIn returns the longest group name that appears in heading as a whole word, or "" if
+// consumerGroupNamedIn returns the longest group name that appears in heading as a whole word, or "" if
 // there is none.
-func groupNamedIn(heading string, groups []string) string {
+func consumerGroupNamedIn(heading string, groups []string) string {
 	found := ""
 	for _, group := range groups {
 		word := regexp.MustCompile(`(?i)(^|[^\pL\pN])` + regexp.QuoteMeta(group) + `($|[^\pL\pN])`)

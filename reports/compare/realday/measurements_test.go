@@ -15,13 +15,14 @@ func prometheusResponse(labels ...string) string {
 	return `{"status":"success","data":{"resultType":"matrix","result":[` + strings.Join(labels, ",") + `]}}`
 }
 
-// Each expected column is written as its kind, its consumer group if any, and its first value.
-func TestReadIdentifiesColumnKinds(t *testing.T) {
+// Each test case lists the expected columns as the measured quantity, its consumer group if any,
+// and its first value.
+func TestReadIdentifiesQuantityOfEachColumn(t *testing.T) {
 	t.Parallel()
 	const lag = `"__name__":"kafka_consumergroup_lag",`
 	for _, c := range []struct {
-		text, declaredKind string
-		want               string
+		text, declaredQuantity string
+		want                   string
 	}{
 		{"0,100,5,3\n60,100,5,3\n", "", "records in 100, lag 5, members 3"},
 		{"time,messages in,out,group lag,pods\n0,1,1,1,1\n", "", "records in 1, lag 1, members 1"},
@@ -51,29 +52,29 @@ func TestReadIdentifiesColumnKinds(t *testing.T) {
 		{"time,orders (k)\n0,9\n", "lag", "lag 9000"},
 		{"time,in,lag (ms),cpu\n0,1,2000,3\n", "lag", "lag in time 2"},
 	} {
-		kind, path := CutKindPrefix(strings.TrimPrefix(c.declaredKind+"=m", "="))
+		kind, path := CutQuantityPrefix(strings.TrimPrefix(c.declaredQuantity+"=m", "="))
 		m, err := Read(path, []byte(c.text), kind, []string{"history", "history-eu"})
 		if err != nil || path != "m" {
-			t.Errorf("%s as %q: %v", c.text, c.declaredKind, err)
+			t.Errorf("%s as %q: %v", c.text, c.declaredQuantity, err)
 			continue
 		}
 		var got []string
 		for _, column := range m.Columns {
-			description := column.Kind.String()
-			if column.Group != "" {
-				description += " of " + column.Group
+			description := column.Quantity.String()
+			if column.ConsumerGroup != "" {
+				description += " of " + column.ConsumerGroup
 			}
 			got = append(got, fmt.Sprintf("%s %g", description, column.values[0]))
 		}
 		if description := strings.Join(got, ", "); description != c.want {
-			t.Errorf("%s as %q has %s; want %s", c.text, c.declaredKind, description, c.want)
+			t.Errorf("%s as %q has %s; want %s", c.text, c.declaredQuantity, description, c.want)
 		}
 	}
 }
 
 func TestReadRejectsAmbiguousFiles(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ text, declaredKind, want string }{
+	for _, c := range []struct{ text, declaredQuantity, want string }{
 		{"time,lag a,lag b\n0,1,1\n", "", `both "lag a" and "lag b" are lag; leave one`},
 		{prometheusResponse(""), "", "an answer to sum(...) or rate(...) has no name; say what it holds, as in --with lag=m: records=, bytes=, lag=, lag.time= or members="},
 		{"time,orders\n0,1\n", "", `it does not say what "orders" is; say what it holds, as in --with lag=m`},
@@ -81,9 +82,9 @@ func TestReadRejectsAmbiguousFiles(t *testing.T) {
 		{"time,note\n0,\n", "", "there are no numbers beside the times"},
 		{"time,lag\n0,5 MB\n", "", "have a unit that it cannot have"},
 	} {
-		kind, path := CutKindPrefix(strings.TrimPrefix(c.declaredKind+"=m", "="))
+		kind, path := CutQuantityPrefix(strings.TrimPrefix(c.declaredQuantity+"=m", "="))
 		if _, err := Read(path, []byte(c.text), kind, nil); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s as %q: %v; want %q", c.text, c.declaredKind, err, c.want)
+			t.Errorf("%s as %q: %v; want %q", c.text, c.declaredQuantity, err, c.want)
 		}
 	}
 }

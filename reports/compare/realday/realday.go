@@ -18,40 +18,40 @@ const day = 24 * time.Hour
 // A Comparison holds simulated and measured time series, aligned on the timeline of the simulated
 // run.
 type Comparison struct {
-	Scenario       string
-	Sources        []string // names of the files with the measurements
-	Origin         result.Origin
-	Replications   int
-	HasTimeOfDay   bool          // the measurements carry times of day
-	IsUTC          bool          // times of day are in UTC
-	StartTimeOfDay time.Duration // time of day at which the run begins
-	From, To       time.Duration // period covered by both, as offsets into the run
-	Faults         []result.Fault
-	Series         []Series
-	Warnings       []string // ambiguities and omitted data, shown before the results
-	Notes          []string // explanations of how the files were interpreted
+	Scenario                 string
+	MeasurementFileNames     []string // names of the files with the measurements
+	Origin                   result.Origin
+	Replications             int
+	HasTimeOfDay             bool          // the measurements carry times of day
+	IsUTC                    bool          // times of day are in UTC
+	StartTimeOfDay           time.Duration // time of day at which the run begins
+	OverlapStart, OverlapEnd time.Duration // period with both simulated and measured data, as offsets into the run
+	Faults                   []result.Fault
+	Series                   []SeriesComparison
+	Warnings                 []string // ambiguities and omitted data, shown before the results
+	Notes                    []string // explanations of how the files were interpreted
 }
 
-// A Series holds the simulated and measured values of one quantity at the run's sample times.
+// A SeriesComparison holds the simulated and measured values of one quantity at the run's sample times.
 // Missing values are NaN.
-type Series struct {
-	Kind      Kind
-	Group     string // consumer group; "" for all groups combined
-	Times     []time.Duration
-	Simulated []float64 // mean over replications; nil if the run lacks this series
-	Low, High []float64 // minimum and maximum over replications; nil if unknown
-	Measured  []float64
-	Rows      []Row
+type SeriesComparison struct {
+	Quantity                   Quantity
+	ConsumerGroup              string // consumer group; "" for all groups combined
+	Times                      []time.Duration
+	Simulated                  []float64 // mean over replications; nil if the run lacks this series
+	SimulatedMin, SimulatedMax []float64 // minimum and maximum over replications; nil if unknown
+	Measured                   []float64
+	SummaryRows                []SummaryRow
 }
 
-// A Row holds the simulated and measured values of one summary statistic.
-type Row struct {
-	Statistic               Statistic
-	Simulated, Measured     float64
-	SimulatedAt, MeasuredAt time.Duration // time of the peak, as an offset into the run
+// A SummaryRow holds the simulated and measured values of one summary statistic.
+type SummaryRow struct {
+	Statistic                           Statistic
+	Simulated, Measured                 float64
+	SimulatedPeakTime, MeasuredPeakTime time.Duration // time of the peak, as an offset into the run
 }
 
-// Statistic identifies the summary statistic in a Row.
+// Statistic identifies how a time series is summarized: by its total, peak or average.
 type Statistic uint8
 
 // The statistics by which a series is compared.
@@ -61,28 +61,29 @@ const (
 	Average                      // time-weighted mean
 )
 
-// ValidateStartTime returns an error if starts is neither empty nor a valid start time for a run.
-func ValidateStartTime(starts string) error {
-	_, err := timeseries.ParseClockTime(starts)
-	if starts == "" {
+// ValidateStartTime returns an error if startTime is neither empty nor a valid start time for a
+// run.
+func ValidateStartTime(startTime string) error {
+	_, err := timeseries.ParseClockTime(startTime)
+	if startTime == "" {
 		return nil
 	}
 	return err
 }
 
-// Compare compares a simulated result with measurements. The starts argument is the user's start
-// time for the run. If it is empty, the start time comes from the run's traffic trace, or is
-// midnight if the trace has no times of day.
-func Compare(set *result.Set, measured []Measurements, starts string) (*Comparison, error) {
+// Compare compares a simulated result with measurements from a real cluster. startTime is the
+// wall-clock time at which the run begins, as given by the user. If it is empty, the start time
+// comes from the run's traffic trace, or is midnight if the trace has no times of day.
+func Compare(set *result.Set, measured []Measurements, startTime string) (*Comparison, error) {
 	d := &Comparison{
-		Scenario: set.Scenario, Origin: set.Origin, Replications: set.Replications, To: set.About.Duration,
+		Scenario: set.Scenario, Origin: set.Origin, Replications: set.Replications, OverlapEnd: set.About.Duration,
 		Faults: set.About.Faults, Warnings: slices.Clone(set.About.Doubts),
 	}
-	if d.To == 0 {
-		d.To = set.Grid.Start + time.Duration(set.Grid.Count)*set.Grid.Step
+	if d.OverlapEnd == 0 {
+		d.OverlapEnd = set.Grid.Start + time.Duration(set.Grid.Count)*set.Grid.Step
 	}
-	c := newRunClock(set.About.Begins, starts)
-	t := simulatedTrafficOf(set, d.To)
+	c := newRunClock(set.About.Begins, startTime)
+	t := simulatedTrafficOf(set, d.OverlapEnd)
 	d.addWarning(c.inferUTCOffset(&t, measured))
 	d.StartTimeOfDay, d.IsUTC = c.startTimeOfDay(), c.isUTC
 	columns, err := d.alignColumns(&c, set.Grid.Step, measured)
@@ -91,7 +92,7 @@ func Compare(set *result.Set, measured []Measurements, starts string) (*Comparis
 	}
 	d.addWarning(c.suggestStartTime(&t, measured))
 	d.warnOfGaps(columns)
-	slices.SortStableFunc(columns, func(a, b Column) int { return int(a.Kind) - int(b.Kind) })
+	slices.SortStableFunc(columns, func(a, b MeasuredColumn) int { return int(a.Quantity) - int(b.Quantity) })
 	for i := range columns {
 		d.Series = append(d.Series, d.compareColumn(set, &columns[i]))
 	}
@@ -105,14 +106,14 @@ func (d *Comparison) addWarning(message string) {
 	}
 }
 
-// alignColumns shifts all measured columns onto the run's timeline, and narrows d.From and d.To to
-// the period that they all cover.
-func (d *Comparison) alignColumns(c *runClock, step time.Duration, measured []Measurements) ([]Column, error) {
-	var columns []Column
-	end := d.To
+// alignColumns shifts all measured columns onto the run's timeline, and narrows OverlapStart and
+// OverlapEnd to the period that all columns cover.
+func (d *Comparison) alignColumns(c *runClock, step time.Duration, measured []Measurements) ([]MeasuredColumn, error) {
+	var columns []MeasuredColumn
+	end := d.OverlapEnd
 	for i := range measured {
 		m := &measured[i]
-		d.Sources = append(d.Sources, m.fileName())
+		d.MeasurementFileNames = append(d.MeasurementFileNames, m.fileName())
 		d.HasTimeOfDay = d.HasTimeOfDay || m.Times.IsWallClock
 		d.Notes = append(d.Notes, m.Notes...)
 		for _, message := range m.Warnings {
@@ -122,23 +123,23 @@ func (d *Comparison) alignColumns(c *runClock, step time.Duration, measured []Me
 		for k := range m.Columns {
 			column := c.alignColumn(&m.Times, &m.Columns[k], end)
 			if len(m.Columns[k].times) < 2 {
-				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed", m.Source, result.Plural(len(m.Columns[k].times), "value"), column.Kind)
+				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed", m.Source, result.FormatCount(len(m.Columns[k].times), "value"), column.Quantity)
 			}
 			if len(column.times) < 2 {
 				return nil, d.noOverlapError(m, end)
 			}
-			if !column.Kind.isPerGroup() && 2*column.step <= step { // average finer samples, which would show higher peaks than the run
+			if !column.Quantity.isPerConsumerGroup() && 2*column.sampleInterval <= step { // average high-resolution measurements, whose peaks would otherwise exceed the run's
 				column = column.downsample(step)
 				d.Notes = append(d.Notes, fmt.Sprintf("Rates are means of %s, as the run has them", result.FormatQuantity(step.Seconds(), "s")))
 			}
-			d.From, d.To = max(d.From, column.times[0]), min(d.To, column.times[len(column.times)-1])
+			d.OverlapStart, d.OverlapEnd = max(d.OverlapStart, column.times[0]), min(d.OverlapEnd, column.times[len(column.times)-1])
 			columns = append(columns, column)
 		}
 	}
 	switch {
 	case len(columns) == 0:
 		return nil, errors.New("nothing was measured that a run can be compared with")
-	case d.To-d.From < 2*step:
+	case d.OverlapEnd-d.OverlapStart < 2*step:
 		return nil, d.noOverlapError(&measured[0], end)
 	}
 	return columns, nil
@@ -159,35 +160,35 @@ func (d *Comparison) noOverlapError(m *Measurements, end time.Duration) error {
 
 // warnOfGaps warns about periods of the run for which the files have no measurements, such as
 // monitoring outages.
-func (d *Comparison) warnOfGaps(columns []Column) {
+func (d *Comparison) warnOfGaps(columns []MeasuredColumn) {
 	type gap struct {
-		when  string
-		kinds []string
+		description string
+		kinds       []string
 	}
 	var all []gap
 	for i := range columns {
-		spans := columns[i].coveredSpans(d.From, d.To)
+		spans := columns[i].gapFreePeriods(d.OverlapStart, d.OverlapEnd)
 		if len(spans) < 2 {
 			continue
 		}
-		when := d.describeGaps(spans)
-		index := slices.IndexFunc(all, func(g gap) bool { return g.when == when })
+		description := d.describeGaps(spans)
+		index := slices.IndexFunc(all, func(g gap) bool { return g.description == description })
 		if index < 0 {
-			index, all = len(all), append(all, gap{when: when})
+			index, all = len(all), append(all, gap{description: description})
 		}
-		all[index].kinds = append(all[index].kinds, columns[i].Kind.String())
+		all[index].kinds = append(all[index].kinds, columns[i].Quantity.String())
 	}
 	for _, g := range all {
 		what := "No " + strings.Join(g.kinds, " and no ")
 		if len(g.kinds) == len(columns) {
 			what = "Nothing"
 		}
-		d.addWarning(fmt.Sprintf("%s was measured %s. Both sides are compared without that time.", what, g.when))
+		d.addWarning(fmt.Sprintf("%s was measured %s. Both sides are compared without that time.", what, g.description))
 	}
 }
 
-// describeGaps describes the gaps between consecutive spans. For several gaps it gives their count,
-// their total length and the longest one.
+// describeGaps describes the gaps between consecutive periods with measurements. For several gaps,
+// it gives their count, their total length and the longest gap.
 func (d *Comparison) describeGaps(spans []timeSpan) string {
 	var total time.Duration
 	var longest timeSpan

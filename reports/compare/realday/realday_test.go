@@ -11,12 +11,12 @@ import (
 )
 
 // simulatedDay returns a 24-hour result that starts at midnight. Traffic is 1,000 records/s,
-// doubled from 12:00 to 18:00, and lag peaks at 6,000 at 12:30 and is gone by 13:00. The begins
-// argument is the start time from the run's traffic trace.
-func simulatedDay(begins string) *result.Set {
+// doubled from 12:00 to 18:00. Lag peaks at 6,000 records at 12:30 and is gone by 13:00.
+// traceStartTime is the start time given in the run's traffic trace.
+func simulatedDay(traceStartTime string) *result.Set {
 	set := &result.Set{Header: result.Header{
 		Scenario: "day", Origin: result.Simulated,
-		Grid: result.Grid{Step: 15 * time.Minute, Count: 97}, About: result.About{Duration: day, Begins: begins, RecordSize: 100},
+		Grid: result.Grid{Step: 15 * time.Minute, Count: 97}, About: result.About{Duration: day, Begins: traceStartTime, RecordSize: 100},
 	}, Replications: 1}
 	var rate, lag, age, members []float64
 	for k := range set.Grid.Count {
@@ -65,13 +65,13 @@ func measuredValuesAt(hour float64) (rate, lag, members float64) {
 
 // mustCompare compares a simulated day with the contents of a CSV file, and fails the test on
 // error.
-func mustCompare(t *testing.T, set *result.Set, text, starts string) *Comparison {
+func mustCompare(t *testing.T, set *result.Set, text, userStartTime string) *Comparison {
 	t.Helper()
 	m, err := Read("measured.csv", []byte(text), 0, []string{"g"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	d, err := Compare(set, []Measurements{*m}, starts)
+	d, err := Compare(set, []Measurements{*m}, userStartTime)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,9 +85,9 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 	march := time.Date(2026, 3, 31, 0, 0, 0, 0, time.UTC)
 	const local, utc = "2006-01-02 15:04", "2006-01-02T15:04:05Z"
 	for _, c := range []struct {
-		name, begins, starts string
-		file                 string
-		wantWarning          string // "" if no warning is expected
+		name, traceStartTime, userStartTime string
+		file                                string
+		wantWarning                         string // "" if no warning is expected
 	}{
 		{"times of day", "", "", measuredCSV("15:04", march, day, 0), ""},
 		{"from one afternoon to the next", "", "", measuredCSV("15:04", march.Add(14*time.Hour+20*time.Minute), day, 0), ""},
@@ -106,21 +106,21 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 		{"a file of a server in India", "2026-03-31T00:00:00", "", measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 5*60*60+30*60)), day, 3*time.Hour+30*time.Minute), "taken to be at UTC+02:00"},
 		{"a zone that the file says", "2026-03-30T22:00:00Z", "", measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 2*60*60)), day, 0), ""},
 	} {
-		d := mustCompare(t, simulatedDay(c.begins), c.file, c.starts)
+		d := mustCompare(t, simulatedDay(c.traceStartTime), c.file, c.userStartTime)
 		if message := strings.Join(d.Warnings, " "); !strings.Contains(message, c.wantWarning) || c.wantWarning == "" && message != "" {
 			t.Errorf("%s: the doubts are %q; want %q", c.name, message, c.wantWarning)
 		}
-		if d.From > 5*time.Minute || d.To != day || len(d.Series) != 3 {
-			t.Errorf("%s: %v to %v, %d lines", c.name, d.From, d.To, len(d.Series))
+		if d.OverlapStart > 5*time.Minute || d.OverlapEnd != day || len(d.Series) != 3 {
+			t.Errorf("%s: %v to %v, %d lines", c.name, d.OverlapStart, d.OverlapEnd, len(d.Series))
 			continue
 		}
-		total, peak, members := d.Series[0].Rows[0], d.Series[1].Rows[0], d.Series[2].Rows[0]
-		// Both sides total 108 million records. At each of the two rate changes, interpolation is
-		// off by at most half of a 15-minute step.
+		total, peak, members := d.Series[0].SummaryRows[0], d.Series[1].SummaryRows[0], d.Series[2].SummaryRows[0]
+		// The simulated and the measured day both total 108 million records. At each of the two
+		// rate changes, interpolation is off by at most half of a 15-minute step.
 		if want := 108e6; math.Abs(total.Simulated-want) > 1000*900 || math.Abs(total.Measured-want) > 1000*900 {
 			t.Errorf("%s: %g records simulated, %g measured; want %g", c.name, total.Simulated, total.Measured, want)
 		}
-		if peak.Simulated != 6000 || peak.Measured != 7500 || peak.MeasuredAt-peak.SimulatedAt != 30*time.Minute {
+		if peak.Simulated != 6000 || peak.Measured != 7500 || peak.MeasuredPeakTime-peak.SimulatedPeakTime != 30*time.Minute {
 			t.Errorf("%s: the peaks are %+v", c.name, peak)
 		}
 		if members.Simulated != 10 || math.Abs(members.Measured-8) > 1e-9 {
@@ -146,11 +146,11 @@ func TestAfternoonRunAlignsByTimeOfDay(t *testing.T) {
 	if _, err := Compare(set, []Measurements{*m}, ""); err == nil || !strings.Contains(err.Error(), "m.csv begins at 14:30, and the run lasts from 00:00 to 02:00: say with --starts") {
 		t.Errorf("two times of day that do not meet: %v", err)
 	}
-	for begins, starts := range map[string]string{"": "14:30", "2026-03-31T14:30:00": "", "2026-03-31T09:00:00": "14:30"} {
-		set.About.Begins = begins
-		d := mustCompare(t, set, file, starts)
-		if r := d.Series[0].Rows[0]; r.Measured != 3 || d.FormatTime(r.MeasuredAt) != "15:30" || d.Series[0].Measured[1] != 1.5 {
-			t.Errorf("the run begins at %q, and the user says %q: the peak is %+v on %v", begins, starts, r, d.Series[0].Measured)
+	for traceStartTime, userStartTime := range map[string]string{"": "14:30", "2026-03-31T14:30:00": "", "2026-03-31T09:00:00": "14:30"} {
+		set.About.Begins = traceStartTime
+		d := mustCompare(t, set, file, userStartTime)
+		if r := d.Series[0].SummaryRows[0]; r.Measured != 3 || d.FormatTime(r.MeasuredPeakTime) != "15:30" || d.Series[0].Measured[1] != 1.5 {
+			t.Errorf("the run begins at %q, and the user says %q: the peak is %+v on %v", traceStartTime, userStartTime, r, d.Series[0].Measured)
 		}
 	}
 }
@@ -169,22 +169,22 @@ func TestAmbiguousMeasurementsProduceWarnings(t *testing.T) {
 		text := measuredCSV("15:04", march, day, 0)
 		return text[:strings.Index(text, "\n"+from)] + text[strings.Index(text, "\n"+to):]
 	}
-	for _, c := range []struct{ name, begins, file, want string }{
+	for _, c := range []struct{ name, traceStartTime, file, want string }{
 		{"lag alone, of Prometheus", "2026-03-31T00:00:00", lag(march, time.Hour/4, 97), "The times of measured.csv are in UTC, and those of the run may be hours ahead."},
 		{"a run that begins at another time", "", measuredCSV("15:04", march, day, 5*time.Hour), "fits what was measured much better if the run begins at 05:00 and not at 00:00. If it does, say --starts 05:00."},
 		{"a value each two hours", "", lag(march, 2*time.Hour, 13), "Values were measured 2 h apart"},
 		{"monitoring that was down", "", without("08:05", "18:00"), "Nothing was measured from 08:00 to 18:00."},
 		{"seconds of two days", "", "time,lag\n0,1\n43200,1\n86400,1\n172800,1\n", "measured.csv has more than the run, of which the first 24 h are compared."},
 	} {
-		if message := strings.Join(mustCompare(t, simulatedDay(c.begins), c.file, "").Warnings, " "); !strings.Contains(message, c.want) {
+		if message := strings.Join(mustCompare(t, simulatedDay(c.traceStartTime), c.file, "").Warnings, " "); !strings.Contains(message, c.want) {
 			t.Errorf("%s: %q; want %q", c.name, message, c.want)
 		}
 	}
 }
 
-// The monitoring gap covers the lag peak and the six hours of doubled traffic, so neither may count
-// on either side.
-func TestMonitoringGapIsExcludedFromBothSides(t *testing.T) {
+// The monitoring gap covers the lag peak and the six hours of doubled traffic. Both must therefore
+// be excluded from the simulated as well as the measured statistics.
+func TestMonitoringGapIsExcludedFromSimulatedAndMeasuredData(t *testing.T) {
 	t.Parallel()
 	text := "time,records/s,lag\n"
 	for hour := range 25 {
@@ -195,10 +195,10 @@ func TestMonitoringGapIsExcludedFromBothSides(t *testing.T) {
 		text += fmt.Sprintf("%d:00,%s\n", hour, values)
 	}
 	d := mustCompare(t, simulatedDay(""), text, "")
-	if r := d.Series[0].Rows[0]; r.Simulated != 1000*14*3600 || r.Measured != r.Simulated {
+	if r := d.Series[0].SummaryRows[0]; r.Simulated != 1000*14*3600 || r.Measured != r.Simulated {
 		t.Errorf("records of 14 hours: %+v", r)
 	}
-	if r := d.Series[1].Rows[0]; r.Simulated != 0 || r.Measured != 7 {
+	if r := d.Series[1].SummaryRows[0]; r.Simulated != 0 || r.Measured != 7 {
 		t.Errorf("the highest lag of 14 hours: %+v", r)
 	}
 	if at := 13 * 4; !math.IsNaN(d.Series[1].Measured[at]) {
@@ -210,20 +210,20 @@ func TestMonitoringGapIsExcludedFromBothSides(t *testing.T) {
 func TestShortFileDoesNotSuggestOtherStartTime(t *testing.T) {
 	t.Parallel()
 	d := mustCompare(t, simulatedDay("2026-03-31T13:00:00"), "time,records/s\n12:00,1000\n13:00,1000\n14:00,1000\n", "")
-	if message := strings.Join(d.Warnings, " "); d.Series[0].Rows[0].Measured != 2*1000*3600 || strings.Contains(message, "fits") {
-		t.Errorf("%+v, %q; want the records of two hours, and no advice", d.Series[0].Rows[0], message)
+	if message := strings.Join(d.Warnings, " "); d.Series[0].SummaryRows[0].Measured != 2*1000*3600 || strings.Contains(message, "fits") {
+		t.Errorf("%+v, %q; want the records of two hours, and no advice", d.Series[0].SummaryRows[0], message)
 	}
 }
 
-// Fine-grained samples have higher peaks than the run's coarser steps, so they must be averaged
-// first.
+// Measurements at one-minute intervals have higher peaks than the run's 15-minute averages, so they
+// must be averaged before the comparison.
 func TestFineSamplesAreDownsampledToRunStep(t *testing.T) {
 	t.Parallel()
 	text := "time,records/s\n"
 	for minute := 0; minute <= 24*60; minute++ {
 		text += fmt.Sprintf("%d,%d\n", minute*60, 500+minute%2*1000)
 	}
-	if r := mustCompare(t, simulatedDay(""), text, "").Series[0].Rows[1]; r.Statistic != Peak || r.Measured > 1100 {
+	if r := mustCompare(t, simulatedDay(""), text, "").Series[0].SummaryRows[1]; r.Statistic != Peak || r.Measured > 1100 {
 		t.Errorf("the highest rate is %+v; want one of a quarter of an hour, near 1,000/s", r)
 	}
 }
@@ -245,13 +245,13 @@ func TestEachConsumerGroupIsComparedSeparately(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.Columns[0].step = 0 // prevent resampling the run at the file's coarse times
+		m.Columns[0].sampleInterval = 0 // prevent resampling the run at the file's coarse times
 		d, err := Compare(set, []Measurements{*m}, "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if l := &d.Series[0]; fmt.Sprint(l.Name(&l.Rows[0]), " ", l.Rows[0].Simulated) != want {
-			t.Errorf("%s: %s %g; want %s", heading, l.Name(&l.Rows[0]), l.Rows[0].Simulated, want)
+		if l := &d.Series[0]; fmt.Sprint(l.RowLabel(&l.SummaryRows[0]), " ", l.SummaryRows[0].Simulated) != want {
+			t.Errorf("%s: %s %g; want %s", heading, l.RowLabel(&l.SummaryRows[0]), l.SummaryRows[0].Simulated, want)
 		}
 	}
 }

@@ -11,45 +11,45 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// minSamplesForPeaks is the number of values below which coarse measurements get a warning that
-// they may miss a peak.
+// minSamplesForPeaks is the number of measured values needed to trust a peak. Widely spaced
+// measurements with fewer values get a warning that they may miss the peak.
 const minSamplesForPeaks = 48
 
 // compareColumn compares one measured column with the run's series of the same quantity.
-func (d *Comparison) compareColumn(set *result.Set, c *Column) Series {
-	l := Series{Kind: c.Kind}
-	if c.Kind.isPerGroup() && len(ConsumerGroups(set)) > 1 {
-		l.Group = cmp.Or(c.Group, "all groups")
+func (d *Comparison) compareColumn(set *result.Set, c *MeasuredColumn) SeriesComparison {
+	series := SeriesComparison{Quantity: c.Quantity}
+	if c.Quantity.isPerConsumerGroup() && len(ConsumerGroups(set)) > 1 {
+		series.ConsumerGroup = cmp.Or(c.ConsumerGroup, "all groups")
 	}
-	all := findSeries(set, c.Kind, c.Group)
-	run := combineSeries(set, c.Kind, all)
+	all := findSeries(set, c.Quantity, c.ConsumerGroup)
+	run := combineSeries(set, c.Quantity, all)
 	for _, at := range sampleTimes(set) {
-		l.Times, l.Measured = append(l.Times, at), append(l.Measured, c.valueAt(at))
+		series.Times, series.Measured = append(series.Times, at), append(series.Measured, c.valueAt(at))
 	}
-	spans := c.coveredSpans(d.From, d.To)
+	spans := c.gapFreePeriods(d.OverlapStart, d.OverlapEnd)
 	measured := c.summarize(spans)
 	if run.times == nil {
-		if m, found := set.Metric("consumers.members"); found && l.Kind == Members {
-			l.Rows = []Row{{Statistic: Average, Simulated: m.Mean, Measured: measured.mean}}
+		if m, found := set.Metric("consumers.members"); found && series.Quantity == ConsumerCount {
+			series.SummaryRows = []SummaryRow{{Statistic: Average, Simulated: m.Mean, Measured: measured.mean}}
 		}
-		return l
+		return series
 	}
-	l.Simulated = run.values
-	if len(all) == 1 && set.Replications > 1 && c.Kind != ByteRate {
-		l.Low, l.High = all[0].Min[:len(l.Times)], all[0].Max[:len(l.Times)]
+	series.Simulated = run.values
+	if len(all) == 1 && set.Replications > 1 && c.Quantity != ByteRate {
+		series.SimulatedMin, series.SimulatedMax = all[0].Min[:len(series.Times)], all[0].Max[:len(series.Times)]
 	}
 	simulated := run.summarize(spans)
-	if c.step > 4*set.Grid.Step { // sample the run equally coarsely, since measurements miss peaks in between
+	if c.sampleInterval > 4*set.Grid.Step { // sparse measurements miss peaks, so sample the simulated series at the same times
 		sampled := run.resample(c.times)
-		total := simulated.total
+		total := simulated.integral
 		simulated = sampled.summarize(spans)
-		simulated.total = total
+		simulated.integral = total
 		if len(c.times) < minSamplesForPeaks {
-			d.addWarning(fmt.Sprintf("Values were measured %s apart, which may miss a peak. The run is read at the same times.", result.FormatQuantity(c.step.Seconds(), "s")))
+			d.addWarning(fmt.Sprintf("Values were measured %s apart, which may miss a peak. The run is read at the same times.", result.FormatQuantity(c.sampleInterval.Seconds(), "s")))
 		}
 	}
-	l.Rows = l.summaryRows(simulated, measured)
-	return l
+	series.SummaryRows = series.buildSummaryRows(simulated, measured)
+	return series
 }
 
 // sampleTimes returns the times at which a result's series have values.
@@ -65,15 +65,15 @@ func sampleTimes(set *result.Set) []time.Duration {
 	return all
 }
 
-// findSeries returns the result's series of the given kind for one consumer group, or for all
-// groups if group is empty.
-func findSeries(set *result.Set, kind Kind, group string) (all []*result.SeriesSummary) {
-	wanted := kind.labels().metric
+// findSeries returns the result's time series of the given quantity for one consumer group, or for
+// all groups if group is empty.
+func findSeries(set *result.Set, kind Quantity, group string) (all []*result.SeriesSummary) {
+	wanted := kind.names().metricName
 	if kind == ByteRate {
-		wanted = RecordRate.labels().metric
+		wanted = RecordRate.names().metricName
 	}
 	for i := range set.Series {
-		name, labels := result.SplitName(set.Series[i].Name)
+		name, labels := result.SplitMetricName(set.Series[i].Name)
 		labels = strings.Trim(labels, "{}") + ","
 		if name == wanted && strings.Contains(labels, "partition=") == (kind == MaxPartitionLag) &&
 			(group == "" || strings.HasPrefix(labels, "group="+group+",")) {
@@ -86,16 +86,16 @@ func findSeries(set *result.Set, kind Kind, group string) (all []*result.SeriesS
 // ConsumerGroups returns the names of the consumer groups in a result.
 func ConsumerGroups(set *result.Set) []string {
 	var names []string
-	for _, s := range findSeries(set, Lag, "") {
-		_, labels := result.SplitName(s.Name)
+	for _, s := range findSeries(set, TotalLagRecords, "") {
+		_, labels := result.SplitMetricName(s.Name)
 		names = append(names, strings.TrimPrefix(strings.Trim(labels, "{}"), "group="))
 	}
 	return names
 }
 
-// combineSeries combines the means of several series into one curve, by sum or by maximum depending
-// on the kind. The curve is empty if there is no data.
-func combineSeries(set *result.Set, kind Kind, series []*result.SeriesSummary) curve {
+// combineSeries combines the mean values of several time series into one curve, by sum or by
+// maximum depending on the quantity. The curve is empty if there is no data.
+func combineSeries(set *result.Set, kind Quantity, series []*result.SeriesSummary) curve {
 	factor := 1.0
 	if kind == ByteRate {
 		factor = set.About.RecordSize
@@ -103,7 +103,7 @@ func combineSeries(set *result.Set, kind Kind, series []*result.SeriesSummary) c
 	if len(series) == 0 || factor == 0 || set.Grid.Count == 0 {
 		return curve{}
 	}
-	c := curve{times: sampleTimes(set), isStepwise: !kind.isPerGroup()}
+	c := curve{times: sampleTimes(set), isStepwise: !kind.isPerConsumerGroup()}
 	for i := range c.times {
 		value := 0.0
 		for _, s := range series {
@@ -124,17 +124,18 @@ func combineSeries(set *result.Set, kind Kind, series []*result.SeriesSummary) c
 	return c
 }
 
-// summaryRows returns the statistics that are compared for the series' kind of quantity.
-func (l *Series) summaryRows(simulated, measured curveSummary) []Row {
-	peak := Row{Peak, simulated.peak, measured.peak, simulated.peakTime, measured.peakTime}
-	average := Row{Statistic: Average, Simulated: simulated.mean, Measured: measured.mean}
+// buildSummaryRows returns the summary statistics (total, peak or average) that are compared for
+// the series' quantity.
+func (s *SeriesComparison) buildSummaryRows(simulated, measured curveSummary) []SummaryRow {
+	peak := SummaryRow{Peak, simulated.peak, measured.peak, simulated.peakTime, measured.peakTime}
+	average := SummaryRow{Statistic: Average, Simulated: simulated.mean, Measured: measured.mean}
 	switch {
-	case !l.Kind.isPerGroup():
-		return []Row{{Statistic: Total, Simulated: simulated.total, Measured: measured.total}, peak}
-	case l.Kind != Members:
-		return []Row{peak, average}
+	case !s.Quantity.isPerConsumerGroup():
+		return []SummaryRow{{Statistic: Total, Simulated: simulated.integral, Measured: measured.integral}, peak}
+	case s.Quantity != ConsumerCount:
+		return []SummaryRow{peak, average}
 	case simulated.isSteady() && measured.isSteady():
-		return []Row{average}
+		return []SummaryRow{average}
 	}
-	return []Row{average, peak}
+	return []SummaryRow{average, peak}
 }

@@ -16,18 +16,19 @@ import (
 // The cluster layouts: shared without isolation, shared with quotas, and one dedicated cluster per
 // tenant.
 const (
-	LayoutShared  = "shared"
-	LayoutQuotas  = "quotas"
-	LayoutIslands = "islands"
+	LayoutShared            = "shared"
+	LayoutQuotas            = "quotas"
+	LayoutDedicatedClusters = "islands"
 )
 
-// A Run is one simulated cluster of a layout, with its result.
-type Run struct {
-	Layout       string
-	TenantIndex  int // for LayoutIslands, the tenant that owns the cluster
-	Spec         *scenario.Spec
-	Set          *result.Set
-	MonthlyPrice float64 // USD for the brokers; 0 if unknown
+// A ClusterRun holds the scenario and result of one simulated cluster. A shared layout has one such
+// run, and the dedicated layout has one per tenant.
+type ClusterRun struct {
+	Layout          string
+	TenantIndex     int // index of the tenant that owns the cluster; only for LayoutDedicatedClusters
+	Spec            *scenario.Spec
+	Set             *result.Set
+	MonthlyPriceUSD float64 // USD for the brokers; 0 if unknown
 }
 
 // A Table compares the results of all layouts. `kafkasim compare --tenants --json` writes it as
@@ -48,28 +49,28 @@ type Table struct {
 
 // A LayoutResult holds the size and cost of one cluster layout, and each tenant's results in it.
 type LayoutResult struct {
-	Name         string         `json:"name"`
-	Brokers      int            `json:"brokers"`
-	Controllers  int            `json:"controllers"` // controllers that run on dedicated instances
-	MonthlyPrice float64        `json:"price"`       // USD for the brokers; 0 if unknown
-	Tenants      []TenantResult `json:"tenants"`
+	Name                     string         `json:"name"`
+	BrokerCount              int            `json:"brokers"`
+	DedicatedControllerCount int            `json:"controllers"` // controllers that run on dedicated instances
+	MonthlyPriceUSD          float64        `json:"price"`       // USD for the brokers; 0 if unknown
+	Tenants                  []TenantResult `json:"tenants"`
 }
 
-// A TenantResult holds the metrics of a tenant's worst topic or client, averaged over the runs.
-// Times are in seconds.
+// A TenantResult holds one tenant's metrics, averaged over the runs. Each latency, lag or throttle
+// time is in seconds, and is that of the tenant's worst-affected client.
 type TenantResult struct {
-	Name              string        `json:"name"`
-	Brokers           int           `json:"brokers"` // size of the cluster that hosts the tenant
-	ProduceLatencyP50 result.Figure `json:"produce_latency_p50"`
-	ProduceLatencyP99 result.Figure `json:"produce_latency_p99"`
-	MaxLag            result.Figure `json:"lag_time_max"`
-	ThrottledTime     result.Figure `json:"throttled_time"`
-	LostRecords       result.Figure `json:"records_lost"` // summed over all of the tenant's topics
+	Name               string        `json:"name"`
+	ClusterBrokerCount int           `json:"brokers"` // size of the cluster that hosts the tenant
+	ProduceLatencyP50  result.Figure `json:"produce_latency_p50"`
+	ProduceLatencyP99  result.Figure `json:"produce_latency_p99"`
+	MaxLagSeconds      result.Figure `json:"lag_time_max"`
+	ThrottledSeconds   result.Figure `json:"throttled_time"`
+	LostRecords        result.Figure `json:"records_lost"` // summed over all of the tenant's topics
 }
 
 // NewTable builds the comparison table from runs. Runs of the same layout must be adjacent, and
 // dedicated clusters must be in the order of the tenants.
-func NewTable(all []scenario.Tenant, runs []Run, notes []string) *Table {
+func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 	first := runs[0].Set
 	t := &Table{
 		Version: first.Version, Scenario: first.Scenario, Model: first.Plane, Replications: first.Replications, Seed: first.Seed,
@@ -81,13 +82,13 @@ func NewTable(all []scenario.Tenant, runs []Run, notes []string) *Table {
 			t.Layouts = append(t.Layouts, LayoutResult{Name: run.Layout})
 		}
 		layout, c, prefix := &t.Layouts[len(t.Layouts)-1], &run.Spec.Clusters[0], run.Layout
-		layout.Brokers, layout.Controllers, layout.MonthlyPrice = layout.Brokers+len(c.Brokers), layout.Controllers+c.Controllers, layout.MonthlyPrice+run.MonthlyPrice
+		layout.BrokerCount, layout.DedicatedControllerCount, layout.MonthlyPriceUSD = layout.BrokerCount+len(c.Brokers), layout.DedicatedControllerCount+c.Controllers, layout.MonthlyPriceUSD+run.MonthlyPriceUSD
 		for k := range all {
-			if run.Layout != LayoutIslands || run.TenantIndex == k {
+			if run.Layout != LayoutDedicatedClusters || run.TenantIndex == k {
 				layout.Tenants = append(layout.Tenants, tenantResultOf(&all[k], run))
 			}
 		}
-		if run.Layout == LayoutIslands {
+		if run.Layout == LayoutDedicatedClusters {
 			prefix = "island of " + all[run.TenantIndex].Name
 		}
 		for _, w := range run.Set.Warnings {
@@ -100,41 +101,41 @@ func NewTable(all []scenario.Tenant, runs []Run, notes []string) *Table {
 	return t
 }
 
-func tenantResultOf(x *scenario.Tenant, run *Run) TenantResult {
+func tenantResultOf(x *scenario.Tenant, run *ClusterRun) TenantResult {
 	unknown := result.Figure(math.NaN())
-	out := TenantResult{Name: x.Name, Brokers: len(run.Spec.Clusters[0].Brokers), ProduceLatencyP50: unknown, ProduceLatencyP99: unknown, MaxLag: unknown}
+	out := TenantResult{Name: x.Name, ClusterBrokerCount: len(run.Spec.Clusters[0].Brokers), ProduceLatencyP50: unknown, ProduceLatencyP99: unknown, MaxLagSeconds: unknown}
 	updateMax := func(f *result.Figure, metric, column string) {
 		if v := meanOverRuns(run.Set, metric, column); !(v <= float64(*f)) && !math.IsNaN(v) {
 			*f = result.Figure(v)
 		}
 	}
-	for _, i := range x.Producers {
+	for _, i := range x.ProducerIndexes {
 		label := "{producer=" + run.Spec.Producers[i].Name + "}"
 		updateMax(&out.ProduceLatencyP50, "produce.latency"+label, "p50")
 		updateMax(&out.ProduceLatencyP99, "produce.latency"+label, "p99")
-		updateMax(&out.ThrottledTime, "throttled.time"+label, "value")
-		for _, name := range result.LostNames() {
+		updateMax(&out.ThrottledSeconds, "throttled.time"+label, "value")
+		for _, name := range result.LostRecordMetricNames() {
 			if lost := meanOverRuns(run.Set, name+label, "value"); lost > 0 {
 				out.LostRecords += result.Figure(lost)
 			}
 		}
 	}
-	for _, i := range x.Groups {
+	for _, i := range x.GroupIndexes {
 		label := "{group=" + run.Spec.Groups[i].Name + "}"
-		updateMax(&out.MaxLag, "lag.time"+label, "max")
-		updateMax(&out.ThrottledTime, "throttled.time"+label, "value")
+		updateMax(&out.MaxLagSeconds, "lag.time"+label, "max")
+		updateMax(&out.ThrottledSeconds, "throttled.time"+label, "value")
 	}
 	return out
 }
 
-// meanOverRuns returns the mean of a metric's column over the runs that observed it, or NaN if none
-// did.
+// meanOverRuns returns the mean of one per-run statistic of a metric, such as its p99. Runs without
+// a value are ignored, and the result is NaN if no run has one.
 func meanOverRuns(set *result.Set, metric, column string) float64 {
 	m, found := set.Metric(metric)
 	if !found {
 		return math.NaN()
 	}
-	sum, values := 0.0, slices.DeleteFunc(slices.Clone(m.Column(column)), math.IsNaN)
+	sum, values := 0.0, slices.DeleteFunc(slices.Clone(m.PerRunValues(column)), math.IsNaN)
 	for _, v := range values {
 		sum += v
 	}
@@ -142,15 +143,15 @@ func meanOverRuns(set *result.Set, metric, column string) float64 {
 }
 
 // A tenant suffers from noisy neighbors if its latency or lag on the shared cluster exceeds
-// noisyNeighborFactor times the value on a dedicated cluster. Dedicated-cluster values below
-// negligibleSeconds are rounded up to it.
+// noisyNeighborFactor times the value on a dedicated cluster. A dedicated-cluster value below
+// negligibleSeconds is treated as negligibleSeconds, so that tiny values do not inflate the ratio.
 const noisyNeighborFactor, negligibleSeconds = 1.5, 0.01
 
 // Summary describes which tenant suffers most from noisy neighbors, how much quotas and dedicated
 // clusters help, and how many brokers the dedicated clusters need.
 func (t *Table) Summary() string {
 	shared, islands := &t.Layouts[0], &t.Layouts[len(t.Layouts)-1]
-	cost := fmt.Sprintf("Islands take %s instead of %d.", result.Plural(islands.Brokers, "broker"), shared.Brokers)
+	cost := fmt.Sprintf("Islands take %s instead of %d.", result.FormatCount(islands.BrokerCount, "broker"), shared.BrokerCount)
 	summary, worstRatio := "No tenant fares much worse on the shared cluster than alone. ", noisyNeighborFactor
 	for _, f := range []struct {
 		summary string
@@ -158,12 +159,12 @@ func (t *Table) Summary() string {
 	}{
 		{"half of the writes of %s take longer than %s", func(x *TenantResult) result.Figure { return x.ProduceLatencyP50 }},
 		{"1 %% of the writes of %s take longer than %s", func(x *TenantResult) result.Figure { return x.ProduceLatencyP99 }},
-		{"the consumers of %s lag by up to %s", func(x *TenantResult) result.Figure { return x.MaxLag }},
+		{"the consumers of %s lag by up to %s", func(x *TenantResult) result.Figure { return x.MaxLagSeconds }},
 	} {
 		for k := range shared.Tenants {
 			figure := func(w *LayoutResult) string { return result.FormatQuantity(float64(f.value(&w.Tenants[k])), "s") }
 			ratio := float64(f.value(&shared.Tenants[k])) / max(negligibleSeconds, float64(f.value(&islands.Tenants[k])))
-			if !(ratio > worstRatio) || islands.Tenants[k].Brokers > shared.Brokers { // a tenant that needs more brokers alone is slowed by its own load
+			if !(ratio > worstRatio) || islands.Tenants[k].ClusterBrokerCount > shared.BrokerCount { // if its dedicated cluster is larger than the shared one, the tenant is slowed by its own load
 				continue
 			}
 			worstRatio, summary = ratio, "On the shared cluster "+fmt.Sprintf(f.summary, shared.Tenants[k].Name, figure(shared))

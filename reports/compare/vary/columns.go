@@ -15,7 +15,7 @@ const maxColumns, maxYearlyColumns = 7, 10
 
 // selectColumns returns one column for each metric used by an objective, followed by as many
 // generally useful columns as fit.
-func selectColumns(runs []Run) []Column {
+func selectColumns(runs []OptionRun) []Column {
 	var columns []Column
 	for i := range runs[0].Spec.Objectives {
 		c := objectiveColumn(&runs[0].Spec.Objectives[i])
@@ -27,11 +27,11 @@ func selectColumns(runs []Run) []Column {
 	candidates, limit := candidateColumns(runs)
 	for _, c := range candidates {
 		isDuplicate := slices.ContainsFunc(columns, func(other Column) bool { return other.Metric == c.Metric })
-		isRelevant := slices.ContainsFunc(runs, func(r Run) bool { return c.valueOf(&r) >= c.minToShow })
+		isRelevant := slices.ContainsFunc(runs, func(r OptionRun) bool { return c.valueOf(&r) >= c.minValueToShow })
 		if isDuplicate || !isRelevant {
 			continue
 		}
-		if c.IsConstant = isConstantAcrossRuns(&c, runs); !c.IsConstant && c.Name != totalLostColumnName {
+		if c.IsSameInAllRuns = isConstantAcrossRuns(&c, runs); !c.IsSameInAllRuns && c.Name != totalLostColumnName {
 			if varyingCount++; len(runs[0].Spec.Objectives)+varyingCount > limit {
 				continue
 			}
@@ -45,7 +45,7 @@ func selectColumns(runs []Run) []Column {
 }
 
 // fillUnit sets a column's unit from its metric if the column has none.
-func (c *Column) fillUnit(runs []Run) {
+func (c *Column) fillUnit(runs []OptionRun) {
 	for k := range runs {
 		if m, found := runs[k].Set.Metric(c.Metric); found && c.Unit == "" {
 			c.Unit = m.Unit
@@ -55,33 +55,33 @@ func (c *Column) fillUnit(runs []Run) {
 
 // hasDeliveryGuarantee reports whether any consumer group in the run sets its delivery semantics,
 // which affect latency.
-func hasDeliveryGuarantee(run Run) bool {
+func hasDeliveryGuarantee(run OptionRun) bool {
 	return slices.ContainsFunc(run.Spec.Groups, func(g scenario.Group) bool { return g.Delivery != 0 })
 }
 
 // isConstantAcrossRuns reports whether a column has the same value in all runs.
-func isConstantAcrossRuns(c *Column, runs []Run) bool {
+func isConstantAcrossRuns(c *Column, runs []OptionRun) bool {
 	first := c.valueOf(&runs[0])
-	return !slices.ContainsFunc(runs, func(r Run) bool { return c.valueOf(&r) != first })
+	return !slices.ContainsFunc(runs, func(r OptionRun) bool { return c.valueOf(&r) != first })
 }
 
 // defaultColumns returns the columns that are useful for any scenario: lost records, producer
 // stalls, consumer lag and consumer cost.
 func defaultColumns() []Column {
 	return []Column{
-		requireCompleteLossCounts(Column{Name: totalLostColumnName, Title: "records lost", Metric: totalLostColumnName, Unit: "records", valueOf: totalLostRecords}),
+		withNaNForIncompleteLossCounts(Column{Name: totalLostColumnName, Title: "records lost", Metric: totalLostColumnName, Unit: "records", valueOf: totalLostRecords}),
 		silentlyLostColumn(),
-		rejectedColumn(),
-		meanColumn("produce.rate", "speed"),
-		meanColumn("reassign.time", "move"),
-		meanColumn("restart.time", "restart"),
-		maxColumn("produce.stall", "longest stall"),
-		maxColumn("lag.time", "longest lag"),
-		meanColumn("consumers.time", "member hours"),
-		maxColumn("nodes.wait", "wait for a node"),
-		meanColumn("nodes.time", "node hours"),
-		meanColumn("rebalances", "rebalances"),
-		meanColumn("records.duplicated.consumed", "processed twice"),
+		rejectedRecordsColumn(),
+		newMeanColumn("produce.rate", "speed"),
+		newMeanColumn("reassign.time", "move"),
+		newMeanColumn("restart.time", "restart"),
+		newMaxColumn("produce.stall", "longest stall"),
+		newMaxColumn("lag.time", "longest lag"),
+		newMeanColumn("consumers.time", "member hours"),
+		newMaxColumn("nodes.wait", "wait for a node"),
+		newMeanColumn("nodes.time", "node hours"),
+		newMeanColumn("rebalances", "rebalances"),
+		newMeanColumn("records.duplicated.consumed", "processed twice"),
 	}
 }
 
@@ -90,37 +90,38 @@ func defaultColumns() []Column {
 const totalLostColumnName = "records.lost"
 
 func silentlyLostColumn() Column {
-	return Column{Name: "lost.in_silence", Title: "silently lost", Metric: "lost.in_silence", Unit: "records", valueOf: func(run *Run) float64 {
-		return float64(lossesOf(run).Silent)
+	return Column{Name: "lost.in_silence", Title: "silently lost", Metric: "lost.in_silence", Unit: "records", valueOf: func(run *OptionRun) float64 {
+		return float64(lossesOf(run).SilentlyLostRecords)
 	}}
 }
 
-func rejectedColumn() Column {
-	return Column{Name: "lost.seen_to_fail", Title: "rejected", Metric: "lost.seen_to_fail", Unit: "records", valueOf: func(run *Run) float64 {
-		return float64(lossesOf(run).Rejected)
+func rejectedRecordsColumn() Column {
+	return Column{Name: "lost.seen_to_fail", Title: "rejected", Metric: "lost.seen_to_fail", Unit: "records", valueOf: func(run *OptionRun) float64 {
+		return float64(lossesOf(run).RejectedRecords)
 	}}
 }
 
-// PriceColumn and LatencyColumn name the columns whose values are not metrics.
+// PriceColumn and LatencyColumn name two columns that are not simulated metrics: the monthly price,
+// and the p99 produce latency without faults.
 const (
 	PriceColumn   = "price"
 	LatencyColumn = "p99(quiet_produce_latency)"
 )
 
-// yearlyColumns returns the columns for results of the yearly model: durability, availability,
+// yearlyModelColumns returns the columns for results of the yearly model: durability, availability,
 // latency and cost.
-func yearlyColumns() []Column {
+func yearlyModelColumns() []Column {
 	return []Column{
 		silentlyLostColumn(),
-		rejectedColumn(),
-		{Name: PriceColumn, Title: "USD per month", Metric: PriceColumn, Unit: "USD", valueOf: func(run *Run) float64 { return nanIfZero(run.MonthlyPrice) }},
-		maxColumn("produce.stall", "longest stall"),
-		meanColumn("durability.acked.nines", "nines acked"),
-		{Name: LatencyColumn, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", valueOf: func(run *Run) float64 {
+		rejectedRecordsColumn(),
+		{Name: PriceColumn, Title: "USD per month", Metric: PriceColumn, Unit: "USD", valueOf: func(run *OptionRun) float64 { return nanIfZero(run.MonthlyPriceUSD) }},
+		newMaxColumn("produce.stall", "longest stall"),
+		newMeanColumn("durability.acked.nines", "nines acked"),
+		{Name: LatencyColumn, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", valueOf: func(run *OptionRun) float64 {
 			return nanIfZero(run.Set.Years.Latency.P99)
 		}},
-		meanColumn("produce.availability", "write availability"),
-		meanColumn("durability.end_to_end.nines", "nines end to end"),
+		newMeanColumn("produce.availability", "write availability"),
+		newMeanColumn("durability.end_to_end.nines", "nines end to end"),
 	}
 }
 
@@ -134,19 +135,19 @@ func nanIfZero(x float64) float64 {
 
 // candidateColumns returns the columns that may be shown for the runs, in order of priority, and
 // the maximum number to show.
-func candidateColumns(runs []Run) (columns []Column, limit int) {
+func candidateColumns(runs []OptionRun) (columns []Column, limit int) {
 	switch {
 	case runs[0].Set.Years != nil:
-		return slices.Concat(yearlyColumns(), defaultColumns()), maxYearlyColumns
+		return slices.Concat(yearlyModelColumns(), defaultColumns()), maxYearlyColumns
 	case slices.ContainsFunc(runs, hasDeliveryGuarantee):
-		return append([]Column{medianColumn("delivery.latency", "delivery, median")}, defaultColumns()...), maxColumns
+		return append([]Column{newMedianColumn("delivery.latency", "delivery, median")}, defaultColumns()...), maxColumns
 	}
 	return defaultColumns(), maxColumns
 }
 
-func totalLostRecords(run *Run) float64 {
+func totalLostRecords(run *OptionRun) float64 {
 	sum := 0.0
-	for _, name := range result.LostNames() {
+	for _, name := range result.LostRecordMetricNames() {
 		if m, found := run.Set.Metric(name); found && m.Mean > 0 {
 			sum += m.Mean
 		}
@@ -157,8 +158,8 @@ func totalLostRecords(run *Run) float64 {
 // noticeableDelaySeconds is the shortest stall or lag that is worth reporting.
 const noticeableDelaySeconds = 1
 
-func maxColumn(metric, title string) Column {
-	return Column{Name: "max(" + metric + ")", Title: title, Metric: metric, minToShow: noticeableDelaySeconds, valueOf: func(run *Run) float64 {
+func newMaxColumn(metric, title string) Column {
+	return Column{Name: "max(" + metric + ")", Title: title, Metric: metric, minValueToShow: noticeableDelaySeconds, valueOf: func(run *OptionRun) float64 {
 		if m, found := run.Set.Metric(metric); found {
 			return run.Set.EstimateMax(m).Value
 		}
@@ -166,16 +167,16 @@ func maxColumn(metric, title string) Column {
 	}}
 }
 
-// medianColumn returns a column with the median of a distribution metric.
-func medianColumn(metric, title string) Column {
-	return Column{Name: "p50(" + metric + ")", Title: title, Metric: metric, valueOf: func(run *Run) float64 {
+// newMedianColumn returns a column with the median of a distribution metric.
+func newMedianColumn(metric, title string) Column {
+	return Column{Name: "p50(" + metric + ")", Title: title, Metric: metric, valueOf: func(run *OptionRun) float64 {
 		return quantileOf(run, metric, 0.5)
 	}}
 }
 
 // quantileOf returns the recorded quantile p of a distribution metric, or NaN if the run does not
 // have it.
-func quantileOf(run *Run, metric string, p float64) float64 {
+func quantileOf(run *OptionRun, metric string, p float64) float64 {
 	if m, found := run.Set.Metric(metric); found {
 		for _, q := range m.Quantiles {
 			if q.P == p {
@@ -186,15 +187,15 @@ func quantileOf(run *Run, metric string, p float64) float64 {
 	return math.NaN()
 }
 
-func meanColumn(metric, title string) Column {
-	c := Column{Name: metric, Title: title, Metric: metric, valueOf: func(run *Run) float64 {
+func newMeanColumn(metric, title string) Column {
+	c := Column{Name: metric, Title: title, Metric: metric, valueOf: func(run *OptionRun) float64 {
 		if m, found := run.Set.Metric(metric); found {
 			return m.Mean
 		}
 		return math.NaN()
 	}}
 	if isLossMetric(metric) {
-		return requireCompleteLossCounts(c)
+		return withNaNForIncompleteLossCounts(c)
 	}
 	return c
 }
@@ -202,7 +203,7 @@ func meanColumn(metric, title string) Column {
 // objectiveColumn returns a column with the observed value of an objective.
 func objectiveColumn(o *scenario.Objective) Column {
 	name := objectiveStatistic(o)
-	c := Column{Name: name, Title: columnTitle(name), Metric: o.Metric, HasObjective: true, valueOf: func(run *Run) float64 {
+	c := Column{Name: name, Title: columnTitle(name), Metric: o.Metric, IsUsedByObjective: true, valueOf: func(run *OptionRun) float64 {
 		for i := range run.Set.Objectives {
 			if i < len(run.Spec.Objectives) && objectiveStatistic(&run.Spec.Objectives[i]) == name {
 				return run.Set.Objectives[i].Observed

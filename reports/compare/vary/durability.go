@@ -9,16 +9,16 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// describeDurabilityChoice summarizes results of the yearly model: which option loses the fewest
-// records, what that option costs, and which losses all options share. The text is meant to be
-// enough for a decision by itself. It returns "" for other models.
+// describeDurabilityChoice summarizes a comparison made with the yearly model: which option loses
+// the fewest records, what that option costs, and which losses occur with every option. The summary
+// should let the user choose an option without reading the table. It returns "" for other models.
 func (t *Table) describeDurabilityChoice() string {
 	if t.Runs[0].Set.Years == nil {
 		return ""
 	}
 	var counted, uncounted []int
 	for i := range t.Rows {
-		if math.IsNaN(float64(t.Rows[i].Losses.Silent)) {
+		if math.IsNaN(float64(t.Rows[i].Losses.SilentlyLostRecords)) {
 			uncounted = append(uncounted, i)
 		} else {
 			counted = append(counted, i)
@@ -26,9 +26,9 @@ func (t *Table) describeDurabilityChoice() string {
 	}
 	var sentences []string
 	if len(counted) > 1 {
-		silent := func(i int) float64 { return float64(t.Rows[i].Losses.Silent) }
+		silent := func(i int) float64 { return float64(t.Rows[i].Losses.SilentlyLostRecords) }
 		best, worst := t.minMaxRows(counted, silent)
-		if r := t.Recommended; r != nil && silent(*r) == silent(best) {
+		if r := t.RecommendedRowIndex; r != nil && silent(*r) == silent(best) {
 			best = *r
 		}
 		sentences = append(sentences, t.describeSilentLoss(best, worst), t.describeDurabilityCost(best, worst, counted))
@@ -53,24 +53,24 @@ func (t *Table) minMaxRows(rows []int, valueOf func(int) float64) (minRow, maxRo
 	return minRow, maxRow
 }
 
-// optionLabel returns a row's values for use in a sentence, such as "acks=all".
+// optionLabel returns the name of the option in row i for use in a sentence, such as "acks=all".
 func (t *Table) optionLabel(i int) string {
-	if len(t.Keys) == 1 && t.Name(i) == t.Rows[i].Values[0] {
-		return t.NameHeading() + "=" + t.Name(i)
+	if len(t.VariedKeys) == 1 && t.RowName(i) == t.Rows[i].VariedValues[0] {
+		return t.RowNameHeading() + "=" + t.RowName(i)
 	}
-	return t.Name(i)
+	return t.RowName(i)
 }
 
-// describeSilentLoss compares how many acknowledged records the best and the worst option silently
-// lose.
+// describeSilentLoss returns a sentence that compares the most and the least durable option by the
+// number of acknowledged records that are lost without any error to the producer.
 func (t *Table) describeSilentLoss(best, worst int) string {
-	least, most := float64(t.Rows[best].Losses.Silent), float64(t.Rows[worst].Losses.Silent)
+	least, most := float64(t.Rows[best].Losses.SilentlyLostRecords), float64(t.Rows[worst].Losses.SilentlyLostRecords)
 	const none = "in any failure that was simulated"
-	lose := formatApproximate(most) + t.ackedTotalSuffix(worst) + " acknowledged records are silently lost " + t.yearlyPeriod()
+	lose := formatApproximate(most) + t.formatAckedTotalSuffix(worst) + " acknowledged records are silently lost " + t.describeYearlyModelPeriod()
 	switch {
 	case most < 1:
 		return "No option loses an acknowledged record " + none + "."
-	case least > most*(1-notableDifference):
+	case least > most*(1-notableRelativeDifference):
 		return "With every option, " + lose + "."
 	case least < 1:
 		return fmt.Sprintf("With %s, %s; with %s, none %s.", t.optionLabel(worst), lose, t.optionLabel(best), none)
@@ -78,59 +78,59 @@ func (t *Table) describeSilentLoss(best, worst int) string {
 	return fmt.Sprintf("With %s, %s; with %s, %s.", t.optionLabel(worst), lose, t.optionLabel(best), formatApproximate(least))
 }
 
-// ackedTotalSuffix returns " of N", where N is the number of records acknowledged in a row's run,
+// formatAckedTotalSuffix returns " of N", where N is the number of records acknowledged in a row's run,
 // or "" if that is unknown.
-func (t *Table) ackedTotalSuffix(row int) string {
+func (t *Table) formatAckedTotalSuffix(row int) string {
 	if all, ok := t.Runs[row].Set.Metric("records.acked"); ok {
 		return " of " + formatApproximate(all.Mean)
 	}
 	return ""
 }
 
-// notableDifference is the smallest relative difference that is likely to affect the choice of an
+// notableRelativeDifference is the smallest relative difference that is likely to affect the choice of an
 // option.
-const notableDifference = 0.1
+const notableRelativeDifference = 0.1
 
 // describeDurabilityCost describes what the most durable option costs compared with the least
 // durable one, in latency, money and rejected records. It also states how many records every option
 // rejects.
 func (t *Table) describeDurabilityCost(best, worst int, rows []int) string {
 	var costs []string
-	for _, c := range yearlyColumns() {
+	for _, c := range yearlyModelColumns() {
 		phrase := map[string]string{LatencyColumn: "a write takes %s instead of %s (p99)", PriceColumn: "the cluster costs %s per month instead of %s"}[c.Name]
 		is, was := c.valueOf(&t.Runs[best]), c.valueOf(&t.Runs[worst])
 		text := func(x float64) string { return result.FormatQuantity(result.RoundSignificant(x, 2), c.Unit) }
 		if c.Name == PriceColumn {
 			text = formatDollars
 		}
-		if phrase != "" && is > was*(1+notableDifference) {
+		if phrase != "" && is > was*(1+notableRelativeDifference) {
 			costs = append(costs, fmt.Sprintf(phrase, text(is), text(was)))
 		}
 	}
-	failed := func(i int) float64 { return float64(t.Rows[i].Losses.Rejected) }
+	failed := func(i int) float64 { return float64(t.Rows[i].Losses.RejectedRecords) }
 	least, _ := t.minMaxRows(rows, failed)
-	unavoidableFormat := "With every option, at least %s records are rejected " + t.yearlyPeriod() + "%s."
-	if added := failed(best) - failed(worst); added > max(1, minorDifference*failed(best)) {
-		costs = append(costs, fmt.Sprintf("%s more records are rejected %s%s", formatApproximate(added), t.yearlyPeriod(), t.mainRejectionCause(best, worst)))
+	unavoidableFormat := "With every option, at least %s records are rejected " + t.describeYearlyModelPeriod() + "%s."
+	if added := failed(best) - failed(worst); added > max(1, minReportedRelativeDifference*failed(best)) {
+		costs = append(costs, fmt.Sprintf("%s more records are rejected %s%s", formatApproximate(added), t.describeYearlyModelPeriod(), t.describeMainRejectionCause(best, worst)))
 	}
 	var phrase []string
 	if len(costs) > 0 {
 		phrase = append(phrase, "In exchange, "+strings.Join(costs, ", and ")+".")
 	}
 	if failed(least) >= 1 {
-		phrase = append(phrase, fmt.Sprintf(unavoidableFormat, formatApproximate(failed(least)), t.mainRejectionCause(least, -1)))
+		phrase = append(phrase, fmt.Sprintf(unavoidableFormat, formatApproximate(failed(least)), t.describeMainRejectionCause(least, -1)))
 	}
 	return strings.Join(phrase, " ")
 }
 
-// minorDifference is the smallest relative difference in rejected records or cost that is worth
+// minReportedRelativeDifference is the smallest relative difference in rejected records or cost that is worth
 // mentioning.
-const minorDifference = 0.01
+const minReportedRelativeDifference = 0.01
 
-// mainRejectionCause returns " (mostly: CAUSE)" if one cause accounts for more than half of the
-// records that row rejects in excess of referenceRow, and "" otherwise. If referenceRow is -1, all
-// of the row's rejected records count.
-func (t *Table) mainRejectionCause(row, referenceRow int) string {
+// describeMainRejectionCause compares the rejected records of row with those of referenceRow. It
+// returns " (mostly: CAUSE)" if one cause accounts for more than half of the excess, and ""
+// otherwise. If referenceRow is -1, it considers all of the row's rejected records.
+func (t *Table) describeMainRejectionCause(row, referenceRow int) string {
 	byCause, total := map[string]float64{}, 0.0
 	add := func(row int, sign float64) {
 		for _, p := range t.Runs[row].Set.Years.Parts {
@@ -151,9 +151,9 @@ func (t *Table) mainRejectionCause(row, referenceRow int) string {
 	return ""
 }
 
-// yearlyPeriod describes the period that a run of the yearly model covers, such as "per year" or
+// describeYearlyModelPeriod describes the period that a run of the yearly model covers, such as "per year" or
 // "in 10 years".
-func (t *Table) yearlyPeriod() string {
+func (t *Table) describeYearlyModelPeriod() string {
 	if years := math.Round(t.Runs[0].Set.Years.Span); years > 1 {
 		return "in " + result.FormatQuantity(years, "") + " years"
 	}

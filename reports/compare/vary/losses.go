@@ -9,15 +9,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Losses splits the records that a run lost by whether the application was notified. Both counts
-// are NaN if a producer uses acks=0 and the run did not use the batch model.
+// Losses splits a run's lost records by whether the producing application was notified. Both counts
+// are NaN if a producer uses acks=0 in the flow or yearly model, because only the batch model
+// counts those losses.
 type Losses struct {
-	// Silent counts records that were acknowledged or considered sent, but never reached every
+	// SilentlyLostRecords counts records that were acknowledged or considered sent, but never reached every
 	// consumer.
-	Silent result.Figure `json:"in_silence"`
-	// Rejected counts records for which the application saw an error, a timeout or a full buffer,
+	SilentlyLostRecords result.Figure `json:"in_silence"`
+	// RejectedRecords counts records for which the application saw an error, a timeout or a full buffer,
 	// and records lost when the application itself crashed.
-	Rejected result.Figure `json:"seen_to_fail"`
+	RejectedRecords result.Figure `json:"seen_to_fail"`
 }
 
 // rejectedLossMetrics returns the metrics of losses that are visible to the producing application.
@@ -25,19 +26,19 @@ func rejectedLossMetrics() []string {
 	return []string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash"}
 }
 
-func lossesOf(run *Run) Losses {
+func lossesOf(run *OptionRun) Losses {
 	if !HasCompleteLossCounts(run) {
 		return Losses{result.Figure(math.NaN()), result.Figure(math.NaN())}
 	}
 	l := Losses{}
-	for _, name := range result.LostNames() {
+	for _, name := range result.LostRecordMetricNames() {
 		m, found := run.Set.Metric(name)
 		switch {
 		case !found || !(m.Mean > 0):
 		case slices.Contains(rejectedLossMetrics(), name):
-			l.Rejected += result.Figure(m.Mean)
+			l.RejectedRecords += result.Figure(m.Mean)
 		default:
-			l.Silent += result.Figure(m.Mean)
+			l.SilentlyLostRecords += result.Figure(m.Mean)
 		}
 	}
 	return l
@@ -45,26 +46,29 @@ func lossesOf(run *Run) Losses {
 
 // usesAcksZero reports whether any producer in the run uses acks=0, and therefore never learns of
 // its losses.
-func usesAcksZero(run *Run) bool {
+func usesAcksZero(run *OptionRun) bool {
 	return slices.ContainsFunc(run.Spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone })
 }
 
 // HasCompleteLossCounts reports whether the run's result includes all producer losses. The flow and
 // yearly models do not count records lost with acks=0.
-func HasCompleteLossCounts(run *Run) bool { return run.Set.Plane == "batch" || !usesAcksZero(run) }
+func HasCompleteLossCounts(run *OptionRun) bool {
+	return run.Set.Plane == "batch" || !usesAcksZero(run)
+}
 
-// isLossMetric reports whether a metric counts lost records or the records that survived.
+// isLossMetric reports whether a metric measures data loss, either directly or as delivered records
+// or durability.
 func isLossMetric(metric string) bool {
 	return metric == "records.delivered" || slices.ContainsFunc([]string{"records.lost", "durability.", "loss."}, func(prefix string) bool {
 		return strings.HasPrefix(metric, prefix)
 	})
 }
 
-// requireCompleteLossCounts wraps a loss column so that it yields NaN for runs whose loss counts
-// are incomplete.
-func requireCompleteLossCounts(c Column) Column {
+// withNaNForIncompleteLossCounts returns a copy of a loss column whose value is NaN for runs that
+// do not count all losses (see HasCompleteLossCounts).
+func withNaNForIncompleteLossCounts(c Column) Column {
 	valueOf := c.valueOf
-	c.valueOf = func(run *Run) float64 {
+	c.valueOf = func(run *OptionRun) float64 {
 		if !HasCompleteLossCounts(run) {
 			return math.NaN()
 		}

@@ -13,9 +13,9 @@ import (
 )
 
 // yearlyRun returns a run of the yearly model with one objective on the given metric.
-func yearlyRun(name, objective string, verdict result.Verdict, price, silent, rejected float64) Run {
+func yearlyRun(name, objective string, verdict result.Verdict, price, silent, rejected float64) OptionRun {
 	run := runWithVerdicts(name, verdict)
-	run.MonthlyPrice, run.Spec.Objectives = price, []scenario.Objective{{Metric: objective}}
+	run.MonthlyPriceUSD, run.Spec.Objectives = price, []scenario.Objective{{Metric: objective}}
 	run.Set.Years = &result.YearlyResult{Span: 1}
 	run.Set.Metrics = []result.Metric{{Name: "records.lost.acked", Mean: silent}, {Name: "records.lost.buffer", Mean: rejected}}
 	return run
@@ -24,9 +24,9 @@ func yearlyRun(name, objective string, verdict result.Verdict, price, silent, re
 func TestRecommendationWeighsDrawbacksAndObjectives(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		objective string
-		want      int
-		phrase    []string
+		objective   string
+		want        int
+		wantPhrases []string
 	}{
 		"a far worse option is passed over, although it is cheaper": {"produce.availability", 2, []string{
 			"Recommended: rf=3. It meets all objectives and costs about $9,000 per month.",
@@ -37,49 +37,49 @@ func TestRecommendationWeighsDrawbacksAndObjectives(t *testing.T) {
 			"Compared with rf=3, which also passes and costs $2,000 more per month, rf=2 rejects 130 million records per year instead of 5.5 million.",
 		}},
 	} {
-		table := NewTable([]string{"rf"}, []Run{
+		table := NewTable([]string{"rf"}, []OptionRun{
 			yearlyRun("1", c.objective, result.Fail, 5000, 900, 0),
 			yearlyRun("2", c.objective, result.Pass, 7000, 0, 130e6),
 			yearlyRun("3", c.objective, result.Pass, 9000, 0, 5.5e6),
 			yearlyRun("4", c.objective, result.Pass, 11000, 0, 5.5e6),
 		}, nil)
-		if *table.FirstPassing != 1 || *table.Recommended != c.want {
-			t.Errorf("%s: first %d, recommended %d; want 1 and %d", name, *table.FirstPassing, *table.Recommended, c.want)
+		if *table.FirstPassingRowIndex != 1 || *table.RecommendedRowIndex != c.want {
+			t.Errorf("%s: first %d, recommended %d; want 1 and %d", name, *table.FirstPassingRowIndex, *table.RecommendedRowIndex, c.want)
 		}
-		for _, phrase := range c.phrase {
-			if !strings.Contains(table.Summary(), phrase) {
-				t.Errorf("%s: %q lacks %q", name, table.Summary(), phrase)
+		for _, wantPhrases := range c.wantPhrases {
+			if !strings.Contains(table.Summary(), wantPhrases) {
+				t.Errorf("%s: %q lacks %q", name, table.Summary(), wantPhrases)
 			}
 		}
 		for i, column := range table.Columns {
-			if column.Name == "records.lost" && table.IsShown(i) {
+			if column.Name == "records.lost" && table.IsColumnShown(i) {
 				t.Errorf("%s: silently lost and rejected records are shown as one sum", name)
 			}
 		}
 	}
 }
 
-// For random results, the recommended row must pass, and the summary must mention every criterion
-// by which it is far worse than another passing row.
+// For randomly generated results, the recommended option must meet all objectives. The summary must
+// also mention each criterion on which that option is far worse than another passing option.
 func TestSummaryStatesEveryDrawbackOfRecommendation(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(300) {
 		random := rng.New(seed, "vary", "options")
 		figure := func() float64 { return []float64{0, 10, 50, 2000, 1e6}[random.IntN(5)] }
-		runs := []Run{yearlyRun("0", "produce.availability", result.Pass, 1000, figure(), figure())}
+		runs := []OptionRun{yearlyRun("0", "produce.availability", result.Pass, 1000, figure(), figure())}
 		for i := range 1 + random.IntN(5) {
 			verdict := []result.Verdict{result.Pass, result.Pass, result.Fail}[random.IntN(3)]
 			runs = append(runs, yearlyRun(fmt.Sprint(i+1), "produce.availability", verdict, 500*float64(1+random.IntN(4)), figure(), figure()))
 		}
 		table := NewTable([]string{"k"}, runs, nil)
-		chosen := table.Rows[*table.Recommended]
+		chosen := table.Rows[*table.RecommendedRowIndex]
 		if chosen.Verdict != "pass" {
 			t.Fatalf("seed %d: the recommended row does not pass", seed)
 		}
 		stated := strings.Join(slices.DeleteFunc(table.describeTradeOffs(), func(s string) bool { return !strings.HasPrefix(s, "Compared with") }), " ")
 		for _, other := range table.Rows {
 			for phrase, far := range map[string]bool{
-				"silently loses": chosen.Losses.Silent > 4*other.Losses.Silent, "rejects": chosen.Losses.Rejected > 4*other.Losses.Rejected,
+				"silently loses": chosen.Losses.SilentlyLostRecords > 4*other.Losses.SilentlyLostRecords, "rejects": chosen.Losses.RejectedRecords > 4*other.Losses.RejectedRecords,
 			} {
 				if far && other.Verdict == "pass" && !strings.Contains(stated, phrase) {
 					t.Errorf("seed %d: %+v is recommended over %+v with %q", seed, chosen.Losses, other.Losses, table.Summary())
@@ -91,7 +91,7 @@ func TestSummaryStatesEveryDrawbackOfRecommendation(t *testing.T) {
 
 func TestWarnsWhenReplicationFactorEqualsMinISR(t *testing.T) {
 	t.Parallel()
-	var runs []Run
+	var runs []OptionRun
 	for _, factor := range []string{"2", "3"} {
 		spec, problems := scenarios.Parse("s.yaml", []byte(`{scenario: s, duration: 1 h, cluster: {brokers: 3},
   topics: [{name: orders, partitions: 3, replication_factor: `+factor+`, config: {min.insync.replicas: 2}}],
@@ -99,7 +99,7 @@ func TestWarnsWhenReplicationFactorEqualsMinISR(t *testing.T) {
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		runs = append(runs, Run{Values: []string{factor}, Spec: spec, Set: new(result.Set)})
+		runs = append(runs, OptionRun{VariedValues: []string{factor}, Spec: spec, Set: new(result.Set)})
 	}
 	if got := NewTable([]string{"rf"}, runs, nil).Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "with 2: the replication factor of orders equals min.insync.replicas") {
 		t.Errorf("warnings: %q", got)
@@ -108,7 +108,7 @@ func TestWarnsWhenReplicationFactorEqualsMinISR(t *testing.T) {
 
 func TestClosestOptionIsNamedIfNonePasses(t *testing.T) {
 	t.Parallel()
-	var runs []Run
+	var runs []OptionRun
 	for i, lag := range []float64{50, 31, 30} {
 		run := runWithVerdicts(fmt.Sprint(i+1), result.Fail)
 		run.Spec.Objectives = []scenario.Objective{{Metric: "lag.time", Value: 10}}

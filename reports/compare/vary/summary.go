@@ -19,7 +19,7 @@ func RunNames(keys []string, values [][]string) []string {
 			all[i] = values[i][k]
 		}
 		for i, name := range shortNames(all) {
-			label := strings.Replace(shortKey(key), "replication_factor", "RF", 1) // abbreviate to leave room for the other columns
+			label := strings.Replace(shortKeyName(key), "replication_factor", "RF", 1) // abbreviate the key, to leave room for the table's other columns
 			switch {
 			case len(keys) == 1:
 				names[i] = name
@@ -33,17 +33,17 @@ func RunNames(keys []string, values [][]string) []string {
 	return names
 }
 
-// NameHeading returns the heading of the table column that holds the row names.
-func (t *Table) NameHeading() string {
-	if len(t.Keys) == 1 {
-		return shortKey(t.Keys[0])
+// RowNameHeading returns the heading of the table column that holds the row names.
+func (t *Table) RowNameHeading() string {
+	if len(t.VariedKeys) == 1 {
+		return shortKeyName(t.VariedKeys[0])
 	}
 	return "values"
 }
 
-// shortKey returns the last component of a key path. A Kafka setting is kept whole, although its
+// shortKeyName returns the last component of a key path. A Kafka setting is kept whole, although its
 // name contains dots.
-func shortKey(key string) string {
+func shortKeyName(key string) string {
 	for _, separator := range []string{".config.", ".client_options.", ".hardware."} {
 		if _, setting, found := strings.Cut(key, separator); found {
 			return setting
@@ -56,10 +56,10 @@ func shortKey(key string) string {
 // name.
 func (t *Table) Legend() []string {
 	var out []string
-	for k := range t.Keys {
+	for k := range t.VariedKeys {
 		var values []string
 		for i := range t.Rows {
-			values = append(values, t.Rows[i].Values[k])
+			values = append(values, t.Rows[i].VariedValues[k])
 		}
 		for i, name := range shortNames(values) {
 			if name != values[i] && !slices.Contains(values[:i], values[i]) {
@@ -81,20 +81,20 @@ func (t *Table) Summary() string {
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
 
-// describePassingOptions describes which options meet all objectives, and for which ones that is
-// uncertain.
+// describePassingOptions describes which options meet all objectives, and which options have an
+// inconclusive verdict.
 func (t *Table) describePassingOptions() string {
-	subject := fmt.Sprintf("the %d values of %s", len(t.Rows), t.Keys[0])
-	if len(t.Keys) > 1 {
-		subject = fmt.Sprintf("the %d combinations of %s", len(t.Rows), strings.Join(t.Keys, " and "))
+	subject := fmt.Sprintf("the %d values of %s", len(t.Rows), t.VariedKeys[0])
+	if len(t.VariedKeys) > 1 {
+		subject = fmt.Sprintf("the %d combinations of %s", len(t.Rows), strings.Join(t.VariedKeys, " and "))
 	}
 	if t.Rows[0].Verdict == "" {
 		return "These are " + subject + ". The scenario has no objectives, so that none of them can be said to be enough."
 	}
-	text, until := "None of "+subject+" surely meets all objectives"+t.describeAlwaysFailing()+"."+t.describeClosestOption(), len(t.Rows)
-	if t.FirstPassing != nil {
-		until = *t.FirstPassing
-		text = "Of " + subject + ", " + t.Name(until) + " is the first that meets all objectives." + t.describeFewestConsumerHours()
+	text, until := "None of "+subject+" surely meets all objectives"+t.describeAlwaysFailingObjectives()+"."+t.describeClosestOption(), len(t.Rows)
+	if t.FirstPassingRowIndex != nil {
+		until = *t.FirstPassingRowIndex
+		text = "Of " + subject + ", " + t.RowName(until) + " is the first that meets all objectives." + t.describeFewestConsumerHours()
 		if t.describeRecommendation() != "" {
 			text = fmt.Sprintf("Options that meet all objectives: %d of %d.", len(t.passingRows()), len(t.Rows)) + t.describeFewestConsumerHours()
 		}
@@ -103,9 +103,9 @@ func (t *Table) describePassingOptions() string {
 	for i := range t.Rows[:until] {
 		switch v := t.Rows[i].Verdict; {
 		case v == result.NoData.String() && usesAcksZero(&t.Runs[i]):
-			acksZero = append(acksZero, t.Name(i))
+			acksZero = append(acksZero, t.RowName(i))
 		case v == result.Inconclusive.String() || v == result.NoData.String():
-			inconclusive = append(inconclusive, t.Name(i))
+			inconclusive = append(inconclusive, t.RowName(i))
 		}
 	}
 	if len(inconclusive) > 0 {
@@ -119,16 +119,16 @@ func (t *Table) describePassingOptions() string {
 	return text
 }
 
-func (t *Table) failsInAllRows(objective int) bool {
+func (t *Table) isObjectiveFailedByAllRows(objective int) bool {
 	return !slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Objectives[objective].Verdict != result.Fail.String() })
 }
 
-// describeAlwaysFailing returns a clause that names the objectives that every option fails, or ""
+// describeAlwaysFailingObjectives returns a clause that names the objectives that every option fails, or ""
 // if there are none.
-func (t *Table) describeAlwaysFailing() string {
+func (t *Table) describeAlwaysFailingObjectives() string {
 	var all []string
 	for k, o := range t.Rows[0].Objectives {
-		if t.failsInAllRows(k) {
+		if t.isObjectiveFailedByAllRows(k) {
 			all = append(all, o.Expression)
 		}
 	}
@@ -138,20 +138,20 @@ func (t *Table) describeAlwaysFailing() string {
 	return ": each fails " + strings.Join(all, " and ")
 }
 
-// describeClosestOption names the option that comes closest to meeting the first objective that all
-// options fail. If several are about equally close, it names the first. It returns "" if the
-// options hardly differ.
+// describeClosestOption finds the first objective that every option fails, and names the option
+// that comes closest to meeting it. If several options are about equally close, it names the first.
+// It returns "" if all options miss the objective by about the same amount.
 func (t *Table) describeClosestOption() string {
 	for k := range t.Runs[0].Spec.Objectives {
-		if !t.failsInAllRows(k) {
+		if !t.isObjectiveFailedByAllRows(k) {
 			continue
 		}
 		gaps := make([]float64, len(t.Rows))
 		for i := range t.Rows {
 			gaps[i] = math.Abs(float64(t.Rows[i].Objectives[k].Observed) - t.Runs[i].Spec.Objectives[k].Value)
 		}
-		threshold := slices.Min(gaps) * (1 + notableDifference)
-		if !(slices.Max(gaps) > threshold) { // also true if a value is NaN
+		threshold := slices.Min(gaps) * (1 + notableRelativeDifference)
+		if !(slices.Max(gaps) > threshold) { // the negated comparison also catches NaN
 			return ""
 		}
 		row := slices.IndexFunc(gaps, func(gap float64) bool { return gap <= threshold })
@@ -162,48 +162,51 @@ func (t *Table) describeClosestOption() string {
 }
 
 // describeFewestConsumerHours names the passing option that needs the fewest consumer hours. It
-// returns "" if the recommended option needs about as few.
+// returns "" if that option saves hardly any hours over the recommended option.
 func (t *Table) describeFewestConsumerHours() string {
 	k := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Unit == "member-seconds" })
 	if k < 0 {
 		return ""
 	}
-	hours := func(i int) float64 { return float64(t.Rows[i].Figures[k]) }
+	hours := func(i int) float64 { return float64(t.Rows[i].ColumnValues[k]) }
 	best, _ := t.minMaxRows(t.passingRows(), hours)
-	if !(hours(best) < hours(*t.Recommended)*(1-minorDifference)) {
+	if !(hours(best) < hours(*t.RecommendedRowIndex)*(1-minReportedRelativeDifference)) {
 		return ""
 	}
-	return " Of those that do, " + t.Name(best) + " takes the fewest member-hours."
+	return " Of those that do, " + t.RowName(best) + " takes the fewest member-hours."
 }
 
-// ConstantFigures returns the title and value of each column that is equal in all runs and not used
+// DescribeConstantColumns returns the title and value of each column that is equal in all runs and not used
 // by an objective.
-func (t *Table) ConstantFigures() []string {
+func (t *Table) DescribeConstantColumns() []string {
 	var out []string
 	for k := range t.Columns {
-		if c := &t.Columns[k]; c.IsConstant && c.Name != totalLostColumnName {
+		if c := &t.Columns[k]; c.IsSameInAllRuns && c.Name != totalLostColumnName {
 			out = append(out, c.Title+" "+t.FormatCell(0, k))
 		}
 	}
 	return out
 }
 
-// IsShown reports whether a column appears in human-readable tables. They omit columns that are
-// equal in all rows or repeat another column, and the sum of silently lost and rejected records.
-func (t *Table) IsShown(column int) bool {
+// IsColumnShown reports whether a column appears in the human-readable table. A column is hidden if
+// it is equal in all rows, repeats another column, or is the sum of silently lost and rejected
+// records.
+func (t *Table) IsColumnShown(column int) bool {
 	c := &t.Columns[column]
 	repeats := c.Name == "records.lost.acked" &&
-		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLostColumn().Name && !c.IsConstant }) &&
-		!slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Figures[column] != r.Losses.Silent && !math.IsNaN(float64(r.Losses.Silent)) })
-	return !c.IsConstant && !repeats && c.Name != totalLostColumnName
+		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLostColumn().Name && !c.IsSameInAllRuns }) &&
+		!slices.ContainsFunc(t.Rows, func(r Row) bool {
+			return r.ColumnValues[column] != r.Losses.SilentlyLostRecords && !math.IsNaN(float64(r.Losses.SilentlyLostRecords))
+		})
+	return !c.IsSameInAllRuns && !repeats && c.Name != totalLostColumnName
 }
 
-// FormatCell formats the value in a row and column. A lower bound, such as the nines of a run
-// without losses, is prefixed with "≥".
+// FormatCell formats the value in a row and column. A value that is only a lower bound, such as the
+// durability of a run that lost no records, is prefixed with "≥".
 func (t *Table) FormatCell(row, column int) string {
-	c, value := &t.Columns[column], float64(t.Rows[row].Figures[column])
+	c, value := &t.Columns[column], float64(t.Rows[row].ColumnValues[column])
 	text := c.FormatValue(value)
-	if m, found := t.Runs[row].Set.Metric(c.Metric); found && m.Bound && !math.IsNaN(value) { // the value is NaN if a proof made measuring it unnecessary
+	if m, found := t.Runs[row].Set.Metric(c.Metric); found && m.Bound && !math.IsNaN(value) { // the value is NaN if the objective was proved from the configuration instead of measured
 		return "≥ " + text
 	}
 	return text

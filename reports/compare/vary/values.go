@@ -44,9 +44,9 @@ func SplitValues(text string) ([]string, error) {
 // maxNameLength is the length, in characters, of the longest value that a table shows verbatim.
 const maxNameLength = 26
 
-// shortNames returns a short display name for each value of a key, giving equal values the same
-// name. In order of preference, it uses the values themselves, the map entries that distinguish
-// them, their kinds, or "value N".
+// shortNames returns a short display name for each value of a varied key. Equal values get the same
+// name. In order of preference, the name is the value itself, the YAML map entries in which the
+// values differ, the map's "kind" entry, or "value N".
 func shortNames(all []string) []string {
 	values := slices.Clone(all)
 	for i := len(values) - 1; i > 0; i-- {
@@ -58,7 +58,7 @@ func shortNames(all []string) []string {
 	for i := range values {
 		names[i] = fmt.Sprintf("value %d", i+1)
 	}
-	for _, candidates := range [][]string{kindNames(values), distinguishingEntries(values), values} {
+	for _, candidates := range [][]string{kindEntriesOfMaps(values), distinguishingEntries(values), values} {
 		if areDistinct(candidates) && !slices.ContainsFunc(candidates, func(name string) bool { return name == "" || len([]rune(name)) > maxNameLength }) {
 			names = candidates
 		}
@@ -75,9 +75,9 @@ func areDistinct(names []string) bool {
 	return len(slices.Compact(sorted)) == len(names)
 }
 
-// mapEntries returns the "key: value" entries of a YAML flow map as written, or nil if value is not
+// yamlMapEntries returns the "key: value" entries of a YAML flow map as written, or nil if value is not
 // a map.
-func mapEntries(value string) []string {
+func yamlMapEntries(value string) []string {
 	inner, opens := strings.CutPrefix(value, "{")
 	inner, closes := strings.CutSuffix(inner, "}")
 	if !opens || !closes {
@@ -90,26 +90,26 @@ func mapEntries(value string) []string {
 	return all
 }
 
-// distinguishingEntries returns, for each map in values, the entries that are not common to all of
-// them.
+// distinguishingEntries returns, for each YAML map in values, the entries that at least one of the
+// other maps lacks.
 func distinguishingEntries(values []string) []string {
 	names := make([]string, 0, len(values))
 	for _, value := range values {
-		unique := slices.DeleteFunc(mapEntries(value), func(e string) bool {
-			return !slices.ContainsFunc(values, func(other string) bool { return !slices.Contains(mapEntries(other), e) })
+		unique := slices.DeleteFunc(yamlMapEntries(value), func(e string) bool {
+			return !slices.ContainsFunc(values, func(other string) bool { return !slices.Contains(yamlMapEntries(other), e) })
 		})
 		names = append(names, strings.Join(unique, ", "))
 	}
 	return names
 }
 
-// kindNames returns, for each map in values, its "kind" entry, or else the file in its "from"
-// entry.
-func kindNames(values []string) []string {
+// kindEntriesOfMaps returns the value of the "kind" key of each YAML map in values. If a map has no
+// such key, the file name in its "from" key is used.
+func kindEntriesOfMaps(values []string) []string {
 	names := make([]string, 0, len(values))
 	for _, value := range values {
 		kind := ""
-		for _, e := range mapEntries(value) {
+		for _, e := range yamlMapEntries(value) {
 			if key, text, _ := strings.Cut(e, ":"); key == "kind" || key == "from" && kind == "" {
 				kind = strings.TrimSpace(text)
 			}

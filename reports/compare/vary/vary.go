@@ -1,5 +1,6 @@
-// Package vary compares runs of one scenario in which one or more keys take different values, and
-// recommends one of the options that meet the scenario's objectives.
+// Package vary compares runs of one scenario with different values for one or more scenario keys,
+// such as the number of brokers. It recommends the best of the options that meet the scenario's
+// objectives.
 package vary
 
 import (
@@ -13,55 +14,56 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Run is the scenario with one value for each varied key, together with its evaluated result.
-type Run struct {
-	Values       []string // one per varied key, as the user wrote it
-	Spec         *scenario.Spec
-	Set          *result.Set
-	MonthlyPrice float64 // cluster cost in USD; 0 if unknown
+// An OptionRun is one option under comparison: the scenario with one value for each varied key, and
+// its evaluated result.
+type OptionRun struct {
+	VariedValues    []string // the value of each varied scenario key, as the user wrote it
+	Spec            *scenario.Spec
+	Set             *result.Set
+	MonthlyPriceUSD float64 // cluster cost in USD; 0 if unknown
 }
 
 // A Table compares the runs of all options, one per row. `kafkasim compare --vary --json` writes it
 // as JSON.
 type Table struct {
-	Version          string   `json:"version"` // kafkasim version that produced the table
-	Scenario         string   `json:"scenario"`
-	Model            string   `json:"plane"`
-	Replications     int      `json:"replications"`
-	Seed             uint64   `json:"seed"`
-	Keys             []string `json:"keys"`
-	Columns          []Column `json:"columns"`
-	Rows             []Row    `json:"rows"`
-	FirstPassing     *int     `json:"first"`       // index of the first row that meets all objectives; nil if none
-	Recommended      *int     `json:"recommended"` // index of the best row that meets all objectives; nil if none
-	Notes            []string `json:"notes"`       // remarks, such as settings derived from a varied value
-	Warnings         []string `json:"warnings"`
-	ScenarioWarnings []string `json:"doubts,omitempty"` // the Warnings shown before the results (see result.About)
+	Version              string   `json:"version"` // kafkasim version that produced the table
+	Scenario             string   `json:"scenario"`
+	Model                string   `json:"plane"`
+	Replications         int      `json:"replications"`
+	Seed                 uint64   `json:"seed"`
+	VariedKeys           []string `json:"keys"`
+	Columns              []Column `json:"columns"`
+	Rows                 []Row    `json:"rows"`
+	FirstPassingRowIndex *int     `json:"first"`       // index of the first row that meets all objectives; nil if none
+	RecommendedRowIndex  *int     `json:"recommended"` // index of the best row that meets all objectives; nil if none
+	Notes                []string `json:"notes"`       // remarks, such as settings derived from a varied value
+	Warnings             []string `json:"warnings"`
+	ScenarioWarnings     []string `json:"doubts,omitempty"` // warnings about the scenario itself, which are shown before the results
 
-	Runs     []Run `json:"-"`
+	Runs     []OptionRun `json:"-"`
 	rowNames []string
 }
 
 // A Column is one statistic that the table shows for every run.
 type Column struct {
-	Name         string `json:"name"`   // in objective syntax, such as max(lag.time)
-	Title        string `json:"title"`  // human-readable heading
-	Metric       string `json:"metric"` // metric name, including labels
-	Unit         string `json:"unit"`
-	HasObjective bool   `json:"objective"` // an objective refers to this statistic
-	IsConstant   bool   `json:"same"`      // equal in all runs, and not used by an objective
+	Name              string `json:"name"`   // in objective syntax, such as max(lag.time)
+	Title             string `json:"title"`  // human-readable heading
+	Metric            string `json:"metric"` // metric name, including labels
+	Unit              string `json:"unit"`
+	IsUsedByObjective bool   `json:"objective"` // an objective refers to this statistic
+	IsSameInAllRuns   bool   `json:"same"`      // equal in all runs, and not used by an objective
 
-	valueOf   func(*Run) float64
-	minToShow float64 // the column is included only if some run reaches this value
+	valueOf        func(*OptionRun) float64
+	minValueToShow float64 // the column is included only if some run reaches this value
 }
 
 // A Row holds the results of one run.
 type Row struct {
-	Values     []string           `json:"values"` // one per varied key
-	Verdict    string             `json:"verdict,omitempty"`
-	Objectives []ObjectiveOutcome `json:"objectives"`
-	Figures    []result.Figure    `json:"figures"` // one per column, in base units
-	Losses     Losses             `json:"lost"`
+	VariedValues []string           `json:"values"` // the value of each varied scenario key
+	Verdict      string             `json:"verdict,omitempty"`
+	Objectives   []ObjectiveOutcome `json:"objectives"`
+	ColumnValues []result.Figure    `json:"figures"` // one per column, in base units
+	Losses       Losses             `json:"lost"`
 }
 
 // An ObjectiveOutcome is the verdict and observed value of one objective in one run.
@@ -74,23 +76,23 @@ type ObjectiveOutcome struct {
 
 // NewTable builds the comparison table from runs. There must be at least one run, and all runs must
 // have the same objectives.
-func NewTable(keys []string, runs []Run, notes []string) *Table {
+func NewTable(keys []string, runs []OptionRun, notes []string) *Table {
 	first := runs[0].Set
 	t := &Table{
 		Version: first.Version, Scenario: first.Scenario, Model: first.Plane, Replications: first.Replications, Seed: first.Seed,
-		Keys: keys, Rows: []Row{}, Notes: append([]string{}, notes...), Warnings: []string{}, Runs: runs,
+		VariedKeys: keys, Rows: []Row{}, Notes: append([]string{}, notes...), Warnings: []string{}, Runs: runs,
 	}
 	t.Columns = selectColumns(runs)
 	values := make([][]string, len(runs))
 	for i := range runs {
-		values[i] = runs[i].Values
+		values[i] = runs[i].VariedValues
 	}
 	t.rowNames = RunNames(keys, values)
 	for i := range runs {
 		run := &runs[i]
-		row := Row{Values: run.Values, Objectives: []ObjectiveOutcome{}, Losses: lossesOf(run)}
+		row := Row{VariedValues: run.VariedValues, Objectives: []ObjectiveOutcome{}, Losses: lossesOf(run)}
 		for k := range t.Columns {
-			row.Figures = append(row.Figures, result.Figure(t.Columns[k].valueOf(run)))
+			row.ColumnValues = append(row.ColumnValues, result.Figure(t.Columns[k].valueOf(run)))
 		}
 		for k := range run.Set.Objectives {
 			o := &run.Set.Objectives[k]
@@ -99,14 +101,14 @@ func NewTable(keys []string, runs []Run, notes []string) *Table {
 		if len(row.Objectives) > 0 {
 			verdict := verdictOf(run)
 			row.Verdict = verdict.String()
-			if verdict == result.Pass && t.FirstPassing == nil {
+			if verdict == result.Pass && t.FirstPassingRowIndex == nil {
 				first := i
-				t.FirstPassing = &first
+				t.FirstPassingRowIndex = &first
 			}
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	t.Recommended = t.chooseRecommendedRow()
+	t.RecommendedRowIndex = t.chooseRecommendedRow()
 	if strings.Contains(t.Summary(), "$") || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumn }) {
 		t.Notes = append(t.Notes, priceNote)
 	}
@@ -119,7 +121,7 @@ const priceNote = "Prices are AWS list prices for the scenario's brokers, their 
 
 // verdictOf returns the combined verdict of a run's objectives. An objective on losses cannot pass
 // if the run's model does not count all losses.
-func verdictOf(run *Run) result.Verdict {
+func verdictOf(run *OptionRun) result.Verdict {
 	verdict := worstVerdict(run.Set.Objectives)
 	if verdict == result.Pass && !HasCompleteLossCounts(run) && slices.ContainsFunc(run.Spec.Objectives, func(o scenario.Objective) bool { return isLossMetric(o.Metric) }) {
 		return result.NoData
@@ -147,8 +149,8 @@ func worstVerdict(objectives []result.ObjectiveResult) result.Verdict {
 	return all
 }
 
-// Name returns the short display name of row i.
-func (t *Table) Name(i int) string { return t.rowNames[i] }
+// RowName returns the short display name of row i.
+func (t *Table) RowName(i int) string { return t.rowNames[i] }
 
 // collectWarnings gathers the warnings of all runs without duplicates. A warning that applies to
 // only some runs is prefixed with their names.
@@ -161,7 +163,7 @@ func (t *Table) collectWarnings() {
 			if rowsByWarning[w] == nil {
 				order = append(order, w)
 			}
-			rowsByWarning[w] = append(rowsByWarning[w], t.Name(i))
+			rowsByWarning[w] = append(rowsByWarning[w], t.RowName(i))
 		}
 	}
 	for _, w := range order {
@@ -185,7 +187,7 @@ func noSpareReplicaWarnings(spec *scenario.Spec) []string {
 		waitsForAll := func(p scenario.Producer) bool {
 			return p.Config.Acks == scenario.AcksAll && slices.Contains(p.TopicIndexes(), i)
 		}
-		if topic.LacksSpareReplica() && slices.ContainsFunc(spec.Producers, waitsForAll) {
+		if topic.NeedsAllReplicasForMinISR() && slices.ContainsFunc(spec.Producers, waitsForAll) {
 			names = append(names, topic.Name)
 		}
 	}

@@ -69,7 +69,8 @@ consumers: [{group: g, topics: [t], processing: {time: 0.4 ms}, `+groupConfig+`}
 	return spec
 }
 
-// Settings that both autoscaler kinds support must be kept, and the new kind supplies the rest.
+// When the autoscaler kind changes, settings that both kinds support must be kept. All other
+// settings take the new kind's defaults.
 func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ groupConfig, kind, want string }{
@@ -109,19 +110,19 @@ func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 }
 
 // runWithVerdicts returns a run whose objectives have the given verdicts.
-func runWithVerdicts(value string, verdicts ...result.Verdict) Run {
+func runWithVerdicts(value string, verdicts ...result.Verdict) OptionRun {
 	set := &result.Set{Replications: 1}
 	for _, v := range verdicts {
 		set.Objectives = append(set.Objectives, result.ObjectiveResult{Expression: "x < 1", Verdict: v})
 	}
-	return Run{Values: []string{value}, Spec: &scenario.Spec{}, Set: set}
+	return OptionRun{VariedValues: []string{value}, Spec: &scenario.Spec{}, Set: set}
 }
 
 // The summary must name the passing option with the fewest consumer hours if it is not the first
 // passing option.
 func TestSummaryNamesOptionWithFewestConsumerHours(t *testing.T) {
 	t.Parallel()
-	var runs []Run
+	var runs []OptionRun
 	for i, hours := range []float64{1, 9, 5, 7} { // the option with the fewest hours fails its objective
 		run := runWithVerdicts(string(rune('a'+i)), result.Pass)
 		if i == 0 {
@@ -139,32 +140,32 @@ func TestSummaryNamesOptionWithFewestConsumerHours(t *testing.T) {
 func TestSummaryNamesFirstPassingOption(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		runs        []Run
+		runs        []OptionRun
 		first       int
 		wantSummary string
 	}{
 		{
-			[]Run{runWithVerdicts("1", result.Pass, result.Fail), runWithVerdicts("2", result.Pass, result.Pass), runWithVerdicts("3", result.Pass)},
+			[]OptionRun{runWithVerdicts("1", result.Pass, result.Fail), runWithVerdicts("2", result.Pass, result.Pass), runWithVerdicts("3", result.Pass)},
 			1,
 			"Of the 3 values of k, 2 is the first that meets all objectives.",
 		},
 		{
-			[]Run{runWithVerdicts("1", result.Inconclusive), runWithVerdicts("2", result.Pass)},
+			[]OptionRun{runWithVerdicts("1", result.Inconclusive), runWithVerdicts("2", result.Pass)},
 			1,
 			"Of the 2 values of k, 2 is the first that meets all objectives. Whether 1 does cannot be said yet: more runs may tell.",
 		},
-		{[]Run{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "None of the 2 values of k meets all objectives: each fails x < 1."},
+		{[]OptionRun{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "None of the 2 values of k meets all objectives: each fails x < 1."},
 		{
-			[]Run{runWithVerdicts("1", result.NoData), runWithVerdicts("2", result.Fail)},
+			[]OptionRun{runWithVerdicts("1", result.NoData), runWithVerdicts("2", result.Fail)},
 			-1,
 			"None of the 2 values of k surely meets all objectives. Whether 1 does cannot be said yet: more runs may tell.",
 		},
-		{[]Run{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "These are the 2 values of k. The scenario has no objectives, so that none of them can be said to be enough."},
+		{[]OptionRun{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "These are the 2 values of k. The scenario has no objectives, so that none of them can be said to be enough."},
 	} {
 		table := NewTable([]string{"k"}, c.runs, nil)
 		first := -1
-		if table.FirstPassing != nil {
-			first = *table.FirstPassing
+		if table.FirstPassingRowIndex != nil {
+			first = *table.FirstPassingRowIndex
 		}
 		if first != c.first || table.Summary() != c.wantSummary {
 			t.Errorf("first is %d, want %d; %q, want %q", first, c.first, table.Summary(), c.wantSummary)
@@ -172,15 +173,15 @@ func TestSummaryNamesFirstPassingOption(t *testing.T) {
 	}
 }
 
-func TestNinesWithoutLossAreShownAsLowerBound(t *testing.T) {
+func TestDurabilityOfLosslessRunIsShownAsLowerBound(t *testing.T) {
 	t.Parallel()
-	run := func(bound bool) Run {
-		return Run{Set: &result.Set{Metrics: []result.Metric{{Name: "durability.acked.nines", Unit: "nines", Mean: 8, Bound: bound}}}}
+	run := func(bound bool) OptionRun {
+		return OptionRun{Set: &result.Set{Metrics: []result.Metric{{Name: "durability.acked.nines", Unit: "nines", Mean: 8, Bound: bound}}}}
 	}
 	table := Table{
 		Columns: []Column{{Metric: "durability.acked.nines", Unit: "nines"}},
-		Rows:    []Row{{Figures: []result.Figure{8}}, {Figures: []result.Figure{8}}, {Figures: []result.Figure{result.Figure(math.NaN())}}},
-		Runs:    []Run{run(true), run(false), run(true)},
+		Rows:    []Row{{ColumnValues: []result.Figure{8}}, {ColumnValues: []result.Figure{8}}, {ColumnValues: []result.Figure{result.Figure(math.NaN())}}},
+		Runs:    []OptionRun{run(true), run(false), run(true)},
 	}
 	if lossless, others := table.FormatCell(0, 0), table.FormatCell(1, 0); lossless != "≥ 8" || others != "8" {
 		t.Errorf("%q without a loss, %q with one", lossless, others)
@@ -190,34 +191,34 @@ func TestNinesWithoutLossAreShownAsLowerBound(t *testing.T) {
 	}
 }
 
-// The summary must state the silent losses, the cost of reducing them, and the records that every
-// option rejects. Losses with acks=0 are not counted, so that option must neither win nor meet an
-// objective on losses.
+// The summary must state the silently lost records, the cost of losing fewer, and the records that
+// every option rejects. The yearly model does not count losses with acks=0, so an acks=0 option
+// must neither be rated best nor meet an objective on losses.
 func TestYearlySummaryDescribesDurabilityTradeOff(t *testing.T) {
 	t.Parallel()
-	run := func(value string, acks scenario.Acks, acked, buffer, latency float64) Run {
+	run := func(value string, acks scenario.Acks, acked, buffer, latency float64) OptionRun {
 		spec := &scenario.Spec{Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: acks}}}, Objectives: []scenario.Objective{{Metric: "durability.end_to_end", Expression: "x > 1"}}}
 		set := &result.Set{Years: &result.YearlyResult{Span: 1, Latency: result.BaselineLatency{P99: latency}}, Metrics: []result.Metric{
 			{Name: "records.acked", Mean: 3.2e10}, {Name: "records.lost.acked", Mean: acked}, {Name: "records.lost.buffer", Mean: buffer},
 		}, Objectives: []result.ObjectiveResult{{Expression: "x > 1", Verdict: result.Pass}}}
 		set.Plane = "years"
 		set.Years.Parts = []result.LossByCause{{Cause: "the power", Lost: "lost.buffer", Records: 2e6}, {Cause: "a roll-out", Lost: "lost.buffer", Records: buffer - 2e6}}
-		return Run{Values: []string{value}, Spec: spec, Set: set}
+		return OptionRun{VariedValues: []string{value}, Spec: spec, Set: set}
 	}
 	none, one, all := run("0", scenario.AcksNone, 0, 10, 0.001), run("1", scenario.AcksLeader, 1313, 2e6, 0.005), run("all", scenario.AcksAll, 0, 2.05e6, 0.009)
 	for _, c := range []struct {
-		runs  []Run
+		runs  []OptionRun
 		first int
 		want  string
 	}{
-		{[]Run{one, all}, 0, "With acks=1, 1,300 of 32 billion acknowledged records are silently lost per year; with acks=all, none in any failure that was simulated. " +
+		{[]OptionRun{one, all}, 0, "With acks=1, 1,300 of 32 billion acknowledged records are silently lost per year; with acks=all, none in any failure that was simulated. " +
 			"In exchange, a write takes 9 ms instead of 5 ms (p99), and 50,000 more records are rejected per year (mostly: a roll-out). " +
 			"With every option, at least 2 million records are rejected per year (mostly: the power)."},
-		{[]Run{none, all, one}, 1, "Losses with acks=0 are not counted here"},
+		{[]OptionRun{none, all, one}, 1, "Losses with acks=0 are not counted here"},
 	} {
 		table := NewTable([]string{"producers.p.config.acks"}, c.runs, nil)
-		if got := table.Summary(); !strings.Contains(got, c.want) || *table.FirstPassing != c.first {
-			t.Errorf("row %d is the first that is enough, want %d; %q, want %q", *table.FirstPassing, c.first, got, c.want)
+		if got := table.Summary(); !strings.Contains(got, c.want) || *table.FirstPassingRowIndex != c.first {
+			t.Errorf("row %d is the first that is enough, want %d; %q, want %q", *table.FirstPassingRowIndex, c.first, got, c.want)
 		}
 	}
 }

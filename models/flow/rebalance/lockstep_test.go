@@ -13,22 +13,23 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestCohortMatchesIndividualSimulation applies the same random events to two groups, one with a
-// cohort and one with every member simulated individually, and compares their ownership changes.
-func TestCohortMatchesIndividualSimulation(t *testing.T) {
+// TestLockstepMembersMatchIndividualSimulation applies the same random events to two groups and
+// compares their ownership changes. One group simulates identical members through a single
+// representative, and the other simulates every member.
+func TestLockstepMembersMatchIndividualSimulation(t *testing.T) {
 	differ, total := 0, 0
 	for _, kind := range clientVariants() {
 		if strings.Contains(kind, "protocol: consumer") {
-			continue // cohorts are not used with the consumer protocol
+			continue // with the consumer protocol, every member is always simulated individually
 		}
 		for seed := range uint64(12) {
 			t.Run(fmt.Sprintf("%s/%d", kind, seed), func(t *testing.T) {
-				withCohort, individual := runRandomEvents(t, kind, seed)
-				if len(individual) < 50 || len(individual) != len(withCohort) {
-					t.Fatalf("partitions changed hands %d times with one member for all, %d times with each by itself", len(withCohort), len(individual))
+				lockstep, individual := runRandomEvents(t, kind, seed)
+				if len(individual) < 50 || len(individual) != len(lockstep) {
+					t.Fatalf("partitions changed hands %d times with one member for all, %d times with each by itself", len(lockstep), len(individual))
 				}
 				for i, want := range individual {
-					got := withCohort[i]
+					got := lockstep[i]
 					late := got.At.Sub(want.At).Abs()
 					if late > 20*time.Millisecond {
 						differ++
@@ -36,7 +37,7 @@ func TestCohortMatchesIndividualSimulation(t *testing.T) {
 					total++
 					// The two groups may have been suspended at different heartbeats, so times can
 					// differ by one heartbeat interval.
-					if late > 3*time.Second || got.Partition != want.Partition || got.Member != want.Member || got.Assigned != want.Assigned || (got.Commit == sim.Never) != (want.Commit == sim.Never) || want.Commit != sim.Never && want.At.Sub(want.Commit) != got.At.Sub(got.Commit) {
+					if late > 3*time.Second || got.Partition != want.Partition || got.Member != want.Member || got.Assigned != want.Assigned || (got.CommitAt == sim.Never) != (want.CommitAt == sim.Never) || want.CommitAt != sim.Never && want.At.Sub(want.CommitAt) != got.At.Sub(got.CommitAt) {
 						t.Fatalf("change %d of %d is\n%+v with one member for all, and\n%+v with each by itself", i, len(individual), got, want)
 					}
 				}
@@ -49,21 +50,22 @@ func TestCohortMatchesIndividualSimulation(t *testing.T) {
 }
 
 // runRandomEvents returns the ownership changes caused by a random sequence of events, sorted by
-// partition, with a cohort and with every member simulated individually.
-func runRandomEvents(t *testing.T, kind string, seed uint64) (withCohort, individual []OwnershipChange) {
+// partition. The first result comes from simulating identical members through one representative,
+// and the second from simulating every member.
+func runRandomEvents(t *testing.T, kind string, seed uint64) (lockstep, individual []OwnershipChange) {
 	t.Helper()
 	random := rng.New(seed, "crowd", "test")
 	variants := [2]*Group{}
 	for k := range variants {
 		c := newTestGroup(t, 13, 30, kind)
-		c.startAll(len(c.Members))
+		c.startMembersInLockstep(len(c.Members))
 		c.Run(sim.Time(time.Minute))
 		c.OwnershipChanges = c.OwnershipChanges[:0]
 		variants[k] = c
 	}
 	now := sim.Time(time.Minute)
 	for range 40 {
-		for variants[0].suspended != variants[1].suspended { // one group is still waiting for a heartbeat
+		for variants[0].isClockSuspended != variants[1].isClockSuspended { // one group is still waiting for a heartbeat
 			now = now.Add(time.Second)
 			variants[0].Run(now)
 			variants[1].Run(now)
@@ -73,7 +75,7 @@ func runRandomEvents(t *testing.T, kind string, seed uint64) (withCohort, indivi
 			c.Wake(phase)
 		}
 		for i := range variants[1].Members {
-			variants[1].detachFromCohort(int32(i))
+			variants[1].simulateIndividually(int32(i))
 		}
 		// Skip group leaders: the two groups may have different leaders, and a fault on the leader
 		// affects the whole group.
@@ -105,11 +107,12 @@ func runRandomEvents(t *testing.T, kind string, seed uint64) (withCohort, indivi
 	return variants[0].OwnershipChanges, variants[1].OwnershipChanges
 }
 
-// TestPromotedRepresentativeKeepsPolling checks that a member that takes over the cohort from a
-// representative in its last long poll stays in the group.
+// TestPromotedRepresentativeKeepsPolling crashes the member that is simulated on behalf of the
+// others during its last long poll. The member that takes over as representative must stay in the
+// group.
 func TestPromotedRepresentativeKeepsPolling(t *testing.T) {
 	c := newTestGroup(t, 13, 30, "java, protocol: cooperative")
-	c.startAll(13)
+	c.startMembersInLockstep(13)
 	now := sim.Time(time.Minute)
 	c.Run(now)
 	for _, work := range []time.Duration{2 * time.Second, 0} {

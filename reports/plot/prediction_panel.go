@@ -14,9 +14,9 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// predictionPanel plots the predicted cumulative distribution of a per-run value, with its
-// prediction interval as a band and the measured repetitions as dots.
-func predictionPanel(row *verify.Row) *plot.Plot {
+// predictionPanel plots the predicted cumulative distribution of a value that each run yields once.
+// It shows the prediction interval as a band, and each run measured on real Kafka as a dot.
+func predictionPanel(row *verify.MetricRow) *plot.Plot {
 	measured := measuredValues(row)
 	all := slices.Clone(measured)
 	for _, q := range row.Quantiles {
@@ -26,31 +26,32 @@ func predictionPanel(row *verify.Row) *plot.Plot {
 	p := newPanel()
 	p.X.Label.Text = m.axisLabel()
 	p.Y.Label.Text = "share at most this"
-	p.X.Tick.Marker, p.Y.Tick.Marker = linearTicks{narrowPanelTicks}, linearTicks{}
-	p.Title.Text = fmt.Sprintf("%s: %d of %d inside", row.Column, row.Covered, row.Values)
-	if row.Column == "value" {
+	p.X.Tick.Marker, p.Y.Tick.Marker = linearTicks{narrowPanelTickCount}, linearTicks{}
+	p.Title.Text = fmt.Sprintf("%s: %d of %d inside", row.Statistic, row.ValuesInsideInterval, row.MeasuredValueCount)
+	if row.Statistic == "value" {
 		p.X.Tick.Marker = linearTicks{}
-		p.Title.Text = fmt.Sprintf("%d of %d inside", row.Covered, row.Values)
+		p.Title.Text = fmt.Sprintf("%d of %d inside", row.ValuesInsideInterval, row.MeasuredValueCount)
 	}
-	if row.Covered < row.Values {
+	if row.ValuesInsideInterval < row.MeasuredValueCount {
 		p.Title.TextStyle.Color = orange()
 	}
 	p.X.Min, p.X.Max = slices.Min(all)*m.scale, slices.Max(all)*m.scale
 	p.Y.Min, p.Y.Max = 0, 1
 	padAxis(&p.X, 0.04)
-	p.Add(newIntervalBand(float64(row.Low)*m.scale, float64(row.High)*m.scale, p.X.Max-p.X.Min), newGrid())
+	p.Add(newIntervalBand(float64(row.IntervalLow)*m.scale, float64(row.IntervalHigh)*m.scale, p.X.Max-p.X.Min), newGrid())
 	p.Add(cdfLine(row.Quantiles, m.scale, p.X.Min, p.X.Max, draw.LineStyle{Color: blue(), Width: 1.6}))
 	dots := make(plotter.XYs, len(measured))
 	slices.Sort(measured)
 	for i, v := range measured {
 		dots[i] = plotter.XY{X: v * m.scale, Y: (float64(i) + 0.5) / float64(len(measured))}
 	}
-	p.Add(&plotter.Scatter{XYs: dots, GlyphStyle: measuredDot()})
+	p.Add(&plotter.Scatter{XYs: dots, GlyphStyle: measuredDotStyle()})
 	return p
 }
 
-// measuredValues returns a row's measured values, skipping repetitions without one.
-func measuredValues(row *verify.Row) []float64 {
+// measuredValues returns the values of a verification row that were measured on real Kafka,
+// skipping runs that have no value.
+func measuredValues(row *verify.MetricRow) []float64 {
 	var out []float64
 	for _, v := range row.Measured {
 		if !math.IsNaN(float64(v)) {
@@ -60,7 +61,7 @@ func measuredValues(row *verify.Row) []float64 {
 	return out
 }
 
-func measuredDot() draw.GlyphStyle {
+func measuredDotStyle() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: orange(), Radius: 2.6, Shape: draw.CircleGlyph{}}
 }
 
@@ -77,7 +78,7 @@ func newIntervalBand(low, high, axisRange float64) *verticalBand {
 		middle := (low + high) / 2
 		low, high = middle-0.002*axisRange, middle+0.002*axisRange
 	}
-	return &verticalBand{low: low, high: high, style: plotter.Polygon{Color: bandBlue()}}
+	return &verticalBand{low: low, high: high, style: plotter.Polygon{Color: translucentBlue()}}
 }
 
 // Plot implements plot.Plotter.
@@ -113,24 +114,25 @@ func cdfLine(quantiles []verify.Quantile, scale, low, high float64, style draw.L
 	return &plotter.Line{XYs: line, LineStyle: style}
 }
 
-// pooledPanel plots a metric's percentiles, pooled over all observations. It shows the range and
-// median of the predictions across draws from the hardware profile, and the measured curve. It
-// returns nil if there is no pooled data.
-func pooledPanel(picture *verify.PlotData, metric string) *plot.Plot {
-	if picture == nil {
+// pooledPercentilePanel plots a metric's predicted and measured percentiles, pooled over all
+// observations. The prediction is repeated with several random samples of the hardware profile's
+// uncertain parameters, and is shown as their median and range. It returns nil if there is no
+// pooled data.
+func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
+	if data == nil {
 		return nil
 	}
-	at := slices.IndexFunc(picture.Distributions, func(d verify.PooledDistribution) bool { return d.Metric == metric })
+	at := slices.IndexFunc(data.Distributions, func(d verify.PooledDistribution) bool { return d.Metric == metric })
 	if at < 0 {
 		return nil
 	}
-	d := &picture.Distributions[at]
+	d := &data.Distributions[at]
 	p := newPanel()
 	p.Title.Text = "everything observed, pooled"
 	p.X.Label.Text = "percentile"
 	p.X.Tick.Marker = percentileTicks{}
 	lowest, highest := valueRange(d.Low, d.High, d.Measured)
-	scale, logarithmic := 1.0, lowest > 0 && highest > logScaleRatio*lowest
+	scale, logarithmic := 1.0, lowest > 0 && highest > logScaleThresholdRatio*lowest
 	if logarithmic {
 		p.Y.Scale, p.Y.Tick.Marker = plot.LogScale{}, logTicks{d.Unit}
 	} else {
@@ -139,11 +141,11 @@ func pooledPanel(picture *verify.PlotData, metric string) *plot.Plot {
 	}
 	p.Add(newGrid())
 	if !slices.Equal(d.Low, d.High) {
-		p.Add(&plotter.Polygon{XYs: []plotter.XYs{append(percentileCurve(d.P, d.High, scale), reversed(percentileCurve(d.P, d.Low, scale))...)}, Color: bandBlue()})
+		p.Add(&plotter.Polygon{XYs: []plotter.XYs{append(percentileCurve(d.QuantileLevels, d.High, scale), reverseInPlace(percentileCurve(d.QuantileLevels, d.Low, scale))...)}, Color: translucentBlue()})
 	}
 	p.Add(
-		&plotter.Line{XYs: percentileCurve(d.P, d.Predicted, scale), LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}},
-		&plotter.Line{XYs: percentileCurve(d.P, d.Measured, scale), LineStyle: draw.LineStyle{Color: orange(), Width: 1.6, Dashes: []vg.Length{5, 2}}},
+		&plotter.Line{XYs: percentileCurve(d.QuantileLevels, d.Predicted, scale), LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}},
+		&plotter.Line{XYs: percentileCurve(d.QuantileLevels, d.Measured, scale), LineStyle: draw.LineStyle{Color: orange(), Width: 1.6, Dashes: []vg.Length{5, 2}}},
 	)
 	if !logarithmic {
 		p.Y.Min = min(p.Y.Min, 0)
@@ -154,9 +156,9 @@ func pooledPanel(picture *verify.PlotData, metric string) *plot.Plot {
 	return p
 }
 
-// logScaleRatio is the ratio of the largest to the smallest value above which an axis becomes
+// logScaleThresholdRatio is the ratio of the largest to the smallest value above which an axis becomes
 // logarithmic.
-const logScaleRatio = 20
+const logScaleThresholdRatio = 20
 
 func valueRange(curves ...[]result.Figure) (low, high float64) {
 	low, high = math.Inf(1), math.Inf(-1)
@@ -176,7 +178,7 @@ func percentileCurve(p []float64, values []result.Figure, scale float64) plotter
 	return out
 }
 
-func reversed(line plotter.XYs) plotter.XYs {
+func reverseInPlace(line plotter.XYs) plotter.XYs {
 	slices.Reverse(line)
 	return line
 }

@@ -6,23 +6,23 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// ClientCost holds the CPU time that a client spends on each operation, on a modern core.
-type ClientCost struct {
+// ClientCPUCost holds the CPU time that a client spends on each operation, on a modern core.
+type ClientCPUCost struct {
 	PerProducedRecord time.Duration // CPU time to produce one record
 	PerConsumedRecord time.Duration // CPU time to consume one record
 	PerFetch          time.Duration // CPU time per fetch response, excluding its records
 }
 
-// ClientCostOf returns the CPU costs of a client library.
+// ClientCPUCostOf returns the CPU costs of a client library.
 //
 // The Java costs are upper bounds derived from 822,000 records/s of 100 B from one producer thread
 // and one sender, and 941,000 records/s into one consumer thread (LinkedIn, "Benchmarking Apache
 // Kafka: 2 Million Writes Per Second", 2014). The franz-go costs are estimates, because no figures
 // are published with their test conditions: 1 to 2 µs per produced record, 0.3 to 0.5 µs per
 // consumed record and about 20 µs per fetch.
-func ClientCostOf(client scenario.Client) ClientCost {
+func ClientCPUCostOf(client scenario.Client) ClientCPUCost {
 	if client == scenario.FranzGo {
-		return ClientCost{PerProducedRecord: 1500 * time.Nanosecond, PerConsumedRecord: 400 * time.Nanosecond, PerFetch: 20 * time.Microsecond}
+		return ClientCPUCost{PerProducedRecord: 1500 * time.Nanosecond, PerConsumedRecord: 400 * time.Nanosecond, PerFetch: 20 * time.Microsecond}
 	}
-	return ClientCost{PerProducedRecord: 1200 * time.Nanosecond, PerConsumedRecord: 1100 * time.Nanosecond}
+	return ClientCPUCost{PerProducedRecord: 1200 * time.Nanosecond, PerConsumedRecord: 1100 * time.Nanosecond}
 }

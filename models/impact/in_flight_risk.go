@@ -6,35 +6,35 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// addTailRisk adds the effects that depend on which acks=1 records were in flight when the first
+// addInFlightRecordRisk adds the effects that depend on which acks=1 records were in flight when the first
 // fault struck. A simulated incident covers only one instant, at which usually nothing is in
 // flight, so the distribution is taken from the fault-free baseline instead.
-func (s *Sampler) addTailRisk(ctx context.Context, incident *Incident, outcomes []Outcome) error {
-	crashed, paused, clients := areSimultaneous(incident.Faults, isAbruptFailure), areSimultaneous(incident.Faults, isPause), &s.topics[incident.Topic]
-	if !crashed && !paused || !clients.hasAcksLeader() {
+func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident, outcomes []Outcome) error {
+	crashed, paused, clients := allFaultsMatchAndCoincide(incident.Faults, isAbruptFailure), allFaultsMatchAndCoincide(incident.Faults, isPause), &s.topicClientsByIndex[incident.TopicIndex]
+	if !crashed && !paused || !clients.hasAcksOneProducer() {
 		return nil
 	}
-	baseline, err := s.Baseline(ctx, incident.Topic, incident.Rate, incident.Utilization)
+	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)
 	if err != nil {
 		return err
 	}
-	for i, c := range incident.Classes {
+	for i, c := range incident.PlacementClasses {
 		switch {
 		case c[0] == 0 || !c.HasUnaffectedReplica():
 		case crashed:
-			outcomes[i].LostAcked, outcomes[i].Truncated, outcomes[i].UnreplicatedTail = 0, 0, baseline.UnreplicatedTail
+			outcomes[i].LostAckedRecords, outcomes[i].TruncatedRecords, outcomes[i].UnreplicatedRecords = 0, 0, baseline.UnreplicatedRecords
 		default:
 			for g := range outcomes[i].Groups {
-				outcomes[i].Groups[g].setUnreadTail(baseline.unreadTails[g], clients.hasAcksAll())
+				outcomes[i].Groups[g].setUnconsumedRecords(baseline.unconsumedRecordsByGroup[g], clients.hasAcksAllProducer())
 			}
 		}
 	}
 	return nil
 }
 
-// areSimultaneous reports whether there is at least one broker fault and all broker faults satisfy
+// allFaultsMatchAndCoincide reports whether there is at least one broker fault and all broker faults satisfy
 // matches and start at the same instant. Controller crashes are ignored.
-func areSimultaneous(faults []scenario.Fault, matches func(scenario.Fault) bool) bool {
+func allFaultsMatchAndCoincide(faults []scenario.Fault, matches func(scenario.Fault) bool) bool {
 	found := false
 	for i := range faults {
 		if faults[i].Kind == scenario.ControllerCrash {
@@ -57,14 +57,14 @@ func isAbruptFailure(f scenario.Fault) bool {
 	return f.Kind == scenario.BrokerCrash || f.Kind == scenario.MachineLoss || f.Kind == scenario.DiskLoss
 }
 
-// setUnreadTail sets the distribution of records that were written but not yet consumed when the
+// setUnconsumedRecords sets the distribution of records that were written but not yet consumed when the
 // leader was paused; consumers have to wait for them. Unless a producer uses acks=all, records
 // offered during the pause are lost, so the simulated waits for those records are cleared.
-func (r *GroupOutcome) setUnreadTail(unread TailDistribution, hasAcksAll bool) {
-	r.UnreadTail = unread
-	for i := range r.RecordWaits {
-		if r.RecordWaits[i].From == 0 && !hasAcksAll {
-			r.RecordWaits[i] = Span{}
+func (g *GroupOutcome) setUnconsumedRecords(unread PendingRecordsDistribution, hasAcksAll bool) {
+	g.UnconsumedRecords = unread
+	for i := range g.DeliveryDelays {
+		if g.DeliveryDelays[i].From == 0 && !hasAcksAll {
+			g.DeliveryDelays[i] = Span{}
 		}
 	}
 }

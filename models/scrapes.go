@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 )
 
-// runScraped runs a replication and returns its scrapes, annotated with whether a disk filled up,
-// records were dropped or the cluster was overloaded.
-func runScraped(ctx context.Context, r runner, number int) (result.Replication, *scrape.Run, error) {
+// runAndAnnotateScrapes simulates one run and returns its Prometheus scrapes, annotated with
+// whether a disk filled up, records were dropped or the cluster was overloaded.
+func runAndAnnotateScrapes(ctx context.Context, r runner, number int) (result.Replication, *scrape.Run, error) {
 	out, run, err := r.RunWithScrapes(ctx, number)
 	if err != nil {
 		return out, run, err
@@ -30,14 +30,14 @@ func runScraped(ctx context.Context, r runner, number int) (result.Replication, 
 	return out, run, nil
 }
 
-// hasBusyThreads reports whether a broker's I/O or network threads had too little idle time in two
-// consecutive samples of a run's scrapes.
+// hasBusyThreads reports whether a broker's I/O or network threads had too little idle time twice
+// in a row. It checks about 100 evenly spaced scrapes of the run.
 func hasBusyThreads(n *scrape.Node, scrapes int) bool {
 	const minIdleRatio = 0.3 // Kafka's documentation, "Monitoring": both idle ratios are "ideally > 0.3"
 	const samples = 100
 	wasBusy := false
 	for k := 1; n.IsBroker && k < scrapes; k += 1 + scrapes/samples {
-		isBusy := n.Up.At(k) == 1 && (n.HandlersIdle.At(k) < minIdleRatio || n.NetworkIdle.At(k) < minIdleRatio)
+		isBusy := n.Up.At(k) == 1 && (n.RequestHandlerIdleFraction.At(k) < minIdleRatio || n.NetworkThreadIdleFraction.At(k) < minIdleRatio)
 		if isBusy && wasBusy {
 			return true
 		}

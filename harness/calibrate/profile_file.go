@@ -17,12 +17,12 @@ import (
 // calibrationData is the part of a profile file that follows the hardware parameters. It is stored
 // as JSON in a YAML text block, which the scenario parser ignores.
 type calibrationData struct {
-	Parameters     []Parameter `json:"parameters"`
-	Covariance     [][]float64 `json:"covariance"` // covariance of the parameters' logarithms
-	Points         []Point     `json:"points"`
-	RunToRunSpread float64     `json:"life_spread"`
-	Provenance     Provenance  `json:"provenance"`
-	Warnings       []string    `json:"warnings"`
+	Parameters        []Parameter        `json:"parameters"`
+	Covariance        [][]float64        `json:"covariance"` // covariance of the parameters' logarithms
+	Comparisons       []MetricComparison `json:"points"`
+	RunToRunLogStdDev float64            `json:"life_spread"`
+	Provenance        Provenance         `json:"provenance"`
+	Warnings          []string           `json:"warnings"`
 }
 
 // Write writes the profile in the format that scenarios.ParseHardware and Read accept. The hardware
@@ -39,11 +39,11 @@ func (p *Profile) Write(w io.Writer) error {
 	if kafka := provenance.describeKafka(); kafka != "" {
 		comment("%s", kafka)
 	}
-	comment("What was not found is as in %s. Factors are 95 %% intervals to both sides.", p.Provenance.BaseProfile)
+	comment("What was not found is as in %s. Factors are 95 %% intervals to both sides.", p.Provenance.InitialProfileName)
 	for _, warning := range p.Warnings {
 		comment("Warning: %s.", strings.TrimSuffix(warning, "."))
 	}
-	if err := scenario.WriteHardware(&out, &p.Hardware, p.parameterNotes()); err != nil {
+	if err := scenario.WriteHardware(&out, &p.Hardware, p.commentsByHardwareKey()); err != nil {
 		return err
 	}
 	text, err := p.calibrationJSON()
@@ -77,10 +77,10 @@ func (p *Profile) calibrationJSON() (string, error) {
 	}
 	writeList("{", "parameters", toAnySlice(p.Parameters)...)
 	writeList(",\n", "covariance", toAnySlice(p.Covariance)...)
-	writeList(",\n", "points", toAnySlice(p.Points)...)
+	writeList(",\n", "points", toAnySlice(p.Comparisons)...)
 	writeList(",\n", "warnings", toAnySlice(p.Warnings)...)
 	provenance, err := json.Marshal(p.Provenance)
-	fmt.Fprintf(&out, ",\n\"life_spread\": %g,\n\"provenance\": %s}\n", p.RunToRunSpread, provenance)
+	fmt.Fprintf(&out, ",\n\"life_spread\": %g,\n\"provenance\": %s}\n", p.RunToRunLogStdDev, provenance)
 	return out.String(), errors.Join(marshalErr, err)
 }
 
@@ -92,17 +92,17 @@ func toAnySlice[T any](list []T) []any {
 	return all
 }
 
-// parameterNotes returns, for each hardware key, a comment that gives the source and the
+// commentsByHardwareKey returns, for each hardware key, a comment that gives the source and the
 // uncertainty of its value.
-func (p *Profile) parameterNotes() map[string]string {
+func (p *Profile) commentsByHardwareKey() map[string]string {
 	notes := map[string]string{"cores": "of the machine"}
 	for i := range p.Parameters {
 		q := &p.Parameters[i]
 		note := fmt.Sprintf("%s, within a factor of %.2f", q.Source, q.UncertaintyFactor())
-		if q.Source == SourceDirect {
+		if q.Source == SourceMeasuredDirectly {
 			note = fmt.Sprintf("%s, within a factor of %.2f", q.formatReadingCount(), q.UncertaintyFactor())
 		}
-		if !q.Identified {
+		if !q.DeterminedByData {
 			note += ", not identified"
 		}
 		for _, key := range hardwareKeysOf(q.Name) {
@@ -112,8 +112,8 @@ func (p *Profile) parameterNotes() map[string]string {
 	return notes
 }
 
-// hardwareKeysOf returns the keys of the hardware file that a parameter affects. A spread parameter
-// maps to the key of the 99th percentile.
+// hardwareKeysOf returns the keys of the hardware file that a calibrated parameter affects. A name
+// that ends in "_spread" maps to the key of the distribution's 99th percentile.
 func hardwareKeysOf(parameter string) []string {
 	base, isSpread := strings.CutSuffix(parameter, "_spread")
 	keys := []string{base}
@@ -140,14 +140,14 @@ func Read(name string, source []byte) (*Profile, error) {
 	if text == "" {
 		return p, nil
 	}
-	c := calibrationData{RunToRunSpread: priorRunToRunSpread} // default for files written before this field existed
+	c := calibrationData{RunToRunLogStdDev: priorRunToRunLogStdDev} // default for files written before this field existed
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return nil, fmt.Errorf("%s: the calibration is not as kafkasim writes it: %w; calibrate again, or remove it", name, err)
 	}
 	if err := c.validate(h); err != nil {
 		return nil, fmt.Errorf("%s: the calibration: %w; calibrate again, or remove it", name, err)
 	}
-	p.Parameters, p.Covariance, p.Points, p.RunToRunSpread = c.Parameters, c.Covariance, c.Points, c.RunToRunSpread
+	p.Parameters, p.Covariance, p.Comparisons, p.RunToRunLogStdDev = c.Parameters, c.Covariance, c.Comparisons, c.RunToRunLogStdDev
 	p.Provenance, p.Warnings = c.Provenance, c.Warnings
 	return p, nil
 }
@@ -159,37 +159,37 @@ func andMoreSuffix(n int) string {
 	return fmt.Sprintf(" (and %d more)", n)
 }
 
-// validate rejects calibration data that SampleHardware cannot use. It also rejects parameters that
-// were edited by hand after the calibration, because the samples would describe a different
-// machine.
+// validate rejects calibration data that SampleHardware cannot use. It also rejects hardware
+// parameters that were edited by hand after the calibration, because the stored estimates would
+// then describe a different machine.
 func (c *calibrationData) validate(h *scenario.Hardware) error {
-	if !(c.RunToRunSpread >= 0) || math.IsInf(c.RunToRunSpread, 0) {
-		return fmt.Errorf("life_spread is %g", c.RunToRunSpread)
+	if !(c.RunToRunLogStdDev >= 0) || math.IsInf(c.RunToRunLogStdDev, 0) {
+		return fmt.Errorf("life_spread is %g", c.RunToRunLogStdDev)
 	}
 	if len(c.Covariance) != len(c.Parameters) {
 		return fmt.Errorf("%d parameters have %d rows of covariance", len(c.Parameters), len(c.Covariance))
 	}
 	for i := range c.Parameters {
 		q := &c.Parameters[i]
-		coord, found := coordinateByName(q.Name)
+		coord, found := logParameterByName(q.Name)
 		switch {
 		case !found:
 			return fmt.Errorf("there is no parameter %s", q.Name)
 		case len(c.Covariance[i]) != len(c.Parameters):
 			return fmt.Errorf("%s has %d entries of covariance for %d parameters", q.Name, len(c.Covariance[i]), len(c.Parameters))
-		case !(q.Value > 0) || math.IsInf(q.Value, 0) || !(q.StdError >= 0):
-			return fmt.Errorf("%s is %g with a deviation of %g", q.Name, q.Value, q.StdError)
+		case !(q.Value > 0) || math.IsInf(q.Value, 0) || !(q.LogStdError >= 0):
+			return fmt.Errorf("%s is %g with a deviation of %g", q.Name, q.Value, q.LogStdError)
 		}
-		if x := coord.get(h); math.Abs(x-math.Log(q.Value)) > logTolerance {
+		if x := coord.getLogValue(h); math.Abs(x-math.Log(q.Value)) > roundTripLogTolerance {
 			return fmt.Errorf("%s is %s in the figures and %s where they were found", q.Name, formatParameter(q.Name, math.Exp(x)), formatParameter(q.Name, q.Value))
 		}
 	}
 	return nil
 }
 
-// logTolerance is the largest difference in a parameter's logarithm that writing and reading a file
+// roundTripLogTolerance is the largest difference in a parameter's logarithm that writing and reading a file
 // can cause. Durations are at least a microsecond and are rounded to nanoseconds.
-const logTolerance = 2e-3
+const roundTripLogTolerance = 2e-3
 
 // formatParameter formats a parameter's value for display.
 func formatParameter(parameter string, value float64) string {
@@ -201,11 +201,11 @@ func formatParameter(parameter string, value float64) string {
 
 // formatNanoseconds formats a duration in nanoseconds with three significant digits.
 func formatNanoseconds(ns float64) string {
-	const rounded = 0.9995 // values this close to the next unit are printed in that unit
+	const roundUpThreshold = 0.9995 // values this close to the next unit are printed in that unit
 	switch {
-	case ns >= rounded*float64(time.Second):
+	case ns >= roundUpThreshold*float64(time.Second):
 		return fmt.Sprintf("%.3g s", ns/1e9)
-	case ns >= rounded*float64(time.Millisecond):
+	case ns >= roundUpThreshold*float64(time.Millisecond):
 		return fmt.Sprintf("%.3g ms", ns/1e6)
 	}
 	return fmt.Sprintf("%.3g µs", ns/1e3)

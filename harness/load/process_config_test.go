@@ -13,9 +13,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestPlanFileRoundTrip writes and reads back a plan for every franz-go producer in the shipped
-// scenarios.
-func TestPlanFileRoundTrip(t *testing.T) {
+// TestProcessConfigFileRoundTrip writes and reads back the process configuration of every franz-go
+// producer in the built-in scenarios.
+func TestProcessConfigFileRoundTrip(t *testing.T) {
 	t.Parallel()
 	files := 0
 	for _, e := range scenarios.Embedded() {
@@ -30,18 +30,18 @@ func TestPlanFileRoundTrip(t *testing.T) {
 			}
 			files++
 			path := filepath.Join(t.TempDir(), "plan")
-			want := Plan{
+			want := ClientProcessConfig{
 				Spec: spec, Role: journal.RoleProducer, Index: i, Life: 2, Seeds: []string{"127.0.0.1:1"},
 				Zero: time.Unix(1_700_000_000, 123_456_789), Seed: 1 << 63, Journal: "j",
 			}
 			if err := want.writeFile(path); err != nil {
 				t.Fatal(err)
 			}
-			got, err := readPlan(path)
+			got, err := readProcessConfig(path)
 			if err != nil {
 				t.Fatal(err)
 			}
-			before, after := mustJSON(t, want), mustJSON(t, got)
+			before, after := mustMarshalJSON(t, want), mustMarshalJSON(t, got)
 			if diff := cmp.Diff(before, after); diff != "" || got.unixNanosAt(5) != want.unixNanosAt(5) {
 				t.Errorf("%s: %s", name, diff)
 			}
@@ -50,12 +50,12 @@ func TestPlanFileRoundTrip(t *testing.T) {
 	if files == 0 {
 		t.Error("no scenario has a franz-go producer")
 	}
-	if _, err := readPlan(filepath.Join(t.TempDir(), "none")); err == nil {
+	if _, err := readProcessConfig(filepath.Join(t.TempDir(), "none")); err == nil {
 		t.Error("a plan was read from no file")
 	}
 }
 
-func mustJSON(t *testing.T, p Plan) string {
+func mustMarshalJSON(t *testing.T, p ClientProcessConfig) string {
 	t.Helper()
 	text, err := json.Marshal(p)
 	if err != nil {

@@ -15,54 +15,54 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// usedSamples records the samples that a Sampler has drawn, including those that another Sampler
-// simulated.
-type usedSamples struct {
-	mutex   sync.Mutex
-	samples map[*sampleSet]map[int]*batch.FaultImpact
+// An incidentSampleTracker records which simulated incidents a Sampler has used, including cached
+// ones that another Sampler simulated.
+type incidentSampleTracker struct {
+	mutex              sync.Mutex
+	impactsBySampleSet map[*incidentSampleSet]map[int]*batch.FaultImpact
 }
 
-func (r *usedSamples) add(set *sampleSet, number int, view *batch.FaultImpact) {
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	if r.samples == nil {
-		r.samples = make(map[*sampleSet]map[int]*batch.FaultImpact)
+func (t *incidentSampleTracker) add(set *incidentSampleSet, number int, measured *batch.FaultImpact) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	if t.impactsBySampleSet == nil {
+		t.impactsBySampleSet = make(map[*incidentSampleSet]map[int]*batch.FaultImpact)
 	}
-	if r.samples[set] == nil {
-		r.samples[set] = make(map[int]*batch.FaultImpact)
+	if t.impactsBySampleSet[set] == nil {
+		t.impactsBySampleSet[set] = make(map[int]*batch.FaultImpact)
 	}
-	r.samples[set][number] = view
+	t.impactsBySampleSet[set][number] = measured
 }
 
-// SampledIncidents returns the incidents that have been drawn so far. It does not include
-// baselines.
+// SampledIncidents returns the simulated incidents that the Sampler has used so far. It does not
+// include baseline runs, which have no faults.
 func (s *Sampler) SampledIncidents() []result.Incident {
-	s.used.mutex.Lock()
-	defer s.used.mutex.Unlock()
+	s.usedSamples.mutex.Lock()
+	defer s.usedSamples.mutex.Unlock()
 	var sampled []result.Incident
 	for _, set := range s.sampleSets.values() { // sorted by key, so other cache entries do not affect the order
-		if views := s.used.samples[set]; len(views) > 0 {
-			sampled = append(sampled, set.summarize(views))
+		if impactsByRun := s.usedSamples.impactsBySampleSet[set]; len(impactsByRun) > 0 {
+			sampled = append(sampled, set.summarize(impactsByRun))
 		}
 	}
 	return sampled
 }
 
-// summarize returns, for each sample, how long records waited for an acknowledgement and for a
-// consumer in the partitions whose leader failed.
-func (set *sampleSet) summarize(views map[int]*batch.FaultImpact) result.Incident {
+// summarize returns, for each simulated run of the incident, how long records waited for an
+// acknowledgement and for a consumer in the partitions whose leader failed.
+func (set *incidentSampleSet) summarize(impactsByRun map[int]*batch.FaultImpact) result.Incident {
 	sampled := result.Incident{What: DescribeFaults(set.key.faults), Key: cacheKey(set.spec)}
 	if set.key.isRateSensitive {
 		sampled.Rate = float64(set.key.rate())
 	}
-	identity := &timeline{warmup: set.key.warmup, instants: []time.Duration{0}, offsets: make([]time.Duration, 2*len(set.key.faults)+1)}
-	leaderClass := set.key.classes[len(set.key.classes)-1] // in the last class, the leader is affected
-	for _, number := range slices.Sorted(maps.Keys(views)) {
-		o := set.outcomePerGroupKind(views[number], leaderClass, identity)
+	identity := &timeline{warmup: set.key.warmup, faultEventTimes: []time.Duration{0}, cumulativeSkippedTimes: make([]time.Duration, 2*len(set.key.faults)+1)}
+	leaderClass := set.key.placementClasses[len(set.key.placementClasses)-1] // the placement with a failed leader sorts last
+	for _, number := range slices.Sorted(maps.Keys(impactsByRun)) {
+		o := set.outcomePerGroupConfig(impactsByRun[number], leaderClass, identity)
 		longest := Span{}
 		for g := range o.Groups {
-			for _, r := range o.Groups[g].RecordWaits {
-				longest = longerSpan(longest, r)
+			for _, r := range o.Groups[g].DeliveryDelays {
+				longest = longerInterval(longest, r)
 			}
 		}
 		sampled.Draws = append(sampled.Draws, result.Draw{Number: number, Writes: o.ProduceStall.length(), Reads: longest.length()})
@@ -73,38 +73,40 @@ func (set *sampleSet) summarize(views map[int]*batch.FaultImpact) result.Inciden
 // A Replay identifies a sampled incident as one replication of a scenario, so that it can be rerun
 // with an event log.
 type Replay struct {
-	Spec      *scenario.Spec
-	NamedSpec *scenario.Spec // Spec with the topic and client names of the full scenario
-	Number    int            // zero-based replication number
+	Spec                  *scenario.Spec
+	SpecWithOriginalNames *scenario.Spec // Spec with the topic and client names of the full scenario
+	RunIndex              int            // zero-based replication number
 }
 
-// Replay returns the scenario and replication of the sample that draw selects.
+// Replay returns the scenario and run index needed to rerun one simulation of an incident. The draw
+// argument selects the simulation, as in Outcomes.
 func (s *Sampler) Replay(ctx context.Context, incident Incident, draw int) (*Replay, error) {
 	if err := s.checkSupported(&incident); err != nil {
 		return nil, err
 	}
-	levels := s.bracketLoad(&incident, s.timelineOf(&incident))
-	k := &levels.low
-	if levels.fraction >= 0.5 {
-		k = &levels.high
+	bracket := s.loadBracketFor(&incident, s.timelineOf(&incident))
+	k := &bracket.lowerRateKey
+	if bracket.interpolationFraction >= 0.5 {
+		k = &bracket.higherRateKey
 	}
-	set, view, err := s.sample(ctx, k, draw)
+	set, measured, err := s.getOrSimulateIncident(ctx, k, draw)
 	if err != nil {
 		return nil, err
 	}
 	trimmed := *set.spec // a copy that ends when the incident ends
-	trimmed.Duration = time.Duration(math.Ceil(view.RecoveredAt.Seconds())) * time.Second
+	trimmed.Duration = time.Duration(math.Ceil(measured.RecoveredAt.Seconds())) * time.Second
 	return &Replay{&trimmed, s.withOriginalNames(trimmed, &incident), draw % s.sampleCount}, nil
 }
 
-// withOriginalNames returns a reduced scenario renamed after the full one. It uses the names of the
-// topic, of the first client of each kind, and of the rack where the incident began.
+// withOriginalNames returns a scaled-down scenario with names from the full one. It uses the names
+// of the topic, of the first client with each configuration, and of the rack where the incident
+// began.
 func (s *Sampler) withOriginalNames(reduced scenario.Spec, incident *Incident) *scenario.Spec {
-	topic := incident.Topic
+	topic := incident.TopicIndex
 	reduced.Topics, reduced.Producers, reduced.Groups = slices.Clone(reduced.Topics), slices.Clone(reduced.Producers), slices.Clone(reduced.Groups)
 	reduced.Topics[0].Name = s.spec.Topics[topic].Name
 	for at, i := range producersByTopic(s.spec)[topic] {
-		if kind := s.topics[topic].kindByProducer[at]; slices.Index(s.topics[topic].kindByProducer, kind) == at {
+		if kind := s.topicClientsByIndex[topic].configIndexByProducer[at]; slices.Index(s.topicClientsByIndex[topic].configIndexByProducer, kind) == at {
 			reduced.Producers[kind].Name = s.spec.Producers[i].Name
 		}
 	}
@@ -113,7 +115,7 @@ func (s *Sampler) withOriginalNames(reduced scenario.Spec, incident *Incident) *
 		if !slices.Contains(s.spec.Groups[i].Topics, topic) {
 			continue
 		}
-		if kind := s.topics[topic].kindByGroup[at]; slices.Index(s.topics[topic].kindByGroup, kind) == at {
+		if kind := s.topicClientsByIndex[topic].configIndexByGroup[at]; slices.Index(s.topicClientsByIndex[topic].configIndexByGroup, kind) == at {
 			reduced.Groups[kind].Name = s.spec.Groups[i].Name
 		}
 		at++

@@ -7,7 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// A minute of deleted files at 50 MB/s takes 3 GB on each of three brokers that hold one replica each.
+// With file.delete.delay.ms at one minute and 50 MB/s of traffic, deleted segments occupy 3 GB on
+// each of the three brokers.
 func TestDiskSpaceIncludesDeletedFiles(t *testing.T) {
 	t.Parallel()
 	space := func(delay string) float64 {

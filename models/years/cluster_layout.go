@@ -10,16 +10,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A setup holds what the yearly model derives from a scenario: its brokers, its partition
-// placements and the units that can fail.
-type setup struct {
-	spec   *scenario.Spec
-	period time.Duration // period after which the load repeats
-	// placements holds the brokers of each partition, indexed by run number and partition.
-	placements   [][][]int
-	peakRates    []float64           // peak records/s per partition
-	failureUnits [][]scenario.Target // per fault, the targets that can fail
-	keyShares    *workload.PartitionShareCache
+// A clusterLayout holds what the yearly model derives from a scenario: the replica placement and
+// peak load of each partition, and the components that can fail.
+type clusterLayout struct {
+	spec            *scenario.Spec
+	loadCyclePeriod time.Duration // period after which the load repeats
+	// replicaPlacementsByRun holds the brokers of each partition, indexed by run number and partition.
+	replicaPlacementsByRun [][][]int
+	peakRateByPartition    []float64           // peak records/s per partition
+	possibleTargetsByFault [][]scenario.Target // per fault, the targets that can fail
+	partitionShareCache    *workload.PartitionFractionCache
 }
 
 // maxLoadPeriod is the longest load curve that is simulated in full.
@@ -45,20 +45,20 @@ func loadPeriod(spec *scenario.Spec) time.Duration {
 	return min(longest, maxLoadPeriod, spec.Duration)
 }
 
-// logAge returns the age of the oldest records: the longest retention time, capped at the
+// oldestRecordAge returns the age of the oldest records: the longest retention time, capped at the
 // scenario's duration.
-func (s *setup) logAge() time.Duration {
+func (l *clusterLayout) oldestRecordAge() time.Duration {
 	longest := time.Duration(0)
-	for i := range s.spec.Topics {
-		longest = max(longest, s.spec.Topics[i].Config.RetentionTime)
+	for i := range l.spec.Topics {
+		longest = max(longest, l.spec.Topics[i].Config.RetentionTime)
 	}
-	return min(longest, s.spec.Duration)
+	return min(longest, l.spec.Duration)
 }
 
-// placement returns the brokers of each partition in a run. Brokers are numbered consecutively
+// replicaPlacementOfRun returns the brokers of each partition in a run. Brokers are numbered consecutively
 // across all clusters.
-func (s *setup) placement(number int) [][]int {
-	placed := flow.NewWithKeyShares(s.spec, s.keyShares).Placement(number)
+func (l *clusterLayout) replicaPlacementOfRun(number int) [][]int {
+	placed := flow.NewWithKeyShares(l.spec, l.partitionShareCache).Placement(number)
 	sets := make([][]int, len(placed))
 	for i, replicas := range placed {
 		for _, b := range replicas {
@@ -81,9 +81,9 @@ func (x *incident) affectedBrokers() map[int]bool {
 
 // leavesReplicaUnaffected reports whether every partition has a replica on a broker that the
 // incident did not affect.
-func (s *setup) leavesReplicaUnaffected(x *incident) bool {
+func (l *clusterLayout) leavesReplicaUnaffected(x *incident) bool {
 	affected := x.affectedBrokers()
-	for _, replicas := range s.placements[x.replication] {
+	for _, replicas := range l.replicaPlacementsByRun[x.runIndex] {
 		if !slices.ContainsFunc(replicas, func(b int) bool { return !affected[b] }) {
 			return false
 		}
@@ -92,27 +92,27 @@ func (s *setup) leavesReplicaUnaffected(x *incident) bool {
 }
 
 // partitionIndex returns the index of a target's partition among the partitions of all topics.
-func (s *setup) partitionIndex(t *scenario.Target) int {
+func (l *clusterLayout) partitionIndex(t *scenario.Target) int {
 	offset := 0
 	for i := range t.Topic {
-		offset += s.spec.Topics[i].Partitions
+		offset += l.spec.Topics[i].Partitions
 	}
 	return offset + t.Partition
 }
 
 // brokersOf returns the brokers that a target names, numbered consecutively across all clusters.
-func (s *setup) brokersOf(t *scenario.Target) []int {
+func (l *clusterLayout) brokersOf(t *scenario.Target) []int {
 	offset := 0
 	for i := range t.Cluster {
-		offset += len(s.spec.Clusters[i].Brokers)
+		offset += len(l.spec.Clusters[i].Brokers)
 	}
 	switch t.Kind { //nolint:exhaustive // the others are no brokers, or meet nobody by chance
 	case scenario.TargetBroker:
 		return []int{offset + t.Node}
 	case scenario.TargetRack, scenario.TargetCluster:
 		var all []int
-		for b := range s.spec.Clusters[t.Cluster].Brokers {
-			if t.Kind == scenario.TargetCluster || s.spec.Clusters[t.Cluster].Brokers[b].Rack == t.Rack {
+		for b := range l.spec.Clusters[t.Cluster].Brokers {
+			if t.Kind == scenario.TargetCluster || l.spec.Clusters[t.Cluster].Brokers[b].Rack == t.Rack {
 				all = append(all, offset+b+1)
 			}
 		}
@@ -122,9 +122,9 @@ func (s *setup) brokersOf(t *scenario.Target) []int {
 }
 
 // brokerTarget returns the target for a broker whose number counts across all clusters.
-func (s *setup) brokerTarget(number int) scenario.Target {
-	for i := range s.spec.Clusters {
-		if n := len(s.spec.Clusters[i].Brokers); number > n {
+func (l *clusterLayout) brokerTarget(number int) scenario.Target {
+	for i := range l.spec.Clusters {
+		if n := len(l.spec.Clusters[i].Brokers); number > n {
 			number -= n
 			continue
 		}
@@ -135,6 +135,6 @@ func (s *setup) brokerTarget(number int) scenario.Target {
 
 // allProducersUseAcksAll reports whether every producer uses acks=all. Acknowledged records are
 // then on every in-sync replica, so none is lost while one of those replicas is unaffected.
-func (s *setup) allProducersUseAcksAll() bool {
-	return !slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks != scenario.AcksAll })
+func (l *clusterLayout) allProducersUseAcksAll() bool {
+	return !slices.ContainsFunc(l.spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks != scenario.AcksAll })
 }

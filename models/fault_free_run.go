@@ -12,13 +12,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A controlRunner simulates a replication without the scenario's faults, with the same model and
-// seed, and returns its scrapes. It is safe for concurrent use.
-type controlRunner func(ctx context.Context, number int) (*scrape.Run, error)
+// A faultFreeRunner repeats a run without the scenario's faults, with the same model and seed, and
+// returns its simulated Prometheus scrapes. It is safe for concurrent use.
+type faultFreeRunner func(ctx context.Context, number int) (*scrape.Run, error)
 
-// newControlRunner returns a controlRunner that prepares its model lazily, on the first call.
-func newControlRunner(spec *scenario.Spec, model string, options Options) controlRunner {
-	options.SamplingProgress = nil // only the scenario's own incidents are reported as progress
+// newFaultFreeRunner returns a faultFreeRunner that prepares its model lazily, on the first call.
+func newFaultFreeRunner(spec *scenario.Spec, model string, options Options) faultFreeRunner {
+	options.SamplingProgress = nil // the fault-free run reports no sampling progress
 	prepare := sync.OnceValues(func() (func() runner, error) {
 		faultless := withoutFaults(spec)
 		if model == "flow" {
@@ -32,7 +32,7 @@ func newControlRunner(spec *scenario.Spec, model string, options Options) contro
 		var scrapes *scrape.Run
 		newRunner, err := prepare()
 		if err == nil {
-			_, scrapes, err = runScraped(ctx, newRunner(), number)
+			_, scrapes, err = runAndAnnotateScrapes(ctx, newRunner(), number)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("the run without faults, which alerts are compared with: %w", err)

@@ -15,7 +15,7 @@ import (
 
 func TestProfileFileRoundTrip(t *testing.T) {
 	t.Parallel()
-	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), trueHardware(t))
+	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), groundTruthHardware(t))
 	p := mustFit(t, testOptions(t, fakeSimulate, 2), m)
 	p.Hardware.Name = "mine"
 	text := profileFileText(t, p)
@@ -60,7 +60,7 @@ func TestBuiltInProfilesHaveNoUncertainty(t *testing.T) {
 
 func TestReadRejectsInvalidProfiles(t *testing.T) {
 	t.Parallel()
-	good := profileFileText(t, mustFit(t, testOptions(t, fakeSimulate, 2), simulateMeasurement(t, fakeSimulate, HealthyScenario(), trueHardware(t))))
+	good := profileFileText(t, mustFit(t, testOptions(t, fakeSimulate, 2), simulateMeasurement(t, fakeSimulate, HealthyScenario(), groundTruthHardware(t))))
 	replace := func(old, with string) string {
 		if !strings.Contains(good, old) {
 			t.Fatalf("the file has no %q", old)
@@ -86,14 +86,14 @@ func TestWriteTextFormatsCalibrationReport(t *testing.T) {
 	t.Parallel()
 	p := &Profile{
 		Parameters: []Parameter{
-			{Name: "cpu_per_request", InitialValue: 120e3, Value: 250e3, StdError: 0.05, Source: SourceFitted, Identified: true},
-			{Name: "rtt_spread", InitialValue: 0.3, Value: 0.31, StdError: 0.4, Source: SourceFitted},
-			{Name: "clean_load", InitialValue: 2e9, Value: 3.5e9, StdError: 0.2, Source: SourceDirect, ReadingCount: 4, Identified: true},
+			{Name: "cpu_per_request", InitialValue: 120e3, Value: 250e3, LogStdError: 0.05, Source: SourceFitted, DeterminedByData: true},
+			{Name: "rtt_spread", InitialValue: 0.3, Value: 0.31, LogStdError: 0.4, Source: SourceFitted},
+			{Name: "clean_load", InitialValue: 2e9, Value: 3.5e9, LogStdError: 0.2, Source: SourceMeasuredDirectly, ReadingCount: 4, DeterminedByData: true},
 		},
-		Points: []Point{
-			{Scenario: "s", Metric: "produce.latency{producer=a}", Statistic: "p50", Measured: 1e-3, Fitted: 1.1e-3},
-			{Scenario: "s", Metric: "produce.latency{producer=a}", Statistic: "p99", Measured: 4e-3, Fitted: 3e-3},
-			{Scenario: "s", Metric: "delivery.latency{topic=b}", Statistic: "mean", Measured: 200e-6, Fitted: 200e-6},
+		Comparisons: []MetricComparison{
+			{Scenario: "s", Metric: "produce.latency{producer=a}", Statistic: "p50", Measured: 1e-3, FittedPrediction: 1.1e-3},
+			{Scenario: "s", Metric: "produce.latency{producer=a}", Statistic: "p99", Measured: 4e-3, FittedPrediction: 3e-3},
+			{Scenario: "s", Metric: "delivery.latency{topic=b}", Statistic: "mean", Measured: 200e-6, FittedPrediction: 200e-6},
 		},
 		Warnings: []string{"something"},
 	}
@@ -117,8 +117,9 @@ warning: something
 	}
 }
 
-// TestStoredProfilesReferToKnownScenarios checks that the scenario hash in each stored calibration
-// of format 1 is still recognized, so that the profile can be refitted.
+// TestStoredProfilesReferToKnownScenarios checks that the hardware profiles of the accuracy study
+// (file format 1) refer to a calibration scenario whose hash is still known. Otherwise they could
+// not be refitted.
 func TestStoredProfilesReferToKnownScenarios(t *testing.T) {
 	for _, study := range []string{"2026-12-17-sitting-4", "2026-12-20-sitting-9", "2026-12-23-java"} {
 		path := filepath.Join("..", "..", "reports", "studies", "accuracy", study, "profile.yaml")
@@ -130,7 +131,7 @@ func TestStoredProfilesReferToKnownScenarios(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, run := range p.Provenance.Runs {
+		for _, run := range p.Provenance.Measurements {
 			if healthyScenarioByHash(run.SpecSHA256) == nil {
 				t.Errorf("%s: nobody knows the calibration %.12s", path, run.SpecSHA256)
 			}

@@ -14,21 +14,21 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// A compareSide is one of the two inputs of a comparison: a saved result or a scenario to simulate.
-type compareSide struct {
+// A comparisonInput is one of the two inputs of a comparison: a saved result or a scenario to simulate.
+type comparisonInput struct {
 	compare.Input
-	text          scenarioText   // set only for a scenario
+	text          scenarioText   // set only if the input is a scenario rather than a saved result
 	spec          *scenario.Spec // nil for a saved result
 	progressLabel string         // name shown in progress output; "" for the scenario's name
 }
 
-// readSides reads A and B. Sides that are scenarios get the same seed and the same number of
-// replications, so that they can be compared run by run.
-func (s *session) readSides(names []string, o *compareOptions) ([]compareSide, error) {
-	sides := make([]compareSide, len(names))
+// readComparisonInputs reads the two inputs of `kafkasim compare`. Inputs that are scenarios get
+// the same seed and the same number of replications, so that they can be compared run by run.
+func (s *session) readComparisonInputs(names []string, o *compareOptions) ([]comparisonInput, error) {
+	sides := make([]comparisonInput, len(names))
 	for i, name := range names {
 		var err error
-		if sides[i], err = s.readSide(name); err != nil {
+		if sides[i], err = s.readComparisonInput(name); err != nil {
 			return nil, err
 		}
 	}
@@ -41,18 +41,18 @@ func (s *session) readSides(names []string, o *compareOptions) ([]compareSide, e
 			sides[i].Overrides = slices.Concat(o.overrides, sideOverrides[i])
 		}
 	}
-	if _, err := s.parseSides(sides); err != nil {
+	if _, err := s.parseComparisonInputs(sides); err != nil {
 		return nil, err
 	}
-	o.alignSeedAndRuns(sides)
-	if _, err := s.parseSides(sides); err != nil {
+	o.alignSeedAndRunCount(sides)
+	if _, err := s.parseComparisonInputs(sides); err != nil {
 		return nil, err
 	}
-	specs, err := o.years.applyToSides(sides)
+	specs, err := o.years.applyToComparisonInputs(sides)
 	if err != nil {
 		return nil, err
 	}
-	for i := range sides { // do not list the shared seed and run count as differences
+	for i := range sides { // drop the seed and run count overrides, which the report would list as differences
 		if sides[i].spec != nil {
 			sides[i].Overrides = sides[i].Overrides[len(sides[i].Overrides)-len(o.overrides)-len(sideOverrides[i]):]
 		}
@@ -60,37 +60,37 @@ func (s *session) readSides(names []string, o *compareOptions) ([]compareSide, e
 	return sides, checkModelSupport(specs, o.model)
 }
 
-// readSide reads the named input as a saved result if it is a JSON object with a "metrics" key, and
+// readComparisonInput reads the named input as a saved result if it is a JSON object with a "metrics" key, and
 // as a scenario otherwise.
-func (s *session) readSide(name string) (compareSide, error) {
+func (s *session) readComparisonInput(name string) (comparisonInput, error) {
 	data, err := s.readInput(name, noSizeLimit) // a result may exceed the size limit for scenarios
 	if errors.Is(err, fs.ErrNotExist) {
 		t, err := s.readScenarioText(name)
-		return compareSide{text: s.withAlertRules(t), Input: compare.Input{Source: name}}, err
+		return comparisonInput{text: s.withAlertRules(t), Input: compare.Input{Source: name}}, err
 	}
 	if err != nil {
-		return compareSide{}, fmt.Errorf("cannot read %s: %w", name, err)
+		return comparisonInput{}, fmt.Errorf("cannot read %s: %w", name, err)
 	}
 	in := compare.Input{Source: name}
-	if !isResult(data) {
+	if !isResultJSON(data) {
 		t := scenarioText{name: name, source: data, readFile: s.relativeFileReader(name)}
 		if name == "-" {
 			t = scenarioText{name: "stdin", source: data}
 		}
-		return compareSide{text: s.withAlertRules(t), Input: in}, nil
+		return comparisonInput{text: s.withAlertRules(t), Input: in}, nil
 	}
 	if len(s.alertRuleFiles) > 0 {
-		return compareSide{}, usageError(fmt.Errorf("--alerts: %s is a result, which has no scrapes any more; give its scenario, or write it with `kafkasim run --alerts`", name))
+		return comparisonInput{}, usageError(fmt.Errorf("--alerts: %s is a result, which has no scrapes any more; give its scenario, or write it with `kafkasim run --alerts`", name))
 	}
 	if in.Set, err = result.Read(bytes.NewReader(yamltree.NormalizeText(data))); err != nil {
-		return compareSide{}, usageError(fmt.Errorf("%s: %w", name, err))
+		return comparisonInput{}, usageError(fmt.Errorf("%s: %w", name, err))
 	}
-	return compareSide{Input: in}, nil
+	return comparisonInput{Input: in}, nil
 }
 
 // rejectOverridesOnResults returns a usage error if a flag that modifies a scenario is applied to a
 // saved result.
-func rejectOverridesOnResults(sides []compareSide, sideOverrides [][]string, o *compareOptions) error {
+func rejectOverridesOnResults(sides []comparisonInput, sideOverrides [][]string, o *compareOptions) error {
 	results := 0
 	for i, letter := range []string{"a", "b"} {
 		if sides[i].Set == nil {
@@ -107,10 +107,10 @@ func rejectOverridesOnResults(sides []compareSide, sideOverrides [][]string, o *
 	return nil
 }
 
-// parseSides parses the sides that are scenarios, with their overrides. If either is invalid, it
-// prints the problems of both and returns an error with exitInvalid.
-func (s *session) parseSides(sides []compareSide) ([]*scenario.Spec, error) {
-	var toRun []*compareSide
+// parseComparisonInputs parses the inputs that are scenarios, with their overrides. If either
+// scenario is invalid, it prints the problems of both and returns an error with exitInvalidInput.
+func (s *session) parseComparisonInputs(sides []comparisonInput) ([]*scenario.Spec, error) {
+	var toRun []*comparisonInput
 	var texts []scenarioText
 	for i := range sides {
 		side := &sides[i]
@@ -124,7 +124,7 @@ func (s *session) parseSides(sides []compareSide) ([]*scenario.Spec, error) {
 		side.text.overrides = changes
 		toRun, texts = append(toRun, side), append(texts, side.text)
 	}
-	specs, err := s.parseAll(texts, scenarioText.parse)
+	specs, err := s.parseScenarios(texts, scenarioText.parse)
 	if err != nil {
 		return nil, err
 	}
@@ -138,18 +138,19 @@ func (s *session) parseSides(sides []compareSide) ([]*scenario.Spec, error) {
 }
 
 // minCompareRuns is the default minimum number of replications for comparing scenarios. If all 12
-// pairs of runs differ in the same direction, the p-value is 2⁻¹¹, which is significant at the 5%
-// level even among a hundred rows.
+// pairs of runs differ in the same direction, the p-value is 2⁻¹¹. That is significant at the 5%
+// level even after correcting for a hundred compared metrics.
 const minCompareRuns = 12
 
-// alignSeedAndRuns adds seed and replication overrides to the sides that are scenarios, so that
-// both sides are comparable. The flags take precedence, followed by the values of a saved result.
-// Otherwise it uses the seed of A and the larger replication count, at least minCompareRuns.
-func (o *compareOptions) alignSeedAndRuns(sides []compareSide) {
+// alignSeedAndRunCount overrides the seed and the number of replications of the inputs that are
+// scenarios, so that both inputs are comparable. The --seed and --runs flags take precedence,
+// followed by the values of a saved result. Otherwise it uses the first input's seed and the larger
+// replication count, at least minCompareRuns.
+func (o *compareOptions) alignSeedAndRunCount(sides []comparisonInput) {
 	var seed *uint64
 	replications, fixed := 0, false
 	for i := range sides {
-		sideSeed, n, ok := sides[i].seedAndRuns()
+		sideSeed, n, ok := sides[i].seedAndRunCount()
 		if !ok {
 			continue
 		}
@@ -182,11 +183,11 @@ func (o *compareOptions) alignSeedAndRuns(sides []compareSide) {
 	}
 }
 
-// seedAndRuns returns the side's seed and number of replications. It returns ok == false for a
-// result measured on real Kafka, which has no seed to share.
-func (s *compareSide) seedAndRuns() (seed uint64, replications int, ok bool) {
-	if s.Set == nil {
-		return s.spec.Seed, s.spec.Replications, true
+// seedAndRunCount returns the input's seed and number of replications. It returns ok == false for a
+// result measured on real Kafka, whose seed cannot be reused by a simulation.
+func (in *comparisonInput) seedAndRunCount() (seed uint64, replications int, ok bool) {
+	if in.Set == nil {
+		return in.spec.Seed, in.spec.Replications, true
 	}
-	return s.Set.Seed, s.Set.Replications, s.Set.Origin == result.Simulated
+	return in.Set.Seed, in.Set.Replications, in.Set.Origin == result.Simulated
 }

@@ -17,52 +17,52 @@ type scenarioGenerator struct {
 	text strings.Builder
 
 	duration                            time.Duration
-	brokers                             int
-	controllers                         int
-	racks                               int
+	brokerCount                         int
+	controllerCount                     int
+	rackCount                           int
 	partitionCounts, replicationFactors []int // indexed by topic
-	producers                           int
-	groups, memberCount                 []int
+	producerCount                       int
+	groupIndexes, memberCountByGroup    []int
 
 	// Each optional feature has its own generator, so that adding a feature does not change the
 	// scenarios of existing seeds. A nil generator disables its feature.
-	extraSettings      *scenarioGenerator
-	limitsAndTxns      *scenarioGenerator // message size limits and transactions
-	autoscaling        *scenarioGenerator // autoscalers of consumer groups
-	forwarding         *scenarioGenerator // groups that forward records to another topic
-	consumerProtocol   *scenarioGenerator // groups that use the KIP-848 protocol
-	deliveryModes      *scenarioGenerator // delivery guarantees and synchronous producers
-	processingFailures *scenarioGenerator // records whose processing fails
+	extraSettingsGenerator     *scenarioGenerator
+	sizeLimitAndTxnGenerator   *scenarioGenerator // message size limits and transactions
+	autoscalerGenerator        *scenarioGenerator // autoscalers of consumer groups
+	forwardingGenerator        *scenarioGenerator // groups that forward records to another topic
+	consumerProtocolGenerator  *scenarioGenerator // groups that use the KIP-848 protocol
+	deliveryModeGenerator      *scenarioGenerator // delivery guarantees and synchronous producers
+	processingFailureGenerator *scenarioGenerator // records whose processing fails
 }
 
-// swarmScenario returns the random scenario for a seed, as YAML, and its duration.
-func swarmScenario(seed uint64) (text string, duration time.Duration) {
+// generateRandomScenario returns the random scenario for a seed, as YAML, and its duration.
+func generateRandomScenario(seed uint64) (text string, duration time.Duration) {
 	s := &scenarioGenerator{Stream: rng.New(seed, "swarm", "scenario")}
 	// Short scenarios are more frequent, because most bugs need only a few faults to appear.
 	s.duration = time.Duration(60+s.IntN(240)) * time.Second
-	if s.chance(0.2) {
+	if s.withProbability(0.2) {
 		s.duration = time.Duration(300+s.IntN(300)) * time.Second
 	}
-	if more := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "more")}); more.chance(0.6) {
-		s.extraSettings = more
+	if more := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "more")}); more.withProbability(0.6) {
+		s.extraSettingsGenerator = more
 	}
-	if limits := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "limits")}); limits.chance(0.4) {
-		s.limitsAndTxns = limits
+	if limits := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "limits")}); limits.withProbability(0.4) {
+		s.sizeLimitAndTxnGenerator = limits
 	}
-	if autoscaling := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "autoscalers")}); autoscaling.chance(0.25) {
-		s.autoscaling = autoscaling
+	if autoscaling := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "autoscalers")}); autoscaling.withProbability(0.25) {
+		s.autoscalerGenerator = autoscaling
 	}
-	if forwarding := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "copies")}); forwarding.chance(0.25) {
-		s.forwarding = forwarding
+	if forwarding := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "copies")}); forwarding.withProbability(0.25) {
+		s.forwardingGenerator = forwarding
 	}
-	if next := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "consumer protocol")}); next.chance(0.3) {
-		s.consumerProtocol = next
+	if next := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "consumer protocol")}); next.withProbability(0.3) {
+		s.consumerProtocolGenerator = next
 	}
-	if deliveryModes := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "deliveries")}); deliveryModes.chance(0.4) {
-		s.deliveryModes = deliveryModes
+	if deliveryModes := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "deliveries")}); deliveryModes.withProbability(0.4) {
+		s.deliveryModeGenerator = deliveryModes
 	}
-	if failures := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "failures")}); failures.chance(0.3) {
-		s.processingFailures = failures
+	if failures := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "failures")}); failures.withProbability(0.3) {
+		s.processingFailureGenerator = failures
 	}
 	s.writeLine("scenario: swarm-%d", seed)
 	s.writeLine("duration: %s", formatMillis(s.duration))
@@ -76,14 +76,14 @@ func swarmScenario(seed uint64) (text string, duration time.Duration) {
 		s.writeTopic(i)
 	}
 	s.writeLine("producers:")
-	s.producers = 1 + s.IntN(3)
-	for i := range s.producers {
+	s.producerCount = 1 + s.IntN(3)
+	for i := range s.producerCount {
 		s.writeProducer(i)
 	}
 	if n := s.IntN(4); n > 0 {
 		s.writeLine("consumers:")
 		for i := range n {
-			s.writeGroup(i)
+			s.writeConsumerGroup(i)
 		}
 	}
 	if n := s.IntN(10); n > 0 {
@@ -93,8 +93,8 @@ func swarmScenario(seed uint64) (text string, duration time.Duration) {
 		}
 	}
 	text = s.text.String()
-	if s.forwarding != nil {
-		text = strings.Replace(text, "producers:\n", "producers:\n"+s.forwarding.text.String(), 1)
+	if s.forwardingGenerator != nil {
+		text = strings.Replace(text, "producers:\n", "producers:\n"+s.forwardingGenerator.text.String(), 1)
 	}
 	return text, s.duration
 }
@@ -103,10 +103,10 @@ func (s *scenarioGenerator) writeLine(format string, args ...any) {
 	fmt.Fprintf(&s.text, format+"\n", args...)
 }
 
-func (s *scenarioGenerator) chance(p float64) bool { return s.Float64() < p }
+func (s *scenarioGenerator) withProbability(p float64) bool { return s.Float64() < p }
 
-// pick returns one of words at random.
-func (s *scenarioGenerator) pick(words ...string) string { return words[s.IntN(len(words))] }
+// pickRandom returns one of words at random.
+func (s *scenarioGenerator) pickRandom(words ...string) string { return words[s.IntN(len(words))] }
 
 // randomDuration returns a uniformly distributed duration between low and high, in whole
 // milliseconds.
@@ -125,8 +125,8 @@ type configBuilder struct {
 
 // maybeSet adds a setting with probability p, using one of the values at random.
 func (c *configBuilder) maybeSet(p float64, name string, values ...string) {
-	if c.generator.chance(p) {
-		c.set(name, c.generator.pick(values...))
+	if c.generator.withProbability(p) {
+		c.set(name, c.generator.pickRandom(values...))
 	}
 }
 
@@ -136,28 +136,28 @@ func (c *configBuilder) set(name, value string) {
 
 // maybeSetMillis adds a setting with probability p, using a random number of milliseconds.
 func (c *configBuilder) maybeSetMillis(p float64, name string, low, high time.Duration) {
-	if c.generator.chance(p) {
+	if c.generator.withProbability(p) {
 		c.set(name, fmt.Sprint(c.generator.randomDuration(low, high).Milliseconds()))
 	}
 }
 
-// maybeOverrideMillis adds or replaces a millisecond setting with probability p, drawing from the
-// extraSettings generator.
+// maybeOverrideMillis adds or replaces a millisecond setting with probability p. It draws from the
+// separate generator for extra settings, and does nothing if that generator is nil.
 func (c *configBuilder) maybeOverrideMillis(p float64, name string, low, high time.Duration) (d time.Duration, set bool) {
-	if c.generator.extraSettings == nil || !c.generator.extraSettings.chance(p) {
+	if c.generator.extraSettingsGenerator == nil || !c.generator.extraSettingsGenerator.withProbability(p) {
 		return 0, false
 	}
-	d = c.generator.extraSettings.randomDuration(low, high)
+	d = c.generator.extraSettingsGenerator.randomDuration(low, high)
 	c.replace(name, fmt.Sprint(d.Milliseconds()))
 	return d, true
 }
 
 func (c *configBuilder) replace(name, value string) {
-	c.drop(name)
+	c.remove(name)
 	c.set(name, value)
 }
 
-func (c *configBuilder) drop(name string) {
+func (c *configBuilder) remove(name string) {
 	c.entries = slices.DeleteFunc(c.entries, func(e string) bool { return strings.HasPrefix(e, name+": ") })
 }
 
@@ -165,22 +165,22 @@ func (c *configBuilder) String() string { return "{" + strings.Join(c.entries, "
 
 // writeCluster writes a random cluster and its broker settings.
 func (s *scenarioGenerator) writeCluster() {
-	s.brokers = 1 + s.IntN(6)
-	if s.brokers < 3 && s.chance(0.7) {
-		s.brokers = 3 // one or two brokers exercise little replication
+	s.brokerCount = 1 + s.IntN(6)
+	if s.brokerCount < 3 && s.withProbability(0.7) {
+		s.brokerCount = 3 // clusters of one or two brokers barely exercise replication, so make them rare
 	}
-	s.controllers = s.IntN(4)
-	s.racks = 1 + s.IntN(min(3, s.brokers))
+	s.controllerCount = s.IntN(4)
+	s.rackCount = 1 + s.IntN(min(3, s.brokerCount))
 	s.writeLine("cluster:")
-	s.writeLine("  kafka: %q", s.pick("4.0", "4.1", "4.2", "4.3"))
+	s.writeLine("  kafka: %q", s.pickRandom("4.0", "4.1", "4.2", "4.3"))
 	listed := s.writeBrokers()
-	s.writeLine("  controllers: %d", s.controllers)
+	s.writeLine("  controllers: %d", s.controllerCount)
 	if !listed {
-		s.writeLine("  racks: %d", s.racks)
+		s.writeLine("  racks: %d", s.rackCount)
 	}
-	s.writeLine("  hardware: %s", s.pick("container", "m5.large-gp2", "i3en.2xlarge", "d2.xlarge-2016"))
-	if s.chance(0.5) {
-		s.writeLine("  features: {eligible_leader_replicas: %s}", s.pick("true", "false"))
+	s.writeLine("  hardware: %s", s.pickRandom("container", "m5.large-gp2", "i3en.2xlarge", "d2.xlarge-2016"))
+	if s.withProbability(0.5) {
+		s.writeLine("  features: {eligible_leader_replicas: %s}", s.pickRandom("true", "false"))
 	}
 	c := &configBuilder{generator: s}
 	c.maybeSet(0.3, "num.replica.fetchers", "1", "2", "3")
@@ -201,21 +201,21 @@ func (s *scenarioGenerator) writeCluster() {
 	c.maybeSet(0.2, "unclean.leader.election.enable", "true", "false")
 	c.maybeSetMillis(0.3, "group.initial.rebalance.delay.ms", 0, 3*time.Second)
 	c.maybeSetMillis(0.5, "log.retention.check.interval.ms", time.Second, time.Minute)
-	if s.extraSettings != nil && s.extraSettings.chance(0.3) {
-		c.replace("replica.fetch.min.bytes", s.extraSettings.pick("2", "1000", "1000000"))
+	if s.extraSettingsGenerator != nil && s.extraSettingsGenerator.withProbability(0.3) {
+		c.replace("replica.fetch.min.bytes", s.extraSettingsGenerator.pickRandom("2", "1000", "1000000"))
 	}
 	c.maybeOverrideMillis(0.3, "replica.fetch.wait.max.ms", 500*time.Millisecond, 2*time.Second)    // must not exceed replica.lag.time.max.ms
 	c.maybeOverrideMillis(0.3, "broker.heartbeat.interval.ms", 200*time.Millisecond, 3*time.Second) // must not exceed broker.session.timeout.ms
 	c.maybeOverrideMillis(0.2, "controller.quorum.append.linger.ms", 0, 2*time.Second)
-	if s.brokers < 3 && s.duration%3 != 0 { // in the remaining third of small clusters, groups may never start
+	if s.brokerCount < 3 && s.duration%3 != 0 { // a third of small clusters skip this, so their consumer groups may never be able to start
 		c.replace("offsets.topic.replication.factor", "1")
 	}
-	if s.consumerProtocol != nil {
+	if s.consumerProtocolGenerator != nil {
 		c.set("group.consumer.min.session.timeout.ms", "1")
 		c.set("group.consumer.min.heartbeat.interval.ms", "1")
-		c.set("group.consumer.session.timeout.ms", fmt.Sprint(s.consumerProtocol.randomDuration(6*time.Second, 20*time.Second).Milliseconds()))
-		c.set("group.consumer.heartbeat.interval.ms", fmt.Sprint(s.consumerProtocol.randomDuration(200*time.Millisecond, 5*time.Second).Milliseconds()))
-		c.set("group.consumer.assignment.interval.ms", s.consumerProtocol.pick("0", "1000", "10000"))
+		c.set("group.consumer.session.timeout.ms", fmt.Sprint(s.consumerProtocolGenerator.randomDuration(6*time.Second, 20*time.Second).Milliseconds()))
+		c.set("group.consumer.heartbeat.interval.ms", fmt.Sprint(s.consumerProtocolGenerator.randomDuration(200*time.Millisecond, 5*time.Second).Milliseconds()))
+		c.set("group.consumer.assignment.interval.ms", s.consumerProtocolGenerator.pickRandom("0", "1000", "10000"))
 	}
 	s.writeLine("  config: %s", c)
 }
@@ -223,15 +223,15 @@ func (s *scenarioGenerator) writeCluster() {
 // writeBrokers writes either a broker count or a list of brokers with explicit, possibly
 // unbalanced, racks. It reports whether it wrote a list.
 func (s *scenarioGenerator) writeBrokers() (listed bool) {
-	if s.extraSettings == nil || !s.extraSettings.chance(0.4) {
-		s.writeLine("  brokers: %d", s.brokers)
+	if s.extraSettingsGenerator == nil || !s.extraSettingsGenerator.withProbability(0.4) {
+		s.writeLine("  brokers: %d", s.brokerCount)
 		return false
 	}
-	brokers := make([]string, s.brokers)
+	brokers := make([]string, s.brokerCount)
 	for b := range brokers {
 		rack := b // every rack gets at least one broker
-		if b >= s.racks {
-			rack = s.extraSettings.IntN(s.racks)
+		if b >= s.rackCount {
+			rack = s.extraSettingsGenerator.IntN(s.rackCount)
 		}
 		brokers[b] = fmt.Sprintf("{rack: %d}", rack+1)
 	}
@@ -241,17 +241,17 @@ func (s *scenarioGenerator) writeBrokers() (listed bool) {
 
 // randomAssignment returns a random explicit replica assignment for a topic, or "".
 func (s *scenarioGenerator) randomAssignment(partitions, rf int) string {
-	if s.extraSettings == nil || !s.extraSettings.chance(0.4) {
+	if s.extraSettingsGenerator == nil || !s.extraSettingsGenerator.withProbability(0.4) {
 		return ""
 	}
 	all := make([]string, partitions)
 	for p := range all {
-		brokers := make([]int, s.brokers)
+		brokers := make([]int, s.brokerCount)
 		for b := range brokers {
 			brokers[b] = b + 1
 		}
 		for k := range rf {
-			other := k + s.extraSettings.IntN(len(brokers)-k)
+			other := k + s.extraSettingsGenerator.IntN(len(brokers)-k)
 			brokers[k], brokers[other] = brokers[other], brokers[k]
 		}
 		all[p] = strings.Join(strings.Fields(fmt.Sprint(brokers[:rf])), ", ")
@@ -261,8 +261,8 @@ func (s *scenarioGenerator) randomAssignment(partitions, rf int) string {
 
 // writeTopic writes topic number i with random settings.
 func (s *scenarioGenerator) writeTopic(i int) {
-	partitions, rf := 1+s.IntN(8), 1+s.IntN(min(3, s.brokers))
-	if s.brokers >= 3 && s.chance(0.5) {
+	partitions, rf := 1+s.IntN(8), 1+s.IntN(min(3, s.brokerCount))
+	if s.brokerCount >= 3 && s.withProbability(0.5) {
 		rf = 3
 	}
 	s.partitionCounts, s.replicationFactors = append(s.partitionCounts, partitions), append(s.replicationFactors, rf)
@@ -273,28 +273,28 @@ func (s *scenarioGenerator) writeTopic(i int) {
 	c.maybeSet(0.2, "retention.bytes", "1", "100000", "1000000")
 	c.maybeSet(0.3, "segment.ms", "500", "5000", "30000")
 	c.maybeSet(0.2, "flush.messages", "1", "7", "1000")
-	if s.limitsAndTxns != nil && s.limitsAndTxns.chance(0.4) {
-		c.set("max.message.bytes", s.limitsAndTxns.pick("500", "3000", "30000"))
+	if s.sizeLimitAndTxnGenerator != nil && s.sizeLimitAndTxnGenerator.withProbability(0.4) {
+		c.set("max.message.bytes", s.sizeLimitAndTxnGenerator.pickRandom("500", "3000", "30000"))
 	}
 	s.writeLine("  - {name: t%d, partitions: %d, replication_factor: %d%s, config: %s}", i, partitions, rf, s.randomAssignment(partitions, rf), c)
 }
 
 // writeProducer writes producer number i, which uses either the Java or the franz-go client.
 func (s *scenarioGenerator) writeProducer(i int) {
-	java := s.chance(0.6)
+	java := s.withProbability(0.6)
 	s.writeLine("  - name: p%d", i)
 	s.writeLine("    topic: t%d", s.IntN(len(s.partitionCounts)))
 	s.writeLine("    instances: %d", 1+s.IntN(3))
 	s.writeRate()
-	s.writeLine("    record_size: %s", s.pick("100 B", "1 KiB", "20 KiB", "{mean: 500 B, p99: 4 KiB}", "{mean: 2 KiB, p99: 20 KiB}"))
-	arrivals := s.pick("poisson", "even")
-	if s.chance(0.3) {
-		s.writeLine("    keys: {count: %d, skew: %s}", 1+s.IntN(100), s.pick("0", "0.9", "1.5"))
+	s.writeLine("    record_size: %s", s.pickRandom("100 B", "1 KiB", "20 KiB", "{mean: 500 B, p99: 4 KiB}", "{mean: 2 KiB, p99: 20 KiB}"))
+	arrivals := s.pickRandom("poisson", "even")
+	if s.withProbability(0.3) {
+		s.writeLine("    keys: {count: %d, skew: %s}", 1+s.IntN(100), s.pickRandom("0", "0.9", "1.5"))
 	} else {
-		s.writeLine("    partitioner: %s", s.pick("default", "avoid_under_replicated", "avoid_unavailable"))
+		s.writeLine("    partitioner: %s", s.pickRandom("default", "avoid_under_replicated", "avoid_unavailable"))
 	}
-	acks := s.pick("0", "1", "all", "all")
-	if s.deliveryModes != nil && acks != "0" && s.deliveryModes.chance(0.3) {
+	acks := s.pickRandom("0", "1", "all", "all")
+	if s.deliveryModeGenerator != nil && acks != "0" && s.deliveryModeGenerator.withProbability(0.3) {
 		arrivals = "after_ack"
 	}
 	s.writeLine("    arrivals: %s", arrivals)
@@ -302,7 +302,7 @@ func (s *scenarioGenerator) writeProducer(i int) {
 	c.set("acks", acks)
 	c.maybeSet(0.3, "linger.ms", "0", "1", "50", "500")
 	c.maybeSet(0.2, "compression.type", "none", "lz4", "zstd")
-	if acks == "all" && s.chance(0.3) {
+	if acks == "all" && s.withProbability(0.3) {
 		c.set("enable.idempotence", "false")
 	}
 	options := &configBuilder{generator: s}
@@ -319,9 +319,9 @@ func (s *scenarioGenerator) writeProducer(i int) {
 		s.writeLine("    client: franz-go")
 		s.writeLine("    client_options: %s", options)
 	}
-	if s.limitsAndTxns != nil && acks == "all" && !slices.Contains(c.entries, "enable.idempotence: false") && s.limitsAndTxns.chance(0.6) {
+	if s.sizeLimitAndTxnGenerator != nil && acks == "all" && !slices.Contains(c.entries, "enable.idempotence: false") && s.sizeLimitAndTxnGenerator.withProbability(0.6) {
 		c.set("transactional.id", "t")
-		c.set("transaction.timeout.ms", s.limitsAndTxns.pick("1000", "15000", "60000"))
+		c.set("transaction.timeout.ms", s.sizeLimitAndTxnGenerator.pickRandom("1000", "15000", "60000"))
 	}
 	s.writeLine("    config: %s", c)
 }
@@ -338,34 +338,34 @@ func (s *scenarioGenerator) addJavaProducerConfig(c *configBuilder) {
 	c.maybeSet(0.2, "retries", "1", "3")
 	c.maybeSet(0.2, "metadata.max.age.ms", "1000", "20000")
 	c.maybeSetMillis(0.2, "retry.backoff.ms", time.Millisecond, time.Second)
-	if s.chance(0.4) { // delivery.timeout.ms ≥ linger.ms + request.timeout.ms
+	if s.withProbability(0.4) { // delivery.timeout.ms ≥ linger.ms + request.timeout.ms
 		request := s.randomDuration(200*time.Millisecond, 20*time.Second)
 		delivery := request + 500*time.Millisecond + s.randomDuration(0, 5*time.Second)
 		c.set("request.timeout.ms", fmt.Sprint(request.Milliseconds()))
 		c.set("delivery.timeout.ms", fmt.Sprint(delivery.Milliseconds()))
 	}
 	if request, set := c.maybeOverrideMillis(0.3, "request.timeout.ms", 20*time.Second, 2*time.Minute); set {
-		c.replace("delivery.timeout.ms", fmt.Sprint((request + s.extraSettings.randomDuration(time.Second, 3*time.Minute)).Milliseconds()))
+		c.replace("delivery.timeout.ms", fmt.Sprint((request + s.extraSettingsGenerator.randomDuration(time.Second, 3*time.Minute)).Milliseconds()))
 	}
 }
 
 // writeRate writes a producer's rate, which is usually constant.
 func (s *scenarioGenerator) writeRate() {
 	switch n := 20 + s.IntN(100); {
-	case s.chance(0.7):
+	case s.withProbability(0.7):
 		s.writeLine("    rate: %d/s", n)
-	case s.chance(0.5):
+	case s.withProbability(0.5):
 		s.writeLine("    rate: {shape: steps, steps: [{at: 0 s, rate: %d/s}, {at: 20 s, rate: %d/s}, {at: 40 s, rate: 10/s}]}", n, 3*n)
 	default:
 		s.writeLine("    rate: {shape: diurnal, peak: %d/s, peak_to_trough: 5, period: 1 min}", n)
 	}
 }
 
-// writeGroup writes consumer group number i with random settings.
-func (s *scenarioGenerator) writeGroup(i int) {
+// writeConsumerGroup writes consumer group number i with random settings.
+func (s *scenarioGenerator) writeConsumerGroup(i int) {
 	read := []int{s.IntN(len(s.partitionCounts))}
 	for t := range s.partitionCounts {
-		if t != read[0] && s.chance(0.3) {
+		if t != read[0] && s.withProbability(0.3) {
 			read = append(read, t)
 		}
 	}
@@ -374,22 +374,22 @@ func (s *scenarioGenerator) writeGroup(i int) {
 		names[k] = fmt.Sprintf("t%d", t)
 	}
 	members := 1 + s.IntN(4)
-	s.groups, s.memberCount = append(s.groups, i), append(s.memberCount, members)
-	java := s.chance(0.6)
+	s.groupIndexes, s.memberCountByGroup = append(s.groupIndexes, i), append(s.memberCountByGroup, members)
+	java := s.withProbability(0.6)
 	s.writeLine("  - group: g%d", i)
 	s.writeLine("    topics: [%s]", strings.Join(names, ", "))
 	s.writeLine("    members: %d", members)
-	protocol, usesConsumerProtocol := s.pick("eager", "cooperative"), s.consumerProtocol != nil && s.consumerProtocol.chance(0.7)
+	protocol, usesConsumerProtocol := s.pickRandom("eager", "cooperative"), s.consumerProtocolGenerator != nil && s.consumerProtocolGenerator.withProbability(0.7)
 	if usesConsumerProtocol {
 		protocol = "consumer"
 	}
 	s.writeLine("    protocol: %s", protocol)
 	to := slices.Max(read) + 1 // forward only to higher-numbered topics, to avoid cycles
-	forwards := s.forwarding != nil && to < len(s.partitionCounts)
-	s.writeLine("    processing: %s%s}", s.pick("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
+	forwards := s.forwardingGenerator != nil && to < len(s.partitionCounts)
+	s.writeLine("    processing: %s%s}", s.pickRandom("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
 		"{time: 5 ms, distribution: lognormal, p99: 30 ms, threads: 4", "{time: 50 ms, threads: 2"), s.randomFailureSettings(forwards))
-	delivery := s.randomDelivery(forwards)
-	if commit := s.pick("after_processing", "after_each_poll", "before_processing"); delivery == "" {
+	delivery := s.randomDeliveryGuarantee(forwards)
+	if commit := s.pickRandom("after_processing", "after_each_poll", "before_processing"); delivery == "" {
 		s.writeLine("    commit: %s", commit)
 	} else {
 		s.writeLine("    delivery: %s", delivery)
@@ -405,10 +405,10 @@ func (s *scenarioGenerator) writeGroup(i int) {
 	c.maybeSetMillis(0.3, "fetch.max.wait.ms", 10*time.Millisecond, 2*time.Second)
 	c.maybeSet(0.6, "auto.offset.reset", "earliest", "latest", "none")
 	c.maybeOverrideMillis(0.3, "auto.commit.interval.ms", 5*time.Second, time.Minute)
-	if s.chance(0.3) {
+	if s.withProbability(0.3) {
 		c.set("group.instance.id", fmt.Sprintf("g%d", i))
 	}
-	if s.limitsAndTxns != nil && s.limitsAndTxns.chance(0.6) {
+	if s.sizeLimitAndTxnGenerator != nil && s.sizeLimitAndTxnGenerator.withProbability(0.6) {
 		c.set("isolation.level", "read_committed")
 	}
 	if protocol == "eager" {
@@ -426,56 +426,56 @@ func (s *scenarioGenerator) writeGroup(i int) {
 		s.writeLine("    client_options: %s", options)
 	}
 	if usesConsumerProtocol {
-		c.adaptToConsumerProtocol(s.consumerProtocol, java)
+		c.adaptToConsumerProtocol(s.consumerProtocolGenerator, java)
 	}
 	s.writeLine("    config: %s", c)
 	if forwards {
-		s.writeLine("    forward: t%d", s.forwarding.IntN(len(s.partitionCounts)-to)+to)
-		s.forwarding.writeForwardingProducer(i, delivery == "exactly_once")
+		s.writeLine("    forward: t%d", s.forwardingGenerator.IntN(len(s.partitionCounts)-to)+to)
+		s.forwardingGenerator.writeForwardingProducer(i, delivery == "exactly_once")
 	}
-	if s.autoscaling != nil {
-		s.writeLine("    autoscaler: %s", s.autoscaling.randomAutoscaler(members))
+	if s.autoscalerGenerator != nil {
+		s.writeLine("    autoscaler: %s", s.autoscalerGenerator.randomAutoscaler(members))
 	}
 }
 
 // randomFailureSettings returns the YAML for a group's processing failures and its failure policy,
 // or "".
 func (s *scenarioGenerator) randomFailureSettings(forwards bool) string {
-	if s.processingFailures == nil {
+	if s.processingFailureGenerator == nil {
 		return ""
 	}
-	f := s.processingFailures
-	text := fmt.Sprintf(", failures: {share: %s, lasts: %s}", f.pick("0.01 %", "1 %", "20 %", "100 %"), f.pick("0 s", "300 ms", "20 s", "forever"))
-	finalAction := f.pick("dead_letter", "skip")
+	f := s.processingFailureGenerator
+	text := fmt.Sprintf(", failures: {share: %s, lasts: %s}", f.pickRandom("0.01 %", "1 %", "20 %", "100 %"), f.pickRandom("0 s", "300 ms", "20 s", "forever"))
+	finalAction := f.pickRandom("dead_letter", "skip")
 	if forwards { // a dead-lettered record would have no forwarded copy
 		finalAction = "skip"
-	} else if f.chance(0.4) {
-		return text + ", on_failure: retry_topic, retries: {after: " + f.pick("[0 s]", "[1 s, 5 s]", "[300 ms, 10 s, 2 s]") + ", then: " + f.pick("block", finalAction) + "}"
+	} else if f.withProbability(0.4) {
+		return text + ", on_failure: retry_topic, retries: {after: " + f.pickRandom("[0 s]", "[1 s, 5 s]", "[300 ms, 10 s, 2 s]") + ", then: " + f.pickRandom("block", finalAction) + "}"
 	}
-	return text + f.pick("", ", on_failure: "+finalAction, ", on_failure: block, retries: {after: [0 s, 1 s], then: "+finalAction+"}",
+	return text + f.pickRandom("", ", on_failure: "+finalAction, ", on_failure: block, retries: {after: [0 s, 1 s], then: "+finalAction+"}",
 		", on_failure: block, retries: {after: [100 ms, 5 s], then: block}")
 }
 
 // adaptToConsumerProtocol removes the settings that the broker controls under KIP-848, and may
 // choose a server-side assignor.
-func (c *configBuilder) adaptToConsumerProtocol(next *scenarioGenerator, java bool) {
+func (c *configBuilder) adaptToConsumerProtocol(generator *scenarioGenerator, java bool) {
 	for _, name := range []string{"session.timeout.ms", "heartbeat.interval.ms"} {
-		c.drop(name)
+		c.remove(name)
 	}
-	if java && next.chance(0.3) {
-		c.set("group.remote.assignor", next.pick("uniform", "range"))
+	if java && generator.withProbability(0.3) {
+		c.set("group.remote.assignor", generator.pickRandom("uniform", "range"))
 	}
 }
 
-// randomDelivery returns a random delivery guarantee for a group, or "" for none.
-func (s *scenarioGenerator) randomDelivery(forwards bool) string {
+// randomDeliveryGuarantee returns a random delivery guarantee for a group, or "" for none.
+func (s *scenarioGenerator) randomDeliveryGuarantee(forwards bool) string {
 	switch {
-	case s.deliveryModes == nil || s.deliveryModes.chance(0.3):
+	case s.deliveryModeGenerator == nil || s.deliveryModeGenerator.withProbability(0.3):
 		return ""
 	case forwards:
-		return s.deliveryModes.pick("at_most_once", "at_least_once", "exactly_once", "exactly_once")
+		return s.deliveryModeGenerator.pickRandom("at_most_once", "at_least_once", "exactly_once", "exactly_once")
 	}
-	return s.deliveryModes.pick("at_most_once", "at_least_once")
+	return s.deliveryModeGenerator.pickRandom("at_most_once", "at_least_once")
 }
 
 // writeForwardingProducer writes the settings of the producer through which a group forwards
@@ -488,8 +488,8 @@ func (s *scenarioGenerator) writeForwardingProducer(group int, transactional boo
 		c.maybeSet(0.5, "acks", "0", "1", "all")
 	}
 	c.maybeSet(0.3, "linger.ms", "0", "50")
-	if s.chance(0.4) {
-		s.writeLine("  - {name: g%d, client: franz-go, config: %s, client_options: {max_buffered_records: %s}}", group, c, s.pick("1", "100", "10000"))
+	if s.withProbability(0.4) {
+		s.writeLine("  - {name: g%d, client: franz-go, config: %s, client_options: {max_buffered_records: %s}}", group, c, s.pickRandom("1", "100", "10000"))
 		return
 	}
 	c.maybeSet(0.5, "buffer.memory", "50000", "1000000")
@@ -499,7 +499,7 @@ func (s *scenarioGenerator) writeForwardingProducer(group int, transactional boo
 
 // randomAutoscaler returns the YAML for an autoscaler that changes a group's size frequently.
 func (s *scenarioGenerator) randomAutoscaler(members int) string {
-	rules := s.pick("kind: keda, cooldown_period: 10 s, polling_interval: 5 s",
+	rules := s.pickRandom("kind: keda, cooldown_period: 10 s, polling_interval: 5 s",
 		"kind: threshold, metric: lag, scale_up_above: 20, scale_down_below: 5, cooldown: 0 s",
 		"kind: threshold, metric: cpu, scale_up_above: 50 %, scale_down_below: 40 %, increment: 3, decrement: 2, cooldown: 5 s",
 		"kind: target_tracking, metric: records_per_second, target: 10/s, high_points: 1, low_points: 1, scale_out_cooldown: 0 s, scale_in_cooldown: 0 s")

@@ -10,7 +10,7 @@ import (
 // recoveries overlap.
 func (s *scenarioGenerator) writeFault() {
 	at := s.randomDuration(0, s.duration-time.Millisecond)
-	if s.chance(0.3) {
+	if s.withProbability(0.3) {
 		at = at.Truncate(10 * time.Second) // makes some faults start at the same instant
 	}
 	kinds := []func(at, duration string){
@@ -20,10 +20,10 @@ func (s *scenarioGenerator) writeFault() {
 	kinds[s.IntN(len(kinds))](formatMillis(at), duration)
 }
 
-// durationEntry returns a fault's YAML duration entry, or occasionally "" to make the fault
+// randomDurationEntry returns a fault's YAML duration entry, or occasionally "" to make the fault
 // permanent.
-func (s *scenarioGenerator) durationEntry(duration string) string {
-	if s.chance(0.12) {
+func (s *scenarioGenerator) randomDurationEntry(duration string) string {
+	if s.withProbability(0.12) {
 		return ""
 	}
 	return ", duration: " + duration
@@ -31,21 +31,21 @@ func (s *scenarioGenerator) durationEntry(duration string) string {
 
 // writeBrokerFault writes a random fault that targets brokers.
 func (s *scenarioGenerator) writeBrokerFault(at, duration string) {
-	kind := s.pick("broker_crash", "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss", "slow_disk", "rack_loss", "rolling_restart")
+	kind := s.pickRandom("broker_crash", "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss", "slow_disk", "rack_loss", "rolling_restart")
 	target, extra := s.randomBrokerTarget(), ""
 	switch kind {
 	case "slow_disk":
-		extra = ", factor: " + s.pick("3", "50")
+		extra = ", factor: " + s.pickRandom("3", "50")
 	case "rack_loss":
-		target = fmt.Sprintf("rack %d", 1+s.IntN(s.racks))
+		target = fmt.Sprintf("rack %d", 1+s.IntN(s.rackCount))
 	case "rolling_restart":
-		target, extra = "each", ", pause: "+s.pick("0 s", "1 s", "10 s")
+		target, extra = "each", ", pause: "+s.pickRandom("0 s", "1 s", "10 s")
 	case "machine_loss":
-		if s.chance(0.2) {
+		if s.withProbability(0.2) {
 			target = s.randomControllerTarget()
 		}
 	}
-	s.writeLine("  - {at: %s, kind: %s, target: %s%s%s}", at, kind, target, extra, s.durationEntry(duration))
+	s.writeLine("  - {at: %s, kind: %s, target: %s%s%s}", at, kind, target, extra, s.randomDurationEntry(duration))
 }
 
 // randomBrokerTarget returns a random fault target that selects one or more brokers.
@@ -58,12 +58,12 @@ func (s *scenarioGenerator) randomBrokerTarget() string {
 	case 4:
 		return "follower of " + s.randomPartition()
 	case 5:
-		if s.chance(0.3) {
+		if s.withProbability(0.3) {
 			return "each"
 		}
-		return fmt.Sprintf("rack %d", 1+s.IntN(s.racks))
+		return fmt.Sprintf("rack %d", 1+s.IntN(s.rackCount))
 	default:
-		return fmt.Sprintf("broker %d", 1+s.IntN(s.brokers))
+		return fmt.Sprintf("broker %d", 1+s.IntN(s.brokerCount))
 	}
 }
 
@@ -75,27 +75,27 @@ func (s *scenarioGenerator) randomPartition() string {
 
 // randomControllerTarget returns a random fault target that selects a controller.
 func (s *scenarioGenerator) randomControllerTarget() string {
-	if s.controllers > 0 && s.chance(0.5) {
-		return fmt.Sprintf("controller %d", 101+s.IntN(s.controllers))
+	if s.controllerCount > 0 && s.withProbability(0.5) {
+		return fmt.Sprintf("controller %d", 101+s.IntN(s.controllerCount))
 	}
 	return "active controller"
 }
 
 // writeNetworkPartition writes a network partition between two random sets of servers and clients.
 func (s *scenarioGenerator) writeNetworkPartition(at, duration string) {
-	if sides, ok := s.randomSides(); ok {
-		s.writeLine("  - {at: %s, kind: partition, between: %s%s}", at, sides, s.durationEntry(duration))
+	if sides, ok := s.randomNetworkFaultSides(); ok {
+		s.writeLine("  - {at: %s, kind: partition, between: %s%s}", at, sides, s.randomDurationEntry(duration))
 	}
 }
 
-// randomSides returns the YAML for two disjoint random sets of servers and clients, and whether
+// randomNetworkFaultSides returns the YAML for two disjoint random sets of servers and clients, and whether
 // both are non-empty.
-func (s *scenarioGenerator) randomSides() (text string, ok bool) {
+func (s *scenarioGenerator) randomNetworkFaultSides() (text string, ok bool) {
 	var all []string
-	for b := range s.brokers {
+	for b := range s.brokerCount {
 		all = append(all, fmt.Sprintf("broker %d", b+1))
 	}
-	for c := range s.controllers {
+	for c := range s.controllerCount {
 		all = append(all, fmt.Sprintf("controller %d", 101+c))
 	}
 	all = append(all, "clients")
@@ -113,46 +113,46 @@ func (s *scenarioGenerator) randomSides() (text string, ok bool) {
 
 // writeNetworkDegradation writes a random network delay or packet loss fault.
 func (s *scenarioGenerator) writeNetworkDegradation(at, duration string) {
-	where := "target: " + s.pick(s.randomBrokerTarget(), "clients", "active controller", "producer p0")
-	if sides, ok := s.randomSides(); ok && s.chance(0.5) {
+	where := "target: " + s.pickRandom(s.randomBrokerTarget(), "clients", "active controller", "producer p0")
+	if sides, ok := s.randomNetworkFaultSides(); ok && s.withProbability(0.5) {
 		where = "between: " + sides
 	}
-	if s.chance(0.5) {
-		s.writeLine("  - {at: %s, kind: network_loss, %s, loss: %s%s}", at, where, s.pick("1 %", "20 %", "90 %"), s.durationEntry(duration))
+	if s.withProbability(0.5) {
+		s.writeLine("  - {at: %s, kind: network_loss, %s, loss: %s%s}", at, where, s.pickRandom("1 %", "20 %", "90 %"), s.randomDurationEntry(duration))
 		return
 	}
 	delay := s.randomDuration(time.Millisecond, time.Second)
-	s.writeLine("  - {at: %s, kind: network_delay, %s, delay: %s, jitter: %s%s}", at, where, formatMillis(delay), formatMillis(delay/2), s.durationEntry(duration))
+	s.writeLine("  - {at: %s, kind: network_delay, %s, delay: %s, jitter: %s%s}", at, where, formatMillis(delay), formatMillis(delay/2), s.randomDurationEntry(duration))
 }
 
 // writeControllerFault writes the crash of a random controller.
 func (s *scenarioGenerator) writeControllerFault(at, duration string) {
-	s.writeLine("  - {at: %s, kind: controller_crash, target: %s%s}", at, s.randomControllerTarget(), s.durationEntry(duration))
+	s.writeLine("  - {at: %s, kind: controller_crash, target: %s%s}", at, s.randomControllerTarget(), s.randomDurationEntry(duration))
 }
 
 // writeClientFault writes a random fault that targets a producer or a consumer.
 func (s *scenarioGenerator) writeClientFault(at, duration string) {
-	if len(s.groups) == 0 || s.chance(0.2) {
-		s.writeLine("  - {at: %s, kind: producer_crash, target: producer p%d%s}", at, s.IntN(s.producers), s.durationEntry(duration))
+	if len(s.groupIndexes) == 0 || s.withProbability(0.2) {
+		s.writeLine("  - {at: %s, kind: producer_crash, target: producer p%d%s}", at, s.IntN(s.producerCount), s.randomDurationEntry(duration))
 		return
 	}
-	g := s.IntN(len(s.groups))
-	member := fmt.Sprintf("member %d of g%d", 1+s.IntN(s.memberCount[g]), g)
+	g := s.IntN(len(s.groupIndexes))
+	member := fmt.Sprintf("member %d of g%d", 1+s.IntN(s.memberCountByGroup[g]), g)
 	switch s.IntN(6) {
 	case 0, 1:
-		s.writeLine("  - {at: %s, kind: consumer_crash, target: %s%s}", at, member, s.durationEntry(duration))
+		s.writeLine("  - {at: %s, kind: consumer_crash, target: %s%s}", at, member, s.randomDurationEntry(duration))
 	case 2:
-		s.writeLine("  - {at: %s, kind: consumer_stop, target: %s%s}", at, member, s.durationEntry(duration))
+		s.writeLine("  - {at: %s, kind: consumer_stop, target: %s%s}", at, member, s.randomDurationEntry(duration))
 	case 3, 4:
-		s.writeLine("  - {at: %s, kind: consumer_pause, target: %s%s}", at, member, s.durationEntry(duration))
+		s.writeLine("  - {at: %s, kind: consumer_pause, target: %s%s}", at, member, s.randomDurationEntry(duration))
 	default:
-		s.writeLine("  - {at: %s, kind: slow_downstream, target: %s, factor: %s%s}", at, member, s.pick("2", "100"), s.durationEntry(duration))
+		s.writeLine("  - {at: %s, kind: slow_downstream, target: %s, factor: %s%s}", at, member, s.pickRandom("2", "100"), s.randomDurationEntry(duration))
 	}
 }
 
 // writeConfigChange writes a random change of a topic's configuration.
 func (s *scenarioGenerator) writeConfigChange(at, _ string) {
-	change := s.pick("min.insync.replicas: 1", "min.insync.replicas: 2", "min.insync.replicas: 3",
+	change := s.pickRandom("min.insync.replicas: 1", "min.insync.replicas: 2", "min.insync.replicas: 3",
 		"unclean.leader.election.enable: true", "unclean.leader.election.enable: false", "retention.ms: 1000")
 	s.writeLine("  - {at: %s, kind: config_change, topic: t%d, config: {%s}}", at, s.IntN(len(s.partitionCounts)), change)
 }

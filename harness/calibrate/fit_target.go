@@ -12,26 +12,26 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Point compares the measured value of one statistic at one operating point with the values that
-// the profiles predict.
-type Point struct {
-	Scenario  string  `json:"scenario"`
-	Metric    string  `json:"metric"`    // metric name with labels, such as produce.latency{producer=light-all}
-	Statistic string  `json:"statistic"` // "p50", "mean", "p90" or "p99"
-	Measured  float64 `json:"measured"`  // in seconds, or in cores for coresInUseMetric
-	Initial   float64 `json:"before"`    // predicted by the profile that the fit started from
-	Fitted    float64 `json:"fitted"`
-	// StdError is the sampling uncertainty of Measured, as the standard error of its logarithm.
-	StdError float64 `json:"error"`
+// A MetricComparison holds the measured value of one statistic, such as a producer's p99 latency,
+// and the values that the initial and the fitted hardware profile predict for it.
+type MetricComparison struct {
+	Scenario          string  `json:"scenario"`
+	Metric            string  `json:"metric"`    // metric name with labels, such as produce.latency{producer=light-all}
+	Statistic         string  `json:"statistic"` // "p50", "mean", "p90" or "p99"
+	Measured          float64 `json:"measured"`  // in seconds for latencies, or in cores for CPU usage
+	InitialPrediction float64 `json:"before"`    // value simulated with the hardware profile that the fit started from
+	FittedPrediction  float64 `json:"fitted"`
+	// LogStdError is the sampling uncertainty of Measured, as the standard error of its logarithm.
+	LogStdError float64 `json:"error"`
 }
 
-// Residual returns the relative error of the fitted profile's prediction. A value of -0.1 means
+// RelativeError returns the relative error of the fitted profile's prediction. A value of -0.1 means
 // that the prediction is 10% below the measurement.
-func (p *Point) Residual() float64 { return p.Fitted/p.Measured - 1 }
+func (c *MetricComparison) RelativeError() float64 { return c.FittedPrediction/c.Measured - 1 }
 
-// formatValue formats v for display in the unit of the point's metric.
-func (p *Point) formatValue(v float64) string {
-	if p.Metric == coresInUseMetric {
+// formatValue formats v for display in the unit of the compared metric.
+func (c *MetricComparison) formatValue(v float64) string {
+	if c.Metric == coresInUseMetric {
 		return fmt.Sprintf("%.3g cores", v)
 	}
 	return formatNanoseconds(1e9 * v)
@@ -41,23 +41,22 @@ func (p *Point) formatValue(v float64) string {
 // simulation.
 type fitTarget struct {
 	metric, statistic string
-	// modelError is the estimated systematic error of the model against a real cluster, as the
-	// standard deviation of the logarithm. It is larger for tail latencies, which depend on effects
-	// that are not modeled, such as other processes and CPU scheduling. It keeps the most precisely
-	// measured targets from dominating the fit.
-	modelError float64
-	// weight discounts correlated targets. The four statistics of one distribution move together,
-	// so they count as two targets.
-	weight float64
-	value  func(set *result.Set) float64 // returns NaN if the set lacks the metric
-	// scatter returns the standard deviation of the target's logarithm across replications, or NaN
-	// if it is unknown.
-	scatter func(set *result.Set) float64
+	// modelErrorLogStdDev is the estimated systematic error of the simulator against a real
+	// cluster, as the standard deviation of the logarithm. It is larger for tail latencies, which
+	// depend on effects that are not modeled, such as other processes and CPU scheduling. Including
+	// it keeps the most precisely measured statistics from dominating the fit.
+	modelErrorLogStdDev float64
+	// weight discounts correlated statistics in the fit. The p50, mean, p90 and p99 of one
+	// distribution move together, so each has a weight of 0.5.
+	weight    float64
+	valueFrom func(set *result.Set) float64 // extracts the statistic from a result; NaN if the metric is missing
+	// runToRunLogStdDev returns the standard deviation of the statistic's logarithm across the runs
+	// in a result, or NaN if it is unknown.
+	runToRunLogStdDev func(set *result.Set) float64
 }
 
-// coresInUseMetric names the target that distinguishes CPU work from waiting: the mean number of
-// cores that all brokers together use during the load. Latencies alone cannot separate a machine
-// with expensive requests from one with long delays.
+// coresInUseMetric names the mean number of cores that all brokers together use during the load.
+// The fit needs this metric because latencies alone cannot distinguish CPU work from waiting.
 const coresInUseMetric = "processors in use"
 
 // fitTargets returns the statistics of a scenario that the fit compares: the produce latency of
@@ -65,17 +64,17 @@ const coresInUseMetric = "processors in use"
 func fitTargets(spec *scenario.Spec) []fitTarget {
 	var all []fitTarget
 	for i := range spec.Producers {
-		all = append(all, distributionTargets("produce.latency{producer="+spec.Producers[i].Name+"}")...)
+		all = append(all, latencyFitTargets("produce.latency{producer="+spec.Producers[i].Name+"}")...)
 	}
 	for t := range spec.Topics {
 		if slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return slices.Contains(g.Topics, t) }) {
-			all = append(all, distributionTargets("delivery.latency{topic="+spec.Topics[t].Name+"}")...)
+			all = append(all, latencyFitTargets("delivery.latency{topic="+spec.Topics[t].Name+"}")...)
 		}
 	}
 	return append(all, fitTarget{
-		metric: coresInUseMetric, statistic: "mean", modelError: 0.1, weight: 1,
-		value:   func(set *result.Set) float64 { return coresInUse(spec, set) },
-		scatter: func(*result.Set) float64 { return 0.02 }, // small, because it is a mean over all requests of a run
+		metric: coresInUseMetric, statistic: "mean", modelErrorLogStdDev: 0.1, weight: 1,
+		valueFrom:         func(set *result.Set) float64 { return coresInUse(spec, set) },
+		runToRunLogStdDev: func(*result.Set) float64 { return 0.02 }, // CPU usage varies little, being a mean over all requests of a run
 	})
 }
 
@@ -83,7 +82,7 @@ func fitTargets(spec *scenario.Spec) []fitTarget {
 // order.
 func statisticNames() []string { return []string{"p50", "mean", "p90", "p99"} }
 
-func distributionTargets(metric string) []fitTarget {
+func latencyFitTargets(metric string) []fitTarget {
 	quantile := func(p float64) func(*result.Set) float64 {
 		return func(set *result.Set) float64 {
 			if m, found := set.Metric(metric); found {
@@ -105,13 +104,14 @@ func distributionTargets(metric string) []fitTarget {
 	scatterOf := func(name string) func(*result.Set) float64 {
 		return func(set *result.Set) float64 {
 			if m, found := set.Metric(metric); found {
-				return logStdDev(m.Column(name))
+				return logStdDev(m.PerRunValues(name))
 			}
 			return math.NaN()
 		}
 	}
-	// A result.Set keeps only three statistics per replication. The scatter of the 90th percentile
-	// is taken to lie between those of the median and the 99th percentile.
+	// A result.Set keeps only the mean, median and 99th percentile of each run. Estimate the
+	// run-to-run variation of the 90th percentile as the geometric mean of the variations of the
+	// median and the 99th percentile.
 	p90Scatter := func(set *result.Set) float64 { return math.Sqrt(scatterOf("p50")(set) * scatterOf("p99")(set)) }
 	kinds := statisticNames()
 	return []fitTarget{
@@ -122,9 +122,9 @@ func distributionTargets(metric string) []fitTarget {
 	}
 }
 
-// coresInUse returns the mean number of cores that a scenario's brokers used under load on the
-// hardware of spec, or NaN if the set lacks the metrics. Measured results report each broker's own
-// share of the cores, while a simulated shared machine reports one utilization for all its brokers.
+// coresInUse returns the mean number of cores that a scenario's brokers used under load, or NaN if
+// the result lacks the utilization metrics. A measured result reports each broker's utilization
+// separately. A simulation of brokers that share a machine reports one utilization for all of them.
 func coresInUse(spec *scenario.Spec, set *result.Set) float64 {
 	brokers := spec.Clusters[0].Brokers
 	utilization := func(label string) float64 {
@@ -144,12 +144,12 @@ func coresInUse(spec *scenario.Spec, set *result.Set) float64 {
 	return sum
 }
 
-// logTargetsOf returns the logarithm of every fit target in a result set, with NaN for targets that
-// were not observed.
-func logTargetsOf(spec *scenario.Spec, set *result.Set) []float64 {
+// logFitTargetValues returns the logarithm of every statistic that the fit compares, with NaN for
+// statistics that are missing from the result.
+func logFitTargetValues(spec *scenario.Spec, set *result.Set) []float64 {
 	var all []float64
 	for _, f := range fitTargets(spec) {
-		v := f.value(set)
+		v := f.valueFrom(set)
 		if !(v > 0) {
 			v = math.NaN()
 		}
@@ -197,7 +197,7 @@ func checkHealthy(spec *scenario.Spec, set *result.Set) error {
 	var failures []string
 	for _, name := range []string{"fencings", "elections.clean", "elections.unclean", "isr.shrinks", "records.lost.acked", "records.lost.expired"} {
 		if m, found := set.Metric(name); found && m.Mean > 0 {
-			failures = append(failures, fmt.Sprintf("%s %g", name, m.Mean*float64(len(result.DropNaN(m.Column("value"))))))
+			failures = append(failures, fmt.Sprintf("%s %g", name, m.Mean*float64(len(result.DropNaN(m.PerRunValues("value"))))))
 		}
 	}
 	if len(failures) > 0 {

@@ -7,14 +7,15 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// TestTranslateOffset compares the records that are read again with the figures of a reimplementation
-// of Kafka 4.3's OffsetSyncStore.updateSyncArray that received one offset sync every 101 records.
-func TestTranslateOffset(t *testing.T) {
+// TestMirrorMakerOffsetTranslationMatchesKafka checks how many records a consumer reads again after
+// its offset has been translated. The expected figures come from a reimplementation of Kafka 4.3's
+// OffsetSyncStore.updateSyncArray, with one offset sync every 101 records.
+func TestMirrorMakerOffsetTranslationMatchesKafka(t *testing.T) {
 	t.Parallel()
 	for _, want := range []struct{ lag, mean, maximum kafka.Offset }{
 		{50, 49, 99}, {1000, 499, 1614}, {10_000, 5000, 12_923}, {100_000, 50_018, 103_418},
 	} {
-		const from, period = 1_000_000, 2048 * offsetSyncInterval // one full period of the pattern of retained syncs
+		const from, period = 1_000_000, 2048 * recordsPerOffsetSync // the pattern of retained offset syncs repeats after this period
 		var sum, maximum kafka.Offset
 		for end := kafka.Offset(from); end < from+period; end++ {
 			reread := end - want.lag - translateOffset(end-want.lag, end)

@@ -1,0 +1,288 @@
+package timelapse
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/services"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A continuousSimulation covers a part of the day in which the services are simulated call by call
+// instead of extrapolated, such as a fault or an overload.
+type continuousSimulation struct {
+	*daySimulation
+	testbed                   *serviceTestbed
+	speedupStages             []speedupStage
+	appliedFaults             []*scenario.Fault
+	requestStats              []requestOutcomeStats
+	startedRequestsBySource   []float64 // requests started per request source, multiplied by the speedup
+	arrivalsInCurrentStage    float64   // requests and records simulated since the speedup last changed
+	stableSince               sim.Time  // testbed time of the last backlog, fault change or produce stall
+	hasBacklog                bool
+	backlogFarExceedsTimeouts bool  // the oldest queued request is at least twice as old as the longest total timeout
+	speedupHalvingCount       int   // times the speedup has been halved since the backlog began
+	speedupForNewBacklog      int64 // speedup to return to when a new backlog begins
+}
+
+// A speedupStage is a period of a continuous simulation in which one simulated second represents
+// speedup seconds of the day.
+type speedupStage struct {
+	testbedStart, dayStart sim.Time // start of the stage on the testbed's clock and on the day's clock
+	speedup                int64
+}
+
+const (
+	// minQueuedTicksForBacklog is the number of consecutive queue checks at which a service
+	// instance must have waiting calls to count as having a backlog.
+	minQueuedTicksForBacklog = 5
+	// The speedup is doubled only after at least minArrivalsPerSpeedupStage requests and records,
+	// and after minSettleTimesPerSpeedupStage times the services' settling time. Most incidents
+	// then end before any speedup, and few calls are in flight when the speedup changes, compared
+	// with the calls simulated.
+	minArrivalsPerSpeedupStage    = 2 * targetArrivalsPerSteadyState
+	minSettleTimesPerSpeedupStage = 4
+	// maxSpeedupHalvings limits how often the speedup is halved during one backlog. The limit is
+	// high enough to return to real time from any speedup. It prevents a backlog whose wait stays
+	// near the request timeouts for hours from being simulated in full detail.
+	maxSpeedupHalvings = 16
+	// minTicksPerDay is the fewest simulation steps into which the scenario's duration may be
+	// divided. It limits the speedup.
+	minTicksPerDay = 288
+)
+
+// simulateUntilSettled simulates the services call by call until they have settled and keep up with
+// the load, or the day is over.
+func (ds *daySimulation) simulateUntilSettled(ctx context.Context) error {
+	cs := &continuousSimulation{daySimulation: ds, requestStats: make([]requestOutcomeStats, len(ds.requestRateCurves)), startedRequestsBySource: make([]float64, len(ds.requestRateCurves)), speedupForNewBacklog: 1}
+	cs.warmUp()
+	from, loadEnds, last := ds.now, sim.Time(ds.spec.Duration), sim.Time(ds.spec.Duration+ds.spec.Drain)
+	for ds.now < loadEnds || ds.now < last && !cs.testbed.serviceRun.IsIdle() {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		cs.simulateNextTick(last)
+		if ds.now >= loadEnds || cs.testbed.now.Sub(cs.stableSince) < ds.settleTime || ds.isDisruptionNow() {
+			continue
+		}
+		steady, err := ds.currentSteadyState()
+		if err != nil {
+			return err
+		}
+		if steady.keepsUpWithLoad {
+			break
+		}
+	}
+	for caller := range cs.requestStats {
+		n, ended := ds.RequestsBetween(caller, from, ds.now), &cs.requestStats[caller]
+		if ds.now >= last && cs.startedRequestsBySource[caller] > ended.total() {
+			open := n * (1 - ended.total()/cs.startedRequestsBySource[caller])
+			ds.outcome.unfinishedRequestsBySource[caller], n = open, n-open
+		}
+		ds.outcome.requestStats[caller].addScaled(ended, n)
+	}
+	return nil
+}
+
+// warmUp creates the testbed and runs it briefly with the load and faults from just before the
+// current time, so that the services do not start idle.
+func (cs *continuousSimulation) warmUp() {
+	cs.testbed = cs.newTestbed(cs.maxCallingConsumers, rng.DeriveSeed(cs.Seed, uint64(cs.now)), cs.onRequestEnd)
+	cs.testbed.publishOutcome = cs.drawPublishOutcome
+	if cs.now > 0 {
+		cs.applyFaultsActiveAt(cs.now - 1)
+		cs.testbed.runAtLoad(cs.meanRates(max(0, cs.now.Add(-cs.tickInterval)), cs.now), warmupTicks*cs.tickInterval)
+		cs.testbed.resetCounters()
+	}
+	cs.speedupStages, cs.stableSince = []speedupStage{{cs.testbed.now, cs.now, 1}}, cs.testbed.now
+}
+
+// applyFaultsActiveAt starts and ends faults on the testbed so that they match those active at the given
+// time of day.
+func (cs *continuousSimulation) applyFaultsActiveAt(at sim.Time) {
+	active := cs.activeFaults(at)
+	for _, f := range cs.appliedFaults {
+		if !slices.Contains(active, f) {
+			cs.testbed.setFaultActive(f, false)
+		}
+	}
+	for _, f := range active {
+		if !slices.Contains(cs.appliedFaults, f) {
+			cs.testbed.setFaultActive(f, true)
+		}
+	}
+	cs.appliedFaults = active
+}
+
+// simulateNextTick simulates the services for one tick, which represents speedup ticks of the day,
+// and appends the results to the day's outcome.
+func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
+	if cs.isDisruptionNow() {
+		if cs.stableSince = cs.testbed.now; !cs.hasBacklog {
+			cs.startSpeedupStage(1)
+		}
+	}
+	cs.applyFaultsActiveAt(cs.now)
+	speedup := cs.speedupStages[len(cs.speedupStages)-1].speedup
+	x := IntervalResult{From: cs.now, To: min(cs.now.Add(time.Duration(speedup)*cs.tickInterval), firstAfter(cs.sortedDisruptionTimes, cs.now), last)}
+	if loadEnds := sim.Time(cs.spec.Duration); cs.now < loadEnds {
+		x.To = min(x.To, loadEnds)
+	}
+	load, took, answered := cs.meanRates(x.From, x.To), x.To.Sub(x.From)/time.Duration(speedup), cs.answeredRequestCount()
+	x.BusyThreadSecondsByService = cs.testbed.runAtLoad(load, took)
+	x.AnsweredRequests = cs.answeredRequestCount() - answered
+	for i := range x.BusyThreadSecondsByService {
+		x.BusyThreadSecondsByService[i] *= float64(speedup)
+		x.PublishedRecordsByService = append(x.PublishedRecordsByService, cs.testbed.publishedRecordsByService[i]*float64(speedup))
+		cs.outcome.totalSecondsToPublishByService[i] += cs.testbed.totalSecondsToPublishByService[i] * float64(speedup)
+	}
+	for caller, n := range cs.testbed.startedRequestsBySource {
+		cs.startedRequestsBySource[caller] += n * float64(speedup)
+	}
+	cs.testbed.resetCounters()
+	cs.arrivalsInCurrentStage += sum(load) * took.Seconds()
+	cs.outcome.Intervals, cs.outcome.PublishRatesMayDeviate, cs.now = append(cs.outcome.Intervals, x), true, x.To
+	cs.recordBacklogs(&x)
+	cs.adjustSpeedup(speedup)
+}
+
+func (cs *continuousSimulation) answeredRequestCount() (n float64) {
+	for i := range cs.requestStats {
+		n += cs.requestStats[i].countByOutcome[services.Answered]
+	}
+	return n
+}
+
+// recordBacklogs records which services had a backlog during interval x.
+func (cs *continuousSimulation) recordBacklogs(x *IntervalResult) {
+	queued := cs.testbed.consecutiveQueuedTicksByInstance
+	for i := range cs.spec.Services {
+		n := cs.spec.Services[i].Instances
+		if slices.Max(queued[:n]) >= minQueuedTicksForBacklog {
+			all := &cs.outcome.Backlogs
+			if at := slices.IndexFunc(*all, func(b BacklogPeriod) bool { return b.Service == i && b.To == x.From }); at >= 0 {
+				(*all)[at].To = x.To
+			} else {
+				*all = append(*all, BacklogPeriod{i, x.From, x.To})
+			}
+		}
+		queued = queued[n:]
+	}
+}
+
+// adjustSpeedup chooses how many seconds of the day one simulated second represents in the next
+// tick. The speedup is lowered at the start and end of a backlog, because timeouts decide the
+// outcome there. Each new backlog lowers it less, because a service at its limit builds up backlogs
+// repeatedly.
+func (cs *continuousSimulation) adjustSpeedup(speedup int64) {
+	was, hadSettled := cs.hasBacklog, cs.testbed.now.Sub(cs.stableSince) >= cs.settleTime
+	isStalled := slices.ContainsFunc(cs.ProduceStalls, func(x ProduceStall) bool { return x.From <= cs.now && cs.now < x.ResumeAt })
+	if cs.hasBacklog = slices.Max(cs.testbed.consecutiveQueuedTicksByInstance) >= minQueuedTicksForBacklog || cs.hasLagOnSharedService(cs.testbed); cs.hasBacklog || isStalled {
+		cs.stableSince = cs.testbed.now
+	}
+	wasDeep := cs.backlogFarExceedsTimeouts
+	cs.backlogFarExceedsTimeouts = cs.oldestQueuedRequestAge() >= 2*cs.maxTimeUntilRequestFails
+	switch {
+	case cs.hasBacklog && !was && hadSettled && speedup > cs.speedupForNewBacklog:
+		cs.startSpeedupStage(cs.speedupForNewBacklog)
+		cs.speedupForNewBacklog, cs.speedupHalvingCount = 2*cs.speedupForNewBacklog, 0
+	case cs.hasBacklog && wasDeep && !cs.backlogFarExceedsTimeouts && speedup > 1 && cs.speedupHalvingCount < maxSpeedupHalvings:
+		cs.speedupHalvingCount++
+		cs.changeSpeedupAndScaleBacklogs(speedup/2, cs.testbed.serviceRun.DoubleAbandonedBacklog)
+	case cs.arrivalsInCurrentStage >= minArrivalsPerSpeedupStage && cs.testbed.now.Sub(cs.speedupStages[len(cs.speedupStages)-1].testbedStart) >= cs.minSpeedupStageDuration(speedup) &&
+		time.Duration(2*speedup)*cs.tickInterval <= cs.spec.Duration/minTicksPerDay:
+		cs.changeSpeedupAndScaleBacklogs(2*speedup, cs.testbed.serviceRun.HalveBacklog)
+	}
+}
+
+// oldestQueuedRequestAge returns the age of the oldest request whose call is waiting for a thread.
+func (cs *continuousSimulation) oldestQueuedRequestAge() time.Duration {
+	since := cs.testbed.now
+	for i := range cs.testbed.consecutiveQueuedTicksByInstance {
+		since = min(since, cs.testbed.serviceRun.OldestQueuedRequestStart(i))
+	}
+	return cs.testbed.now.Sub(since)
+}
+
+// minSpeedupStageDuration returns how long to simulate at the given speedup before it may be
+// doubled. At low speedups the duration is longer while a backlog is building up, so that the
+// backlog can grow well beyond the request timeouts first.
+func (cs *continuousSimulation) minSpeedupStageDuration(speedup int64) time.Duration {
+	const longer, earlySpeedup = 8, 2
+	if cs.hasBacklog && !cs.backlogFarExceedsTimeouts && speedup <= earlySpeedup {
+		return longer * minSettleTimesPerSpeedupStage * cs.settleTime
+	}
+	return minSettleTimesPerSpeedupStage * cs.settleTime
+}
+
+// changeSpeedupAndScaleBacklogs switches to a new speedup. It resizes the queues and the consumer
+// lag so that they represent the same amount of work as before.
+func (cs *continuousSimulation) changeSpeedupAndScaleBacklogs(speedup int64, change func(instance int)) {
+	before := cs.speedupStages[len(cs.speedupStages)-1].speedup
+	cs.startSpeedupStage(speedup)
+	for i, samples := range cs.testbed.consecutiveQueuedTicksByInstance {
+		if samples >= minQueuedTicksForBacklog {
+			change(i)
+		}
+	}
+	for i := range cs.testbed.consumers {
+		cs.testbed.consumers[i].lag = cs.testbed.consumers[i].lag * int(before) / int(speedup)
+	}
+}
+
+// startSpeedupStage makes one simulated second represent speedup seconds of the day from now on.
+func (cs *continuousSimulation) startSpeedupStage(speedup int64) {
+	cs.speedupStages, cs.arrivalsInCurrentStage = append(cs.speedupStages, speedupStage{cs.testbed.now, cs.now, speedup}), 0
+}
+
+// toDayTime converts a time on the testbed's accelerated clock to the time of day, and returns the
+// speedup that applied then. The speedup is 0 during the warm-up, which is not counted.
+func (cs *continuousSimulation) toDayTime(at sim.Time) (speedup int64, day sim.Time) {
+	for i := len(cs.speedupStages) - 1; i >= 0; i-- {
+		if s := &cs.speedupStages[i]; s.testbedStart <= at {
+			return s.speedup, s.dayStart.Add(time.Duration(s.speedup) * at.Sub(s.testbedStart))
+		}
+	}
+	return 0, -1
+}
+
+// onRequestEnd counts a finished request, weighted by the speedup at its start. A request without a
+// timeout may have waited in a backlog that was shrunk when the speedup rose. Such a request also
+// stands for the removed ones, so it is weighted by the speedup at its end, and its latency is
+// measured in time of day.
+func (cs *continuousSimulation) onRequestEnd(now, since sim.Time, caller int, outcome services.RequestOutcome) {
+	weight, made := cs.toDayTime(since)
+	took := now.Sub(since)
+	if weight > 0 && cs.spec.Requests[caller].Timeout == scenario.Forever && took > cs.tickInterval {
+		var day sim.Time
+		weight, day = cs.toDayTime(now)
+		took = day.Sub(made)
+	}
+	if weight > 0 {
+		cs.requestStats[caller].addOutcome(outcome, took, weight)
+	}
+}
+
+// drawPublishOutcome returns the acknowledgement latency of a record that a service publishes, and
+// whether publishing succeeds.
+func (cs *continuousSimulation) drawPublishOutcome(now sim.Time, service int) (time.Duration, bool) {
+	speedup, day := cs.toDayTime(now)
+	ackLatency, draw := pickRandom(cs.AckLatenciesByService[service], &cs.testbed.random), cs.testbed.random.Float64()
+	for i := range cs.ProduceStalls {
+		x := &cs.ProduceStalls[i]
+		if x.Service != service || day < x.From || day >= x.Until {
+			continue
+		}
+		if draw -= x.StalledFraction; draw < 0 {
+			wait := min(x.ResumeAt, sim.Time(cs.spec.Duration+cs.spec.Drain).Add(cs.tickInterval)).Sub(day)
+			if wait > x.Timeout {
+				return x.Timeout, false
+			}
+			return ackLatency + max(0, wait)/time.Duration(speedup), true
+		}
+	}
+	return ackLatency, true
+}

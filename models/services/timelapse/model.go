@@ -1,0 +1,163 @@
+// Package timelapse simulates services over a whole day. It uses package services, which simulates
+// every call, but runs it for only a small part of the day:
+//
+//   - A LoadState is a load, rounded to one of a few levels, together with the active faults. If
+//     the services keep up in a state, a few simulated seconds represent all the hours spent in it
+//     (SteadyState).
+//   - When a fault starts or ends, Kafka stalls a service, or the services fall behind, they are
+//     simulated continuously until they have settled. A long such period is sped up: one second
+//     represents two, then four, and each backlog is halved. The reverse happens as the backlog
+//     ends. A backlog grows and shrinks with the difference of two rates, so this scaling preserves
+//     its course (the fluid limit of a queue: Chen and Yao, Fundamentals of Queueing Networks,
+//     2001, ch. 6), while service times and timeouts are unchanged.
+//
+// The package does not model Kafka. The caller supplies acknowledgement latencies and the records
+// that groups receive, and gets back the published rates and the consumers' processing times.
+package timelapse
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A Model holds the precomputed data about a scenario's services that all simulated days share. It
+// is read-only.
+type Model struct {
+	spec                     *scenario.Spec
+	requestRateCurves        []*workload.Curve // rate of each request source
+	callsPerRequest          [][]float64       // calls that one request causes, indexed by request source and service
+	maxCallingConsumers      []int             // most consumers that call services at once, per group
+	sharesServiceByGroup     []bool            // per consumer group, whether it calls a service that has other callers too
+	tickInterval             time.Duration     // length of one simulation step, after which the queues are checked
+	maxTimeUntilRequestFails time.Duration     // longest time until a request with a timeout finally fails
+	settleTime               time.Duration     // how long the services need to settle after a fault or stall
+	intervalBoundaries       []sim.Time        // sorted times that divide the day into intervals of nearly constant load
+}
+
+const (
+	// intervalsPerDay is the number of intervals into which the scenario's duration is divided: one
+	// per minute of a day.
+	intervalsPerDay = 1440
+	// loadLevelCount is the number of load levels between zero and the peak. Each level is simulated at
+	// its upper end.
+	loadLevelCount = 32
+	// minTicksToDetectBacklog is the number of consecutive queue checks needed to distinguish a
+	// lasting backlog from a transient queue.
+	minTicksToDetectBacklog = 10
+)
+
+// NewModel precomputes the data for simulating a scenario's services.
+func NewModel(spec *scenario.Spec) *Model {
+	m := &Model{spec: spec, intervalBoundaries: []sim.Time{sim.Time(spec.Duration)}}
+	for i := range spec.Services {
+		m.tickInterval += 4 * (spec.Services[i].Time.Time + 2*spec.Services[i].Network) // one simulation step must be long compared with a call
+	}
+	m.tickInterval = max(m.tickInterval, time.Second)
+	for at := time.Duration(0); at < spec.Duration; at += max(spec.Duration/intervalsPerDay, m.tickInterval) {
+		m.intervalBoundaries = append(m.intervalBoundaries, sim.Time(at))
+	}
+	for i := range spec.Requests {
+		q := &spec.Requests[i]
+		m.requestRateCurves, m.callsPerRequest = append(m.requestRateCurves, workload.NewCurve(q.Rate, spec.Duration)), append(m.callsPerRequest, spec.CallFanOut(q.To))
+		m.intervalBoundaries = append(m.intervalBoundaries, m.requestRateCurves[i].Breakpoints()...)
+		attemptSeconds := q.Backoff.Seconds()
+		if q.Timeout != scenario.Forever {
+			attemptSeconds += q.Timeout.Seconds()
+		}
+		m.maxTimeUntilRequestFails = max(m.maxTimeUntilRequestFails, time.Duration(min(attemptSeconds*float64(q.Retries+1), spec.Duration.Seconds())*float64(time.Second)))
+	}
+	m.settleTime = max(m.maxTimeUntilRequestFails, minTicksToDetectBacklog*m.tickInterval)
+	slices.Sort(m.intervalBoundaries)
+	m.intervalBoundaries = slices.Compact(m.intervalBoundaries)
+	callers := slices.Clone(m.callsPerRequest)
+	for g := range spec.Groups {
+		m.maxCallingConsumers = append(m.maxCallingConsumers, countCallingConsumers(spec, &spec.Groups[g]))
+		callers = append(callers, spec.CallFanOut(spec.Groups[g].Processing.Calls...))
+	}
+	for own := len(m.callsPerRequest); own < len(callers); own++ {
+		m.sharesServiceByGroup = append(m.sharesServiceByGroup, hasSharedService(callers, own))
+	}
+	return m
+}
+
+// countCallingConsumers returns how many consumers of a group can call services at the same time.
+// Consumers without a partition are idle and do not count.
+func countCallingConsumers(spec *scenario.Spec, g *scenario.Group) int {
+	if len(g.Processing.Calls) == 0 {
+		return 0
+	}
+	partitions := 0
+	for _, t := range g.Topics {
+		partitions += spec.Topics[t].Partitions
+	}
+	return min(g.MaxMembers(), partitions)
+}
+
+// hasSharedService reports whether the caller with index one uses a service that another caller
+// uses too. callers holds the calls per service of each request source and consumer group.
+func hasSharedService(callers [][]float64, one int) bool {
+	for other := range callers {
+		for s, calls := range callers[other] {
+			if other != one && calls > 0 && callers[one][s] > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// MaxCallingConsumers returns the most consumers of a group that call services at the same time.
+func (m *Model) MaxCallingConsumers(group int) int { return m.maxCallingConsumers[group] }
+
+// RequestsBetween returns the number of requests that the request source with index caller makes
+// between two times.
+func (m *Model) RequestsBetween(caller int, from, to sim.Time) float64 {
+	return m.requestRateCurves[caller].Integral(to) - m.requestRateCurves[caller].Integral(from)
+}
+
+// CallsBetween returns the number of calls to a service that the request source with index caller
+// causes between two times, if no call fails.
+func (m *Model) CallsBetween(caller, service int, from, to sim.Time) float64 {
+	return m.callsPerRequest[caller][service] * m.RequestsBetween(caller, from, to)
+}
+
+func (m *Model) totalCallsBetween(service int, from, to sim.Time) (sum float64) {
+	for caller := range m.requestRateCurves {
+		sum += m.CallsBetween(caller, service, from, to)
+	}
+	return sum
+}
+
+// BaselinePublishRate returns the rate at which a service publishes records if no call fails.
+func (m *Model) BaselinePublishRate(service int) *workload.Curve {
+	var all []IntervalResult
+	for i := 1; i < len(m.intervalBoundaries); i++ {
+		all = append(all, IntervalResult{From: m.intervalBoundaries[i-1], To: m.intervalBoundaries[i]})
+	}
+	return m.stepCurveFromIntervals(all, func(x *IntervalResult) float64 { return m.totalCallsBetween(service, x.From, x.To) })
+}
+
+// stepCurveFromIntervals returns a piecewise constant rate curve. The rate in each interval is the
+// result of the records function divided by the interval's length.
+func (m *Model) stepCurveFromIntervals(all []IntervalResult, records func(*IntervalResult) float64) *workload.Curve {
+	c := scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1}
+	for i := range all {
+		x := &all[i]
+		c.Points = append(c.Points, scenario.RatePoint{At: time.Duration(x.From), Rate: rateOf(records(x), x.To.Sub(x.From))})
+	}
+	return workload.NewCurve(c, m.spec.Duration)
+}
+
+// roundUpToLoadLevel rounds a rate up to the next multiple of peak/loadSteps.
+func roundUpToLoadLevel(rate, peak float64) float64 {
+	if peak <= 0 {
+		return 0
+	}
+	const rounding = 1e-6 // tolerance for a sum of rates that equals the peak
+	return math.Ceil(rate/peak*loadLevelCount-rounding) * peak / loadLevelCount
+}

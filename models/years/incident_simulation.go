@@ -1,0 +1,140 @@
+package years
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+const (
+	// incidentWarmupTime is how long the simulation of an incident runs before the first fault, so
+	// that consumer groups have started.
+	incidentWarmupTime = 30 * time.Minute
+	// incidentCooldownTime is how long the simulation of an incident continues after the last fault
+	// ends, so that consumers can catch up.
+	incidentCooldownTime = 2 * time.Hour
+	// maxCatchUpTime limits how far the simulation of an incident is extended for brokers that have
+	// not caught up.
+	maxCatchUpTime = 7 * 24 * time.Hour
+)
+
+// An incidentImpact holds the impact of an incident relative to a fault-free run, and the periods
+// in which its brokers were down or out of sync.
+type incidentImpact struct {
+	metricImpacts           metricValues
+	outages                 []flow.Outage
+	leavesReplicaUnaffected bool // every partition kept an unaffected replica
+	lossExposure
+}
+
+// simulateWithFaults runs the flow model once, for the given duration and with only the given
+// faults. It returns the run's summary and metric values.
+func (s *Study) simulateWithFaults(ctx context.Context, sampler *impact.Sampler, faults []scenario.Fault, duration time.Duration, number int) (flow.Summary, metricValues, error) {
+	c, err := s.flowModelWithFaults(faults, duration).NewRunner(sampler).Summarize(ctx, number)
+	if err != nil {
+		return c, nil, err
+	}
+	return c, s.metrics.valuesOf(c.Sheet.Observations()), nil
+}
+
+// flowModelWithFaults returns a flow model of the scenario with the given faults and duration.
+func (s *Study) flowModelWithFaults(faults []scenario.Fault, duration time.Duration) *flow.Model {
+	spec := *s.layout.spec
+	spec.Faults, spec.Duration, spec.Warmup = faults, duration, 0
+	return flow.NewWithKeyShares(&spec, s.layout.partitionShareCache).WithHistory(s.layout.oldestRecordAge(), s.layout.spec.Duration)
+}
+
+// simulationDuration returns how long the flow model runs for the incident.
+func (x *incident) simulationDuration() time.Duration {
+	end := time.Duration(0)
+	for i := range x.faults {
+		end = max(end, x.faults[i].At+x.faults[i].Duration)
+	}
+	return (end + incidentCooldownTime + x.extraRunTime).Round(time.Hour)
+}
+
+// samplerFor returns the sampler that provides the impact of x.
+func (s *Study) samplerFor(x *incident) *impact.Sampler {
+	switch {
+	case len(x.faults) > 1:
+		return s.MultiFaultSampler
+	case x.usesHighPrecisionSampler:
+		return s.HighPrecisionSampler
+	}
+	return s.Sampler
+}
+
+// measureImpact simulates an incident and stores its impact relative to a fault-free run of the
+// same length.
+func (s *Study) measureImpact(ctx context.Context, x *incident) error {
+	if len(x.faults) == 0 {
+		x.metricImpacts, x.leavesReplicaUnaffected = make(metricValues, len(s.metrics.columns)), true
+		return nil
+	}
+	s.extendRunForCatchUp(ctx, x)
+	duration := x.simulationDuration()
+	c, values, err := s.simulateWithFaults(ctx, s.samplerFor(x), x.faults, duration, x.runIndex)
+	if err != nil {
+		return err
+	}
+	for i := range c.Outages {
+		c.Outages[i].To = min(c.Outages[i].To, sim.Time(duration))
+	}
+	_, baseline, err := s.simulateWithFaults(ctx, s.Sampler, nil, duration, x.runIndex)
+	if err != nil {
+		return err
+	}
+	x.metricImpacts, x.outages = s.metrics.excessOverBaseline(values, baseline), c.Outages
+	x.leavesReplicaUnaffected, x.lossExposure = s.layout.leavesReplicaUnaffected(x), s.layout.lossExposureOf(x)
+	return nil
+}
+
+// extendRunForCatchUp makes the simulation of an incident long enough for its brokers to recover
+// and catch up.
+func (s *Study) extendRunForCatchUp(ctx context.Context, x *incident) {
+	inSyncAt := func(duration time.Duration) (at sim.Time) {
+		for _, o := range s.flowModelWithFaults(x.faults, duration).Outages(ctx, x.runIndex) {
+			at = max(at, o.To)
+		}
+		return at
+	}
+	x.extraRunTime = 0
+	if duration := x.simulationDuration(); inSyncAt(duration) > sim.Time(duration) {
+		x.extraRunTime = min(inSyncAt(duration+maxCatchUpTime).Sub(0)-duration, maxCatchUpTime-incidentCooldownTime) + incidentCooldownTime
+	}
+}
+
+// progressCounter returns a function that reports one more finished incident. The function is safe
+// for concurrent use.
+func (s *Study) progressCounter(description string, total int) func() {
+	var lock sync.Mutex
+	done := 0
+	return func() {
+		lock.Lock()
+		defer lock.Unlock()
+		done++
+		if s.Progress != nil {
+			s.Progress(description, done, total)
+		}
+	}
+}
+
+// firstErrorPreferringNonCancellation returns the first error that is not a cancellation, or a cancellation if there is
+// no other error.
+func firstErrorPreferringNonCancellation(errs []error) error {
+	var found error
+	for _, err := range errs {
+		if err != nil && (found == nil || errors.Is(found, context.Canceled)) {
+			found = err
+		}
+	}
+	return found
+}
+
+func outageDuration(o flow.Outage) time.Duration { return o.To.Sub(o.From) }

@@ -1,0 +1,186 @@
+package drill
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result/scrape"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Names of the generated alert rules.
+const (
+	offlinePartitionsAlert = "KafkaPartitionsOffline"
+	uncleanElectionAlert   = "KafkaUncleanElection"
+	noControllerAlert      = "KafkaNoActiveController"
+	brokerDownAlert        = "KafkaDown"
+	exporterDownAlert      = "KafkaExporterDown"
+	underMinISRAlert       = "KafkaUnderMinISR"
+	underReplicatedAlert   = "KafkaUnderReplicated"
+	topicSilentAlert       = "KafkaTopicSilent"
+	lagHighAlert           = "ConsumerLagHigh"
+	partitionLagAlert      = "ConsumerPartitionBehind"
+)
+
+// A ruleTemplate defines a generated alert rule, except for its threshold and "for" duration, which
+// are fitted later.
+type ruleTemplate struct {
+	name                    string
+	scopeLabels             []scenario.Label // labels of the rule's cluster, topic or consumer group; may be empty
+	expr                    string           // PromQL: a complete condition, or the value to compare with the threshold
+	conditionKind           conditionKind
+	minThreshold            float64 // lower bound for the fitted threshold
+	minForDurationInScrapes int     // lower bound for "for": healthy real clusters can meet the condition this long
+	severity                string
+	summary                 string // template for the summary annotation
+	firstResponseAdvice     string // what the operator should do first when the alert fires
+}
+
+// A conditionKind specifies how the value of a rule's expression triggers the alert.
+type conditionKind uint8
+
+const (
+	booleanCondition    conditionKind = iota // alert whenever the expression returns a result
+	alertAboveThreshold                      // alert when the expression's value exceeds a threshold
+	alertBelowThreshold
+)
+
+// selector returns a PromQL selector for a metric with the job label, the cluster's labels and any
+// additional labels.
+func (d *Drill) selector(name, job string, cluster int, more ...scenario.Label) string {
+	all := slices.Concat([]scenario.Label{{Name: "job", Value: d.faultFreeSpec.Scrape.JobName(job)}}, d.faultFreeSpec.Scrape.Labels, d.clusterLabels(cluster), more)
+	var parts []string
+	for _, l := range all {
+		parts = append(parts, fmt.Sprintf("%s=%q", l.Name, l.Value))
+	}
+	return name + "{" + strings.Join(parts, ", ") + "}"
+}
+
+// clusterLabels returns the labels that distinguish a cluster from the others, or nil if there is
+// only one.
+func (d *Drill) clusterLabels(cluster int) []scenario.Label {
+	if len(d.faultFreeSpec.Clusters) == 1 {
+		return nil
+	}
+	return []scenario.Label{{Name: "cluster", Value: scrape.ClusterName(&d.faultFreeSpec.Clusters[cluster])}}
+}
+
+// ruleTemplates returns the alert rule templates for all clusters, topics and consumer groups, most
+// informative first. They use the metrics of kafka_exporter and the JMX exporter.
+func (d *Drill) ruleTemplates() (all []ruleTemplate) {
+	for c := range d.faultFreeSpec.Clusters {
+		all = append(all, d.clusterRuleTemplates(c)...)
+	}
+	for t := range d.faultFreeSpec.Topics {
+		all = append(all, d.topicRuleTemplates(t)...)
+	}
+	for g := range d.faultFreeSpec.Groups {
+		all = append(all, d.consumerGroupRuleTemplates(g)...)
+	}
+	return all
+}
+
+// rateWindow returns the range for rate queries: at least four scrapes, so that one may be missing,
+// and at least a minute.
+func (d *Drill) rateWindow() string {
+	return promDuration(max(time.Minute, 4*d.faultFreeSpec.Scrape.EffectiveInterval()))
+}
+
+func (d *Drill) clusterRuleTemplates(c int) []ruleTemplate {
+	jmx := func(name string) string { return d.selector(name, scenario.JobKafka, c) }
+	scope := d.clusterLabels(c)
+	all := []ruleTemplate{
+		{
+			name: offlinePartitionsAlert, scopeLabels: scope, expr: "max(" + jmx("kafka_controller_kafkacontroller_offlinepartitionscount") + ") > 0", severity: "critical",
+			summary:             "{{ $value }} partitions have no leader: nobody can write or read them.",
+			firstResponseAdvice: "Start the broker that led them last; kafka-topics.sh --describe --unavailable-partitions names them. An unclean election loses acknowledged records.",
+		}, {
+			name: uncleanElectionAlert, scopeLabels: scope, severity: "critical",
+			expr:                "max(increase(" + jmx("kafka_controller_controllerstats_uncleanleaderelections_total") + "[" + d.rateWindow() + "])) > 0",
+			summary:             "A replica that was not in sync became leader: acknowledged records may be gone.",
+			firstResponseAdvice: "Find the partitions in the controller's log, and tell their producers from when on to send again.",
+		}, {
+			name: noControllerAlert, scopeLabels: scope, minForDurationInScrapes: 1, severity: "critical",
+			expr:                "(sum(" + jmx("kafka_controller_kafkacontroller_activecontrollercount") + ") or vector(0)) != 1",
+			summary:             "The cluster has {{ $value }} active controllers: no leader is elected when a broker fails.",
+			firstResponseAdvice: "Bring back a majority of the controllers; kafka-metadata-quorum.sh describe --status shows who is missing. Restart no broker meanwhile.",
+		}, {
+			name: brokerDownAlert, scopeLabels: scope, expr: jmx("up") + " == 0", severity: "critical",
+			summary:             "{{ $labels.instance }} has not answered for longer than a restart takes.",
+			firstResponseAdvice: "See whether its process runs and what its log ends with. Restart no other broker until it is back in sync.",
+		},
+	}
+	if !slices.ContainsFunc(d.faultFreeSpec.Groups, func(g scenario.Group) bool { return g.Cluster == c }) {
+		return all // only consumer lag rules need kafka_exporter, so do not monitor it
+	}
+	// After a broker stops responding, the exporter hangs for one or two of its timeouts and then recovers.
+	return append(all, ruleTemplate{
+		name: exporterDownAlert, scopeLabels: scope, expr: d.selector("up", scenario.JobKafkaExporter, c) + " == 0", severity: "warning",
+		minForDurationInScrapes: max(1, int(2*scrape.ExporterTimeout/d.faultFreeSpec.Scrape.EffectiveInterval())),
+		summary:                 "Prometheus cannot scrape kafka_exporter, so the consumer lag alerts cannot fire.",
+		firstResponseAdvice:     "Check that the exporter is running. It hangs while a broker in the cluster's metadata does not respond to it.",
+	})
+}
+
+func (d *Drill) topicRuleTemplates(t int) (all []ruleTemplate) {
+	topic := &d.faultFreeSpec.Topics[t]
+	label := scenario.Label{Name: "topic", Value: topic.Name}
+	scope := append(d.clusterLabels(topic.Cluster), label)
+	// These rules read the brokers' own metrics. kafka_exporter counts a reassignment as under-replication,
+	// and hangs when a broker stops responding.
+	anyPartition := func(name string) string {
+		return "sum(" + d.selector("kafka_cluster_partition_"+name, scenario.JobKafka, topic.Cluster, label) + ") > 0"
+	}
+	if minISR := topic.EffectiveMinISR(); minISR > 1 {
+		all = append(all, ruleTemplate{
+			name: underMinISRAlert, scopeLabels: scope, expr: anyPartition("underminisr"), severity: "critical",
+			summary:             fmt.Sprintf("{{ $value }} partitions of %s have fewer than %d in-sync replicas: writes with acks=all are rejected, and consumers get no new records.", topic.Name, minISR),
+			firstResponseAdvice: "Bring back the brokers that kafka-topics.sh --describe --under-min-isr-partitions lacks in the ISR, before producers give up.",
+		})
+	}
+	if topic.ReplicationFactor > 1 {
+		all = append(all, ruleTemplate{
+			name: underReplicatedAlert, scopeLabels: scope, expr: anyPartition("underreplicated"), severity: "warning",
+			summary:             "{{ $value }} partitions of " + topic.Name + " have lacked a replica for longer than a restart takes.",
+			firstResponseAdvice: "Find the broker that they have in common with kafka-topics.sh --describe --under-replicated-partitions, and look at its process, disk and network.",
+		})
+	}
+	if offeredRecordsPerSecond(d.baseline.spec, t) > 0 {
+		all = append(all, ruleTemplate{
+			name: topicSilentAlert, scopeLabels: scope, conditionKind: alertBelowThreshold, severity: "warning",
+			expr:                "sum(rate(" + d.selector("kafka_server_brokertopicmetrics_messagesin_total", scenario.JobKafka, topic.Cluster, label) + "[" + d.rateWindow() + "]))",
+			summary:             topic.Name + " gets {{ $value | humanize }} records a second, far less than at any time of a healthy day.",
+			firstResponseAdvice: "If no alert about brokers fires, look at the producers: whether they run, and which errors they log.",
+		})
+	}
+	return all
+}
+
+func (d *Drill) consumerGroupRuleTemplates(g int) []ruleTemplate {
+	group := &d.faultFreeSpec.Groups[g]
+	label := scenario.Label{Name: "consumergroup", Value: group.Name}
+	scope := append(d.clusterLabels(group.Cluster), label)
+	// A group that keeps up still lags by the records produced since its last commit. Scrapes that
+	// are in phase with the commits show only part of that lag.
+	uncommitted, partitions := 0.0, 0
+	for _, t := range group.Topics {
+		uncommitted += minThresholdFactor * offeredRecordsPerSecond(d.baseline.spec, t) * group.Config.AutoCommitInterval.Seconds()
+		partitions += d.faultFreeSpec.Topics[t].Partitions
+	}
+	const minLagRecords = 10 // a smaller lag is insignificant at any rate
+	return []ruleTemplate{
+		{
+			name: lagHighAlert, scopeLabels: scope, conditionKind: alertAboveThreshold, minThreshold: max(minLagRecords, uncommitted), severity: "critical",
+			expr:                "sum(" + d.selector("kafka_consumergroup_lag_sum", scenario.JobKafkaExporter, group.Cluster, label) + ")",
+			summary:             group.Name + " is {{ $value | humanize }} records behind, more and for longer than in a deploy.",
+			firstResponseAdvice: "Run kafka-consumer-groups.sh --describe --group " + group.Name + ". Without members, start them; else look at what they call, or add members.",
+		}, {
+			name: partitionLagAlert, scopeLabels: scope, conditionKind: alertAboveThreshold, minThreshold: max(minLagRecords, uncommitted/float64(partitions)), severity: "warning",
+			expr:                "max(" + d.selector("kafka_consumergroup_lag", scenario.JobKafkaExporter, group.Cluster, label) + ")",
+			summary:             group.Name + " is {{ $value | humanize }} records behind on one partition.",
+			firstResponseAdvice: "Find the member that has it with kafka-consumer-groups.sh --describe --group " + group.Name + ", and see what it waits for; restart it if it hangs.",
+		},
+	}
+}
