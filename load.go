@@ -75,7 +75,7 @@ func readScenario(name string) ([]byte, error) {
 }
 
 func readFile(name string) ([]byte, error) {
-	file, err := os.Open(name) //nolint:forbidigo // a library has no session, and writes no files
+	file, err := os.Open(name) //nolint:forbidigo // the library API has no session and only reads files
 	if err != nil {
 		return nil, err
 	}

@@ -17,7 +17,7 @@ func registerDifferenceTableFlag() *string {
 	return flag.String("day.table", "", "a file for a table of the differences that TestFlowModelAccuracy finds")
 }
 
-var differenceTableFlag = registerDifferenceTableFlag() //nolint:gochecknoglobals // flags are registered before tests run
+var differenceTableFlag = registerDifferenceTableFlag() //nolint:gochecknoglobals // flags must be registered before the tests run
 
 // A modelDifference is the error of the flow model's mean for one metric and scenario, and the
 // uncertainty of that error. Both are fractions of the batch model's mean.

@@ -24,7 +24,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-//nolint:gochecknoglobals // flags are registered before tests run
+//nolint:gochecknoglobals // flags must be registered before the tests run
 var accuracyRunsFlag = flag.Int("day.runs", 0, "runs of each plane in TestFlowModelAccuracy; 0: 8 or 20, and 60 in make long")
 
 // accuracyTestRunCount returns how many runs of each model TestFlowModelAccuracy compares. Scenarios that

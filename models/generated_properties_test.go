@@ -176,7 +176,7 @@ func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Sp
 func labelsOfUnaffectedClients(spec *scenario.Spec, f *scenario.Fault) (labels []string) {
 	producer, group := -1, -1
 	for _, target := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
-		switch target.Kind { //nolint:exhaustive // the others are not single clients
+		switch target.Kind { //nolint:exhaustive // other targets are not individual clients
 		case scenario.TargetProducer:
 			producer = target.Producer
 		case scenario.TargetGroupMember, scenario.TargetConsumerNode:

@@ -14,7 +14,7 @@ import (
 
 func registerYearlyTestFlag(name, usage string) *int { return flag.Int("years."+name, 0, usage) }
 
-//nolint:gochecknoglobals // flags are registered before tests run
+//nolint:gochecknoglobals // flags must be registered before the tests run
 var (
 	batchRunCountFlag       = registerYearlyTestFlag("runs", "runs of the truth model in TestYearlyModelMatchesBatchModel; 0: it is skipped")
 	yearlyEstimateCountFlag = registerYearlyTestFlag("estimates", "years that TestYearlyIntervalCoverage estimates; 0: it is skipped")

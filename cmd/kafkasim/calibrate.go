@@ -144,7 +144,7 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 // Otherwise the paths are measurements, and it returns nil.
 func (s *session) profileToRefit(paths []string) (*calibrate.Profile, error) {
 	if len(paths) != 1 || !(strings.HasSuffix(paths[0], ".yaml") || strings.HasSuffix(paths[0], ".yml")) {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil //nolint:nilnil // nil means that the arguments name no profile
 	}
 	return s.loadProfile(paths[0])
 }

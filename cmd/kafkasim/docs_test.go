@@ -320,5 +320,5 @@ func mainForDocCommands() {
 		}
 		return models.Simulate(ctx, spec, o)
 	}
-	os.Exit(p.run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) //nolint:forbidigo // it is the main of a command
+	os.Exit(p.run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) //nolint:forbidigo // this function is the entry point of a test command
 }

@@ -156,7 +156,7 @@ type outputFile struct {
 // path is reported early. It returns nil if path is empty or "-" (stdout).
 func (m *fileManager) createOutput(path string) (*outputFile, error) {
 	if path == "" || path == "-" {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil //nolint:nilnil // nil means that the path names no file
 	}
 	m.mutex.Lock()
 	defer m.mutex.Unlock()

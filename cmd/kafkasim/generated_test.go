@@ -191,7 +191,7 @@ func mainWithPeakMemory() {
 			panic(err)
 		}
 	}
-	os.Exit(code) //nolint:forbidigo // it is the main of a command
+	os.Exit(code) //nolint:forbidigo // this function is the entry point of a test command
 }
 
 var (

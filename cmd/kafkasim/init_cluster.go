@@ -150,7 +150,7 @@ type metricHistoryQuery struct {
 // --prometheus was not given.
 func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) (*metricHistoryQuery, error) {
 	if flags.prometheusURL == "" {
-		return nil, nil //nolint:nilnil // nobody is asked
+		return nil, nil //nolint:nilnil // nil means that no Prometheus URL was given
 	}
 	if target == "" {
 		return nil, usageError(errors.New("--prometheus writes a table beside the scenario; name the scenario's file"))

@@ -133,7 +133,7 @@ func fakeProgram() program {
 
 // fakeMain is the entry point of the kafkasim-fake command in the test scripts.
 func fakeMain() {
-	os.Exit(fakeProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) //nolint:forbidigo // it is the main of a command
+	os.Exit(fakeProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) //nolint:forbidigo // this function is the entry point of a test command
 }
 
 // leaderCrashScenario is a small scenario in which a partition leader crashes.

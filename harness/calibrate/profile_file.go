@@ -25,7 +25,7 @@ type calibrationData struct {
 	Warnings          []string           `json:"warnings"`
 }
 
-// Write writes the profile in the format that scenarios.ParseHardware and Read accept. The hardware
+// Write writes the profile in the format that parse.ParseHardware and Read accept. The hardware
 // parameters come first, with the uncertainty of each estimated one, followed by the calibration
 // data.
 func (p *Profile) Write(w io.Writer) error {

@@ -17,7 +17,7 @@ import (
 // temporary directory. It is not reentrant.
 func AcquireMachineLock(ctx context.Context) (release func(), err error) {
 	path := filepath.Join(os.TempDir(), "kafkasim-kafka.lock")
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644) //nolint:gosec // other users may wait for it too
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644) //nolint:gosec // other users must be able to open the lock file
 	if err != nil {
 		return nil, fmt.Errorf("the lock that keeps real clusters apart cannot be opened: %w", err)
 	}

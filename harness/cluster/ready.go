@@ -53,7 +53,7 @@ func (c *Cluster) AwaitReady(ctx context.Context, timeout time.Duration) error {
 // an error with the last lines of its log.
 func (n *Node) watchForExit(ctx context.Context) error {
 	if _, err := n.WaitForExit(ctx); err != nil {
-		return nil //nolint:nilerr // the wait is over because the cluster is ready, or is given up by another
+		return nil //nolint:nilerr // the wait was canceled because the cluster is ready or its startup was aborted
 	}
 	lines, err := n.containerLogs(ctx, "15")
 	if err != nil {

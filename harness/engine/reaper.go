@@ -22,7 +22,7 @@ func disableReaperIfUnavailable(ctx context.Context, docker client.APIClient, ou
 	if os.Getenv(disableVar) != "" {
 		return nil
 	}
-	name := path.Join(os.Getenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"), testcontainers.ReaperDefaultImage) //nolint:staticcheck // its name is nowhere else
+	name := path.Join(os.Getenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"), testcontainers.ReaperDefaultImage) //nolint:staticcheck // only this deprecated constant has the reaper's image name
 	noAuth := func() string { return "" }                                                                   // looking up credentials would load testcontainers' configuration too early
 	if _, err := inspectOrPullImage(ctx, docker, name, noAuth); err == nil || ctx.Err() != nil {
 		return ctx.Err()
@@ -38,7 +38,7 @@ func startReaper(ctx context.Context, provider *testcontainers.DockerProvider) e
 	if provider.Config().RyukDisabled {
 		return nil
 	}
-	reaper, err := testcontainers.NewReaper(ctx, testcontainers.SessionID(), restrictedPortProvider{provider}, "") //nolint:staticcheck // nothing else starts one whose port is not everybody's
+	reaper, err := testcontainers.NewReaper(ctx, testcontainers.SessionID(), restrictedPortProvider{provider}, "") //nolint:staticcheck // only this deprecated function can start a reaper with a restricted port
 	if err == nil {
 		_, err = reaper.Connect()
 	}

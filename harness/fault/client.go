@@ -32,7 +32,7 @@ func (e *Executor) injectClientFault(i int, f *scenario.Fault) (healFunc, error)
 	}
 	if len(affected) == 0 {
 		e.recordFaultSkipped(i, "its target is down already")
-		return nil, nil //nolint:nilnil // a fault that hits nothing has nothing to heal
+		return nil, nil //nolint:nilnil // a skipped fault needs no heal function
 	}
 	e.recordFaultInjected(i, first, nil)
 	return func(context.Context) (last time.Time, err error) {
@@ -118,7 +118,7 @@ func (e *Executor) stopPod(refs []ClientRef) (pod []Process, first time.Time, er
 }
 
 func applyClientFault(p Process, f *scenario.Fault) (time.Time, error) {
-	switch f.Kind { //nolint:exhaustive // begin sends no other kind here
+	switch f.Kind { //nolint:exhaustive // inject passes only client faults
 	case scenario.ConsumerCrash, scenario.ProducerCrash, scenario.ServiceCrash:
 		return p.Kill()
 	case scenario.ConsumerPause:
@@ -133,7 +133,7 @@ func applyClientFault(p Process, f *scenario.Fault) (time.Time, error) {
 }
 
 func healClient(p Process, kind scenario.FaultKind) (time.Time, error) {
-	switch kind { //nolint:exhaustive // as above
+	switch kind { //nolint:exhaustive // only client faults are passed to healClient
 	case scenario.ConsumerPause:
 		return p.Resume()
 	case scenario.SlowDownstream:

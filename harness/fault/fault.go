@@ -279,7 +279,7 @@ type healFunc func(ctx context.Context) (time.Time, error)
 // inject injects a fault immediately. It returns a function that heals the fault, or nil if there
 // is nothing to heal.
 func (e *Executor) inject(ctx context.Context, i int, f *scenario.Fault) (healFunc, error) {
-	switch f.Kind { //nolint:exhaustive // those that Refused names do not come here
+	switch f.Kind { //nolint:exhaustive // the kinds that UnsupportedFaultReasons reports are never injected
 	case scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss:
 		return e.injectNetworkFault(ctx, i, f)
 	case scenario.ConsumerCrash, scenario.ConsumerPause, scenario.ProducerCrash, scenario.SlowDownstream, scenario.ConsumerStop, scenario.ServiceCrash:

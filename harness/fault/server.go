@@ -29,7 +29,7 @@ func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault
 	}
 	if skipReason != "" {
 		e.recordFaultSkipped(i, skipReason)
-		return nil, nil //nolint:nilnil // a fault that hits nothing has nothing to heal
+		return nil, nil //nolint:nilnil // a skipped fault needs no heal function
 	}
 	var first time.Time
 	for _, n := range nodes {
@@ -49,7 +49,7 @@ func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault
 
 // applyNodeFault pauses, stops or kills one broker or controller, depending on the kind of fault.
 func (e *Executor) applyNodeFault(ctx context.Context, kind scenario.FaultKind, node int) (at time.Time, err error) {
-	switch kind { //nolint:exhaustive // begin sends no other kind here
+	switch kind { //nolint:exhaustive // the remaining node faults all kill the process
 	case scenario.BrokerPause:
 		e.setNodeState(node, nodePaused)
 		return e.testbed.Pause(ctx, node)
@@ -173,7 +173,7 @@ func (e *Executor) injectNetworkFault(ctx context.Context, i int, f *scenario.Fa
 	}
 	if skipReason != "" {
 		e.recordFaultSkipped(i, skipReason)
-		return nil, nil //nolint:nilnil // a fault that hits nothing has nothing to heal
+		return nil, nil //nolint:nilnil // a skipped fault needs no heal function
 	}
 	var networkFault NetworkFault
 	switch {

@@ -88,7 +88,7 @@ func (a *runAnalyzer) faultEndTime(f *AppliedFault) scenarioTime {
 }
 
 func (a *runAnalyzer) readFault(f *AppliedFault, s *scenario.Fault) {
-	switch s.Kind { //nolint:exhaustive // the others leave brokers and networks alone
+	switch s.Kind { //nolint:exhaustive // other faults are irrelevant to the history of brokers and networks
 	case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss, scenario.DiskLoss, scenario.ControllerCrash,
 		scenario.BrokerPause, scenario.BrokerStop:
 		for _, n := range f.BrokerIDs {
@@ -171,7 +171,7 @@ func (a *runAnalyzer) readRollingRestart(f *AppliedFault) {
 		if at < a.toScenarioTime(f.At) || at > a.runEnd || !slices.Contains(f.BrokerIDs, node) {
 			continue
 		}
-		switch c.Kind { //nolint:exhaustive // the others are no part of a restart
+		switch c.Kind { //nolint:exhaustive // other metadata changes are not part of a restart
 		case metadatalog.BrokerInControlledShutdown:
 			if k := slices.Index(f.BrokerIDs, node); k < len(f.StopRequestTimes) {
 				at = a.toScenarioTime(f.StopRequestTimes[k]) // the stop request precedes the broker's announcement

@@ -54,7 +54,7 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 	for k := range file.Entries {
 		e := &file.Entries[k]
 		at := a.unixToScenarioTime(e.At)
-		switch e.Kind { //nolint:exhaustive // the others tell of no copy
+		switch e.Kind { //nolint:exhaustive // other entries do not describe forwarded records
 		case journal.RecordProcessed:
 			processed[logPosition{partitionOf(e), e.Offset}] = e.RecordID
 		case journal.RecordSent:

@@ -181,9 +181,9 @@ func (r *consumerJournalReader) addEvent(e groupEvent) {
 	r.group.events = append(r.group.events, e)
 }
 
-// trackPoll adds a Polled or Processed journal entry to the poll that it belongs to.
+// trackPoll adds a RecordsPolled or RecordProcessed journal entry to its poll.
 func (r *consumerJournalReader) trackPoll(e *journal.Entry) error {
-	switch e.Kind { //nolint:exhaustive // the others are no part of a poll
+	switch e.Kind { //nolint:exhaustive // other entries are not part of a poll
 	case journal.RecordsPolled:
 		if r.currentPoll != nil && r.currentPoll.isEndedBy(e) {
 			r.finishPoll()
@@ -216,7 +216,7 @@ func (r *consumerJournalReader) finishPoll() {
 	r.currentPoll = nil
 }
 
-// isEndedBy reports whether the Polled entry e starts a new poll instead of continuing p.
+// isEndedBy reports whether the RecordsPolled entry e starts a new poll instead of continuing p.
 func (p *pollResult) isEndedBy(e *journal.Entry) bool {
 	return len(p.processedEntries) > 0 || slices.ContainsFunc(p.offsetRanges, func(r polledRange) bool { return r.partition == partitionOf(e) })
 }

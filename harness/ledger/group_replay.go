@@ -40,7 +40,7 @@ func (a *runAnalyzer) applyJournalEntry(b *groupLedger, e *groupEvent) {
 		return
 	}
 	s := &b.partitionStates[partitionIndex]
-	switch e.entry.Kind { //nolint:exhaustive // the others change nothing of a share
+	switch e.entry.Kind { //nolint:exhaustive // other entries do not change a partition's consumption state
 	case journal.PartitionAssigned:
 		s.ownerMemberIndex, s.needsPosition = e.memberIndex, true
 		s.position = max(s.committedOffset, a.partition(b.partitions[partitionIndex]).log.startOffset)

@@ -58,7 +58,7 @@ type sendProgress struct {
 	hasSent                     bool
 	firstSequence, nextSequence uint64 // the range [firstSequence, nextSequence) was sent
 	hasEndedEntry               bool
-	firstUnsentSequence         uint64 // first unsent sequence number, from the journal's Ended entry
+	firstUnsentSequence         uint64 // first unsent sequence number, from the journal's ShutdownCompleted entry
 }
 
 // recordByID returns the record with the given ID, or nil if the run has no such record.
@@ -151,7 +151,7 @@ func (a *runAnalyzer) readSentRecords(p int, file *journal.File, progress []send
 	return leaving, nil
 }
 
-// markSent validates a Sent journal entry and marks its record as passed to the client.
+// markSent validates a RecordSent journal entry and marks its record as passed to the client.
 func (a *runAnalyzer) markSent(e *journal.Entry, l *sendProgress) error {
 	r := a.recordByID(e.RecordID)
 	switch {

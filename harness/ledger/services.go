@@ -99,7 +99,7 @@ func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.R
 func (a *runAnalyzer) readThreadChanges(file *journal.File, changes []threadCountChange) []threadCountChange {
 	busyThreads, leaving := 0, false
 	for k := range file.Entries {
-		switch e := &file.Entries[k]; e.Kind { //nolint:exhaustive // the others are its producer's
+		switch e := &file.Entries[k]; e.Kind { //nolint:exhaustive // other entries belong to the service's producer
 		case journal.ThreadAcquired:
 			busyThreads, changes = busyThreads+1, append(changes, threadCountChange{a.unixToScenarioTime(e.At), 1})
 		case journal.ThreadReleased:

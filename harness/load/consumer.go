@@ -173,8 +173,8 @@ func (m *consumer) commitBeforeProcessing(ctx, pollCtx context.Context, advanced
 	}
 }
 
-// collectRecords returns the fetched records without control records, and writes a Polled journal
-// entry for each partition.
+// collectRecords returns the fetched records without control records, and writes a RecordsPolled
+// journal entry for each partition.
 func (m *consumer) collectRecords(fetches kgo.Fetches, polledAt int64) (records []polledRecord) {
 	fetches.EachPartition(func(f kgo.FetchTopicPartition) {
 		f.Records = slices.DeleteFunc(f.Records, func(r *kgo.Record) bool { return r.Attrs.IsControl() })

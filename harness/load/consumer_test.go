@@ -68,7 +68,7 @@ func processedCountByOffset(files ...journal.File) map[partitionOffset]int {
 func ownedPartitions(f journal.File) map[int32]bool {
 	owned := map[int32]bool{}
 	for _, e := range f.Entries {
-		switch e.Kind { //nolint:exhaustive // the others do not matter here
+		switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 		case journal.PartitionAssigned:
 			owned[e.Partition] = true
 		case journal.PartitionRevoked, journal.PartitionLost:
@@ -189,7 +189,7 @@ func TestCommitModeDeterminesCommittedOffsets(t *testing.T) {
 			})
 			var polledCount, done, last int64
 			for _, e := range f.Entries {
-				switch e.Kind { //nolint:exhaustive // the others do not matter here
+				switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 				case journal.RecordsPolled:
 					polledCount += int64(e.Count)
 				case journal.RecordProcessed:

@@ -31,11 +31,11 @@ func TestMain(m *testing.M) {
 	if os.Getenv(childProcessEnvVar) != "" {
 		if err := Main(context.Background(), os.Args[len(os.Args)-1], os.Stdin, os.Stdout, os.Stderr); err != nil {
 			_, _ = fmt.Fprintln(os.Stderr, err)
-			os.Exit(1) //nolint:forbidigo // the main of a test
+			os.Exit(1) //nolint:forbidigo // TestMain sets the exit code of the process
 		}
-		os.Exit(0) //nolint:forbidigo // the main of a test
+		os.Exit(0) //nolint:forbidigo // TestMain sets the exit code of the process
 	}
-	os.Exit(m.Run()) //nolint:forbidigo // the main of a test
+	os.Exit(m.Run()) //nolint:forbidigo // TestMain sets the exit code of the process
 }
 
 // specWithClients returns a scenario with the topics "events" and "copies" and the given YAML for

@@ -49,7 +49,7 @@ type Process struct {
 	killed      bool
 }
 
-// CommandLauncher returns a Launcher that runs a local command, such as {"kafkasim",
+// CommandLauncher returns a ProcessLauncher that runs a local command, such as {"kafkasim",
 // "client-process"}. The child exits when the parent does.
 func CommandLauncher(argv []string) ProcessLauncher {
 	return func(ctx context.Context, file string, stderr io.Writer) (ChildProcess, io.WriteCloser, io.Reader, error) {
@@ -72,10 +72,10 @@ func CommandLauncher(argv []string) ProcessLauncher {
 	}
 }
 
-// A localChildProcess is a Child that runs on the local host.
+// A localChildProcess is a ChildProcess that runs on the local host.
 type localChildProcess struct{ *exec.Cmd }
 
-// Signal implements Child.
+// Signal implements ChildProcess.
 func (c localChildProcess) Signal(s syscall.Signal) error { return c.Process.Signal(s) }
 
 // Start writes the configuration of a client process to a file and launches the process.

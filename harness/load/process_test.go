@@ -63,7 +63,7 @@ func TestKilledProcessLeavesCompleteJournal(t *testing.T) {
 	}
 	sent := map[journal.RecordID]bool{}
 	for _, e := range readJournal(t, produce.Journal).Entries {
-		switch e.Kind { //nolint:exhaustive // the others do not matter here
+		switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 		case journal.RecordSent:
 			sent[e.RecordID] = true
 		case journal.ShutdownCompleted, journal.ShutdownRequested:

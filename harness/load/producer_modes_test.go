@@ -39,7 +39,7 @@ func TestSynchronousProducerHasOneRecordInFlight(t *testing.T) {
 	f := r.shutDown()
 	inFlight := 0
 	for _, e := range f.Entries {
-		switch e.Kind { //nolint:exhaustive // the others are no record's beginning or end
+		switch e.Kind { //nolint:exhaustive // other entries neither start nor complete a send
 		case journal.RecordSent:
 			inFlight++
 		case journal.RecordAcked, journal.RecordFailed:

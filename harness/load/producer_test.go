@@ -46,7 +46,7 @@ func TestEveryRecordIsSentAckedAndInTheLog(t *testing.T) {
 			sent := map[journal.RecordID]bool{}
 			acked := map[journal.RecordID]bool{}
 			for _, e := range f.Entries {
-				switch e.Kind { //nolint:exhaustive // the others do not matter here
+				switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 				case journal.RecordSent:
 					if e.ScheduledAt != want[e.RecordID] || e.At < e.ScheduledAt || sent[e.RecordID] || e.At-e.ScheduledAt != e.LoadGeneratorDelayNanos {
 						t.Errorf("sent %+v; it is meant for %d, once, and nothing blocked", e, want[e.RecordID])
@@ -147,7 +147,7 @@ func TestTimeBlockedOnFullBufferIsNotCountedAsLoadGeneratorDelay(t *testing.T) {
 	}
 	waited, blocked := 0, &blockedTimeTracker{}
 	for _, e := range f.Entries {
-		switch e.Kind { //nolint:exhaustive // the others do not matter here
+		switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 		case journal.RecordSent:
 			if want := e.At - e.ScheduledAt - blocked.blockedNanosSince(e.ScheduledAt); e.LoadGeneratorDelayNanos != want {
 				t.Errorf("%+v: the generator is to blame for %d", e, want)

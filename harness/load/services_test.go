@@ -12,7 +12,7 @@ import (
 // tempSocketDir returns a temporary directory whose path is short enough for Unix sockets.
 func tempSocketDir(t *testing.T) string {
 	t.Helper()
-	folder, err := os.MkdirTemp("", "s") //nolint:usetesting // a test's own has the test's name in it
+	folder, err := os.MkdirTemp("", "s") //nolint:usetesting // t.TempDir's path is too long for a Unix socket
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -168,7 +168,7 @@ func TestReadsKeytoolTruststores(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ file, password string }{{"keytool.jks", "changeit"}, {"keytool.jks", ""}, {"keytool.p12", "changeit"}} {
 		l, err := readProperties(t, "security.protocol=SSL", "ssl.truststore.location=testdata/"+c.file, "ssl.truststore.password="+c.password)
-		if err != nil || len(l.verifier.roots.Subjects()) != 1 { //nolint:staticcheck // it is no pool of the system
+		if err != nil || len(l.verifier.roots.Subjects()) != 1 { //nolint:staticcheck // Subjects is deprecated only for the system's certificate pool
 			t.Errorf("%s with the password %q: %v", c.file, c.password, err)
 		}
 	}

@@ -68,7 +68,7 @@ func (p *progressTracker) poll(clients []*client) error {
 
 // applyEntry updates the in-flight count and the group's position for one journal entry.
 func (p *progressTracker) applyEntry(t *followedJournal, e *journal.Entry) {
-	switch e.Kind { //nolint:exhaustive // the others do not move a record
+	switch e.Kind { //nolint:exhaustive // other entries do not affect the progress of the drain
 	case journal.RecordSent, journal.RequestSent, journal.ThreadAcquired:
 		t.inFlightCount++
 	case journal.RecordAcked, journal.RecordFailed, journal.RequestCompleted, journal.ThreadReleased:
@@ -79,7 +79,7 @@ func (p *progressTracker) applyEntry(t *followedJournal, e *journal.Entry) {
 			p.advancePosition(t.groupIndex, e, e.Offset+1)
 		}
 	case journal.OffsetCommitted:
-		if t.progressKind != journal.RecordProcessed { // unlike Processed, a commit also covers transaction markers
+		if t.progressKind != journal.RecordProcessed { // unlike RecordProcessed, a commit also covers transaction markers
 			p.advancePosition(t.groupIndex, e, e.Offset)
 		}
 	}
@@ -91,8 +91,9 @@ func (p *progressTracker) advancePosition(group int, e *journal.Entry, to int64)
 }
 
 // progressEntryKind returns the kind of journal entry that marks a record as finished for consumer
-// group g. The result is Processed if the group commits before processing, and Committed if it uses
-// exactly-once delivery. Otherwise it is 0, which means that both kinds count.
+// group g. The result is RecordProcessed if the group commits before processing, and
+// OffsetCommitted if it uses exactly-once delivery. Otherwise it is 0, which means that both kinds
+// count.
 func progressEntryKind(g *scenario.Group) journal.EntryKind {
 	switch {
 	case g.Commit == scenario.CommitBeforeProcessing:

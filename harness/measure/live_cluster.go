@@ -60,7 +60,7 @@ func checkRequiredTools(spec *scenario.Spec, c *cluster.Cluster) error {
 	}
 	for i := range spec.Faults {
 		var err error
-		switch spec.Faults[i].Kind { //nolint:exhaustive // the others leave the network alone
+		switch spec.Faults[i].Kind { //nolint:exhaustive // other faults need no network tools
 		case scenario.NetworkPartition, scenario.NetworkLoss:
 			err = c.CheckNetworkTools()
 		case scenario.NetworkDelay:

@@ -27,11 +27,11 @@ func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == "client-process" {
 		if err := load.Main(context.Background(), os.Args[2], os.Stdin, os.Stdout, os.Stderr); err != nil {
 			_, _ = fmt.Fprintln(os.Stderr, err)
-			os.Exit(1) //nolint:forbidigo // this is a main
+			os.Exit(1) //nolint:forbidigo // TestMain sets the exit code of the process
 		}
 		return
 	}
-	os.Exit(m.Run()) //nolint:forbidigo // this is a main
+	os.Exit(m.Run()) //nolint:forbidigo // TestMain sets the exit code of the process
 }
 
 // realKafkaOptions returns the options for a measurement on real Kafka. Without a container engine

@@ -139,7 +139,7 @@ func placeOnInitialBrokers(c *scenario.Cluster, t scenario.Topic) *scenario.Topi
 	for _, b := range c.InitialBrokers() {
 		racks = append(racks, b.Rack)
 	}
-	for _, replicas := range controller.PlaceReplicas(racks, t.Partitions, t.ReplicationFactor, rand.IntN) { //nolint:forbidigo // Kafka, whose place this takes, draws anew each time too
+	for _, replicas := range controller.PlaceReplicas(racks, t.Partitions, t.ReplicationFactor, rand.IntN) { //nolint:forbidigo // Kafka also chooses a new random placement each time
 		t.Assignment = append(t.Assignment, convertInts[int](replicas))
 	}
 	return &t

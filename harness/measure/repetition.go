@@ -26,7 +26,7 @@ import (
 
 const (
 	// clientHeadStart is how long before the load the clients start, so that consumer groups form
-	// and connections open without load. Consumers start up to 5 s apart (load.awaitPhase), and
+	// and connections open without load. Consumers start up to 5 s apart (load.awaitStartDelay), and
 	// Kafka waits for members until 9 s after the first one joins
 	// (group.initial.rebalance.delay.ms, extended in steps).
 	clientHeadStart = 12 * time.Second
@@ -98,7 +98,7 @@ func (r *repetition) timeBeforeLoadStart() time.Duration {
 func (r *repetition) maxLoadStartJitter() time.Duration {
 	checkInterval := r.spec.Clusters[0].Config.ReplicaLagTimeMax / 2
 	for i := range r.spec.Faults {
-		switch r.spec.Faults[i].Kind { //nolint:exhaustive // the others end a follower or leave it alone
+		switch r.spec.Faults[i].Kind { //nolint:exhaustive // other faults either kill a follower or do not affect it
 		case scenario.NetworkPartition, scenario.NetworkLoss, scenario.NetworkDelay, scenario.BrokerPause:
 			if r.spec.Faults[i].Duration > checkInterval {
 				return checkInterval

@@ -15,7 +15,7 @@ func (h *History) BrokerAt(at time.Time, id int32) (BrokerState, bool) {
 		if c.NodeID != id {
 			continue
 		}
-		switch c.Kind { //nolint:exhaustive // the others tell nothing of a broker
+		switch c.Kind { //nolint:exhaustive // other changes do not affect a broker's state
 		case BrokerRegistered:
 			state, known = BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown}, true
 		case BrokerUnregistered:

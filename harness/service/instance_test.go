@@ -23,7 +23,7 @@ type serviceFixture struct {
 
 func newServiceFixture(t *testing.T) *serviceFixture {
 	t.Helper()
-	folder, err := os.MkdirTemp("", "s") //nolint:usetesting // a test's own is too long a path for a socket
+	folder, err := os.MkdirTemp("", "s") //nolint:usetesting // t.TempDir's path is too long for a Unix socket
 	if err != nil {
 		t.Fatal(err)
 	}

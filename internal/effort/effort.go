@@ -13,7 +13,7 @@ func ByTestMode[T any](short, normal, long T) T {
 	switch {
 	case testing.Short():
 		return short
-	case os.Getenv("KAFKASIM_LONG") == "1": //nolint:forbidigo // it is no part of the program
+	case os.Getenv("KAFKASIM_LONG") == "1": //nolint:forbidigo // only tests use this package
 		return long
 	default:
 		return normal

@@ -24,8 +24,8 @@ func maxFaultsPerScenario(model string) int {
 
 // PairwiseScenarios yields scenarios that together cover every pair of non-conflicting features (a
 // covering array). Each pair is either part of a scenario that the target accepts, or is yielded
-// alone with its Rejection set. A single feature that the target rejects is yielded once, with its
-// Rejection set, and is not paired.
+// alone with its RejectionError set. A single feature that the target rejects is yielded once, with
+// its RejectionError set, and is not paired.
 //
 // Scenarios are built greedily, as in AETG (Cohen, Dalal, Fredman and Patton, 1997): start from an
 // uncovered pair, then keep adding the feature that covers the most new pairs.

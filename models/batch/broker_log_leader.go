@@ -171,7 +171,7 @@ func (s *servers) onISRProposalResult(now sim.Time, r replicaID, p *partitionDat
 	}
 	l := &rep.leaderState
 	sent := replication.ISRProposal{ISR: kafka.ReplicaSet(p.highWatermark), PartitionEpoch: kafka.PartitionEpoch(p.logPosition)}
-	switch controller.AlterPartitionError(p.errorCode) { //nolint:exhaustive // the others leave the proposal pending until metadata arrives
+	switch controller.AlterPartitionError(p.errorCode) { //nolint:exhaustive // other errors leave the proposal pending until new metadata arrives
 	case controller.AlterOK:
 		if l.OnProposalAccepted(sent, kafka.ReplicaSet(p.fromOffset), kafka.PartitionEpoch(p.toOffset)) {
 			s.onISRChanged(now, r)

@@ -86,7 +86,7 @@ func (s *servers) schedulePurgatoryTimer(at sim.Time, b int) {
 // (ReplicaManager.appendRecords, DelayedProduce).
 func (s *servers) completeDelayedRequest(id msgID, ready sim.Time) {
 	ready = max(ready, s.net.messages[id].appendedAt)
-	switch s.net.messages[id].kind { //nolint:exhaustive // no others wait
+	switch s.net.messages[id].kind { //nolint:exhaustive // the only other delayed requests are produce requests
 	case msgOffsetCommit, msgGroupMetadataWrite:
 		s.completeOffsetsWrite(id, ready)
 	case msgGroupRequest:

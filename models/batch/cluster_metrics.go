@@ -108,7 +108,7 @@ func (c *cluster) countDroppedRecord(i producerID, id recordID, outcome producer
 	c.records[id].nextInBatch = recordID(droppedRecordMarker)
 	c.logDroppedRecord(i, id, outcome)
 	counts := &c.metrics.producers[c.topology.producers[i].specIndex]
-	switch outcome { //nolint:exhaustive // a record outside of batches has no other end
+	switch outcome { //nolint:exhaustive // the only other outcome of an unbatched record is a full buffer
 	case producer.OutcomeCrashed:
 		counts.lostInCrash++
 	case producer.OutcomeTooLarge:

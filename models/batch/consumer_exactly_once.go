@@ -190,7 +190,7 @@ func (cl *clients) onAtMostOnceCommitRetry(now sim.Time, i memberID, pollGenerat
 func (cl *clients) onAtMostOnceCommitDone(now sim.Time, i memberID, err groups.GroupError) {
 	m := &cl.cluster.consumers.members[i]
 	m.syncCommitID = 0
-	switch err { //nolint:exhaustive // the others say that the group has gone on without the member
+	switch err { //nolint:exhaustive // other errors mean that the group has rebalanced without the member
 	case groups.NoGroupError:
 		cl.startProcessing(now, i)
 	case groups.NotCoordinator, groups.CoordinatorNotAvailable, groups.CoordinatorLoading:

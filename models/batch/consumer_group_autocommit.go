@@ -152,7 +152,7 @@ func (cl *clients) onCommitRetry(now sim.Time, i memberID, timer int64) {
 func (cl *clients) onAutoCommitResponse(now sim.Time, i memberID, err groups.GroupError) {
 	m := &cl.cluster.consumers.members[i]
 	c := &m.autoCommit
-	switch err { //nolint:exhaustive // the others end it
+	switch err { //nolint:exhaustive // other errors end the commit without a retry
 	case groups.NotCoordinator, groups.CoordinatorNotAvailable, groups.CoordinatorLoading:
 		if !m.isFranzGo() {
 			cl.retryJavaAutoCommit(now, i)

@@ -5,7 +5,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A retrySleep is a consumer thread's sleep before it retries a failed record (scenarios.Backoff).
+// A retrySleep is a consumer thread's sleep before it retries a failed record (scenario.Backoff).
 // The thread does not poll in the meantime, so the sleep counts against max.poll.interval.ms.
 type retrySleep struct {
 	endsAt           sim.Time

@@ -17,7 +17,7 @@ func (w *world) handleMessage(now sim.Time, id msgID) {
 		w.dropMessage(now, id)
 		return
 	}
-	switch m.kind { //nolint:exhaustive // the frequent ones; processRare has the others
+	switch m.kind { //nolint:exhaustive // handleInfrequentMessage handles the other kinds
 	case msgProduce:
 		w.servers.onProduce(now, id)
 	case msgProduceReply:
@@ -37,7 +37,7 @@ func (w *world) handleMessage(now sim.Time, id msgID) {
 
 func (w *world) handleInfrequentMessage(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
-	switch m.kind { //nolint:exhaustive // process has the frequent ones
+	switch m.kind { //nolint:exhaustive // handleMessage handles the frequent kinds
 	case msgMetadata:
 		w.clients.onMetadataRequest(now, id)
 	case msgMetadataReply:
@@ -105,7 +105,7 @@ func (w *world) advanceMessage(now sim.Time, id msgID, kind sim.Kind) {
 // The node that is waiting for it detects the loss through its own timeout.
 func (w *world) dropMessage(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
-	switch m.kind { //nolint:exhaustive // the others need nothing but to be freed
+	switch m.kind { //nolint:exhaustive // other messages only need to be released
 	case msgControllerRequest, msgControllerReply:
 		// The controller's host is gone, so the broker keeps trying to connect until the connection
 		// setup timeout of 10 s ± 20 % expires (kafka.md J.9).
@@ -133,7 +133,7 @@ func (w *world) onGroupConnectionReset(now sim.Time, id msgID) {
 // releaseMessage frees a message of any kind. For a group coordinator request or response, it also
 // frees the attached payload.
 func (w *world) releaseMessage(id msgID) {
-	switch w.net.messages[id].kind { //nolint:exhaustive // the others have nothing hanging on them
+	switch w.net.messages[id].kind { //nolint:exhaustive // other messages have no attached state to free
 	case msgGroupRequest, msgGroupReply, msgOffsetCommit, msgOffsetCommitReply:
 		w.servers.freeGroupMessage(id)
 	default:
@@ -149,7 +149,7 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 		return
 	}
 	node, peer, inc := m.from, m.to, m.toIncarnation
-	switch m.kind { //nolint:exhaustive // the others are answers to somebody who is gone
+	switch m.kind { //nolint:exhaustive // other messages are responses to a peer that is down
 	case msgProduce:
 		w.net.freeMessage(id)
 		w.clients.onClientConnReset(now, node, peer, inc)

@@ -28,7 +28,7 @@ type eventRule struct {
 
 // eventRules returns the rule for every kind of event. A new kind needs only an entry in this
 // table.
-func eventRules() *[eventKindCount]eventRule { //nolint:funlen // one table
+func eventRules() *[eventKindCount]eventRule { //nolint:funlen // the function is a single table
 	return &[eventKindCount]eventRule{
 		// Messages in transit and the threads that handle them.
 		evMessageArrival:        {carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onArrive(now, msgID(arg)) }},

@@ -71,7 +71,7 @@ func (inj *injector) onFaultStart(now sim.Time, i int32) {
 		inj.injectNodeLoss(now, i, f, a)
 		return
 	}
-	switch f.Kind.Traits().Scope { //nolint:exhaustive // the others have nodes
+	switch f.Kind.Traits().Scope { //nolint:exhaustive // faults of other scopes are resolved to target nodes
 	case scenario.AffectsNetwork:
 		inj.beginLinkFault(now, i, f, a)
 	case scenario.AffectsServices:
@@ -111,7 +111,7 @@ func (inj *injector) warnFaultSkipped(i int32, f *scenario.Fault, reason string)
 
 // injectFault applies a fault to one node.
 func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
-	switch f.Kind { //nolint:exhaustive // the others do not come here
+	switch f.Kind { //nolint:exhaustive // network and service faults are handled by onFaultStart
 	case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss:
 		inj.crashServer(now, n, f.Kind != scenario.BrokerCrash)
 	case scenario.DiskLoss:

@@ -103,7 +103,7 @@ func (inj *injector) resolveNetworkFaultSide(now sim.Time, f *scenario.Fault, ta
 // resolveEndpoints returns the nodes that one target of a network fault refers to, or the reason
 // why there are none.
 func (inj *injector) resolveEndpoints(now sim.Time, f *scenario.Fault, t *scenario.Target) (named []nodeID, reason string) {
-	switch t.Kind { //nolint:exhaustive // the other targets mean the same for every kind of fault
+	switch t.Kind { //nolint:exhaustive // other targets resolve identically for every kind of fault
 	case scenario.TargetClients:
 		for n := inj.topology.serverCount; n < inj.topology.nodeCount; n++ {
 			named = append(named, nodeID(n))

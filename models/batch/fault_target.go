@@ -40,7 +40,7 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 			nodes = append(nodes, nodeID(b))
 		}
 	case scenario.TargetClients, scenario.NoTarget, scenario.TargetService, scenario.TargetConsumerNode:
-		switch kind { //nolint:exhaustive // other faults do not happen to clients at large
+		switch kind { //nolint:exhaustive // other faults cannot target clients as a whole
 		case scenario.ConfigChange, scenario.AddPartitions:
 			return []nodeID{0}, "" // a placeholder node; these faults apply to a topic
 		case scenario.SlowDownstream:

@@ -113,7 +113,7 @@ func (w *world) forwardOutcomes(forwarders []uint32) []forwardOutcome {
 		if w.cluster.forwardingLedger.outcomes[id] == eventlog.Delivered {
 			lost = all[id].lostCopy
 		}
-		switch end := all[id].combinedOutcome(w.cluster.forwardingLedger.outcomes[id], forwarders[w.topology.forwardingTopic(from.forwardingGroupIndex)]); end { //nolint:exhaustive // the others are read again
+		switch end := all[id].combinedOutcome(w.cluster.forwardingLedger.outcomes[id], forwarders[w.topology.forwardingTopic(from.forwardingGroupIndex)]); end { //nolint:exhaustive // with other outcomes, the source record is consumed again
 		case eventlog.Delivered:
 			p.deliveredGroupMask |= 1 << w.topology.groups[from.forwardingGroupIndex].processedByBitIndex
 		case eventlog.LostAcked, eventlog.LostUnconfirmed, eventlog.LostRetention, eventlog.LostSkipped:

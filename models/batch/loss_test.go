@@ -54,7 +54,7 @@ func expectedRecordsLostInCrash(w *world, e *sim.Event, p kafka.PartitionID, lea
 		}
 	}
 	lost := int64(0)
-	for id := range acked { // order: a sum
+	for id := range acked { // order: a sum does not depend on the order
 		if !safe[id] {
 			lost += int64(w.cluster.batches[id].recordCount)
 		}

@@ -156,7 +156,7 @@ func TestGroupMetadataRecordReplicatesImmediately(t *testing.T) {
 	for i := range runCountForTestMode(5) {
 		var complete, stable sim.Time
 		s.runWithHook(i, func(w *world, e *sim.Event) {
-			switch w.cluster.consumers.groups[0].stateMachine.State() { //nolint:exhaustive // the others come before
+			switch w.cluster.consumers.groups[0].stateMachine.State() { //nolint:exhaustive // other group states occur earlier in the rebalance
 			case groups.GroupCompletingRebalance:
 				complete = e.At
 			case groups.GroupStable:

@@ -53,7 +53,7 @@ func TestPartitionImpactsSumToRunTotals(t *testing.T) {
 			sums["records.out_of_order"] += float64(r.OutOfOrderRecords)
 		}
 	}
-	for name, sum := range sums { // order: each is compared by itself
+	for name, sum := range sums { // order: each sum is checked independently
 		assertBetween(t, "the sum of "+name, sum, o.metricValue(name)-1e-6, o.metricValue(name)+1e-6)
 	}
 	for _, name := range []string{"records.lost.acked", "elections.clean", "leaderless.time", "isr.shrinks"} {

@@ -426,7 +426,7 @@ func (n *network) isPortClosed(m *message) bool {
 	if int(m.to) >= n.topology.brokerCount || n.isServing(m.to) {
 		return false
 	}
-	switch m.kind { //nolint:exhaustive // the others are answers, or for the controller that is in the same process
+	switch m.kind { //nolint:exhaustive // other messages are responses, or are for the controller in the same process
 	case msgProduce, msgReplicaFetch, msgConsumerFetch, msgMetadata, msgConnect, msgGroupRequest, msgOffsetCommit, msgOffsetFetch, msgValidateOffset:
 		return true
 	default:

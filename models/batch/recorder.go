@@ -350,7 +350,7 @@ func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offs
 // addDroppedRecord logs a record that a producer dropped before adding it to a batch.
 func (r *eventLogRecorder) addDroppedRecord(i producerID, id recordID, reason producer.DeliveryOutcome) {
 	rec := &r.Records[id]
-	switch reason { //nolint:exhaustive // as noteDropped counts them
+	switch reason { //nolint:exhaustive // the cases match those of countDroppedRecord
 	case producer.OutcomeCrashed:
 		rec.Outcome = eventlog.LostClientCrash
 	case producer.OutcomeTooLarge:

@@ -64,8 +64,8 @@ func assertNearPublished(t *testing.T, what string, got, want, tolerance float64
 
 // publishedBenchmarkTolerance is the allowed relative deviation from a published figure, since the machines,
 // networks and kernels are only roughly known. One unpublished parameter was tuned against
-// Confluent's benchmark: threadShare, the share of the per-byte CPU time that is on a request's
-// critical path. The other benchmarks matched without further tuning.
+// Confluent's benchmark: host.RequestThreadCPUDivisor, which sets the share of the per-byte CPU
+// time that is on a request's critical path. The other benchmarks matched without further tuning.
 const publishedBenchmarkTolerance = 0.25
 
 // confluent2020Scenario reproduces Confluent's "Benchmarking Apache Kafka, Apache Pulsar, and

@@ -13,7 +13,7 @@ import (
 
 // DrawRandomFaults returns the scenario for the run with the given seed. Its random faults are replaced by
 // concrete ones, which follow the planned faults in chronological order. If spec has no random
-// faults, Draw returns spec itself.
+// faults, DrawRandomFaults returns spec itself.
 func DrawRandomFaults(spec *scenario.Spec, seed uint64) *scenario.Spec {
 	if !slices.ContainsFunc(spec.Faults, isRandom) {
 		return spec
@@ -106,7 +106,7 @@ func concreteFault(random *scenario.Fault, at, downtime time.Duration, target sc
 // The name does not depend on the rest of the scenario.
 func (p *faultProcess) failureUnitName(unit *scenario.Target) string {
 	cluster := p.spec.Clusters[unit.Cluster].Name
-	switch unit.Kind { //nolint:exhaustive // the others are numbered in their cluster
+	switch unit.Kind { //nolint:exhaustive // other units are named by cluster and node number
 	case scenario.TargetRack:
 		return cluster + "/" + unit.Rack
 	case scenario.TargetGroupMember:

@@ -198,7 +198,7 @@ func votersInLostRack(c *scenario.Cluster, f *scenario.Fault) []int {
 
 // isBrokerFault reports whether a fault of this kind takes brokers down.
 func isBrokerFault(kind scenario.FaultKind) bool {
-	switch kind { //nolint:exhaustive // the others hit clients, controllers or networks
+	switch kind { //nolint:exhaustive // other faults affect clients, controllers or networks
 	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss,
 		scenario.DiskLoss, scenario.RackLoss, scenario.RollingRestart, scenario.ReplaceBroker:
 		return true
@@ -217,7 +217,7 @@ func (sm *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault,
 	c, at := &sm.cluster, sim.Time(f.At)
 	for _, b := range brokers {
 		// The fault's duration starts when the process has exited, which takes a fifth of the
-		// startup time (batch.exitLaw).
+		// startup time (processExitLatency in models/batch).
 		start := c.brokers[b-1].Hardware.CleanLoad.Median
 		downtime := controllerHeartbeatWait + start/5 + f.Duration
 		all = sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: scenario.BrokerStop, downtime: downtime, brokers: []kafka.BrokerID{b}, fault: f})
@@ -252,7 +252,7 @@ func (c *cluster) firstLiveReplica(p int32, all []brokerFault, at sim.Time) kafk
 
 // targetBrokers returns the brokers that a fault target selects at the given time.
 func (c *cluster) targetBrokers(t *scenario.Target, all []brokerFault, at sim.Time, random *rng.Stream) []kafka.BrokerID {
-	switch t.Kind { //nolint:exhaustive // the others name all brokers, or none and are refused before
+	switch t.Kind { //nolint:exhaustive // other targets select several brokers, or select none and were rejected earlier
 	case scenario.TargetBroker:
 		return []kafka.BrokerID{kafka.BrokerID(c.brokerIDOffsets[t.Cluster] + t.Node)}
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:

@@ -99,7 +99,7 @@ func (g *consumerGroup) scheduleEvent(f memberEvent) {
 // memberEventKindsForFault returns the events with which a kind of fault starts and ends for a member. Both
 // are 0 if the fault does not affect members.
 func memberEventKindsForFault(kind scenario.FaultKind) (begins, ends memberEventKind) {
-	switch kind { //nolint:exhaustive // the others do not happen to members
+	switch kind { //nolint:exhaustive // other faults do not affect group members
 	case scenario.ConsumerCrash:
 		return memberCrashes, memberStarts
 	case scenario.ConsumerStop, scenario.RollingRestart:

@@ -68,7 +68,7 @@ func (g *consumerGroup) failNode(fault int) {
 // handled.
 func (g *consumerGroup) applyNodeEvent(f *memberEvent) bool {
 	l, pod := &g.nodes, g.spec.PodOf(int(f.member))
-	switch f.kind { //nolint:exhaustive // the others happen wherever a member runs
+	switch f.kind { //nolint:exhaustive // other events do not depend on the member's node
 	case nodeFails:
 		g.failNode(f.faultIndex)
 		return true

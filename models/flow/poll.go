@@ -167,7 +167,7 @@ func (g *consumerGroup) finishPoll(m *consumer) {
 	if m.pollEnd >= m.nextCommitAt {
 		m.uncommittedRecords = 0
 		interval := g.commitInterval()
-		m.nextCommitAt = m.nextCommitAt.Add((m.pollEnd.Sub(m.nextCommitAt)/interval + 1) * interval) //nolint:durationcheck // the quotient is a count
+		m.nextCommitAt = m.nextCommitAt.Add((m.pollEnd.Sub(m.nextCommitAt)/interval + 1) * interval) //nolint:durationcheck // the quotient is a count, not a duration
 		if combined {                                                                                // the commit happened partway through the combined polls
 			m.uncommittedRecords = m.pollEnd.Sub(m.nextCommitAt.Add(-interval)).Seconds() / g.secondsPerRecord(m)
 		}

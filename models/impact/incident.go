@@ -21,8 +21,8 @@ type Incident struct {
 	// Their brokers are numbered within the incident, from 1 to AffectedBrokerCount. When many
 	// brokers fail in the same way, as in a rack outage, PlacementClasses mentions only the
 	// lowest-numbered few. The other brokers still need faults, because a client that contacts an
-	// arbitrary broker may pick a dead one. TargetEach means all brokers that the incident does not
-	// affect.
+	// arbitrary broker may pick a dead one. TargetEachBroker means all brokers that the incident does
+	// not affect.
 	Faults                 []scenario.Fault
 	AffectedBrokerCount    int              // number of brokers that the faults affect
 	RatePerPartition       unit.Rate        // records/s per partition

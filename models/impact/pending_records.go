@@ -43,7 +43,7 @@ func pendingRecordsDistributionOf(runs []baselineRun, stage func(*batch.InFlight
 		}
 	}
 	t := PendingRecordsDistribution{probabilityScale: 1}
-	for n := range timeByCount { // order: sorted below
+	for n := range timeByCount { // order: the values are sorted below
 		t.recordCounts = append(t.recordCounts, n)
 	}
 	slices.Sort(t.recordCounts)

@@ -97,8 +97,8 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	return spec
 }
 
-// expandWildcardTargets replaces TargetEach in one side of a network partition with all unaffected
-// brokers.
+// expandWildcardTargets replaces TargetEachBroker in one side of a network partition with all
+// unaffected brokers.
 func (k *sampleKey) expandWildcardTargets(side []scenario.Target, brokers int) []scenario.Target {
 	var expanded []scenario.Target
 	for _, t := range side {

@@ -184,7 +184,7 @@ func (s *Sampler) checkSupported(incident *Incident) error {
 		}
 	}
 	for i := range incident.Faults {
-		switch kind := incident.Faults[i].Kind; kind { //nolint:exhaustive // the others are clients' or settings'
+		switch kind := incident.Faults[i].Kind; kind { //nolint:exhaustive // the default case rejects all other faults
 		case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss,
 			scenario.ControllerCrash, scenario.NetworkPartition:
 		case scenario.NetworkDelay, scenario.NetworkLoss, scenario.SlowDisk:

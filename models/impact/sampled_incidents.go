@@ -156,7 +156,7 @@ func DescribeFaults(faults []scenario.Fault) string {
 }
 
 func describeFault(f *scenario.Fault) string {
-	switch f.Kind { //nolint:exhaustive // the others have no price
+	switch f.Kind { //nolint:exhaustive // the impact of other faults is not sampled
 	case scenario.BrokerCrash:
 		return "a broker dies"
 	case scenario.BrokerStop:

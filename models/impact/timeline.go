@@ -92,7 +92,7 @@ func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 	session := s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Config.SessionTimeout
 	longest := time.Duration(0)
 	for i := range incident.Faults {
-		switch incident.Faults[i].Kind { //nolint:exhaustive // the others end like a crash
+		switch incident.Faults[i].Kind { //nolint:exhaustive // other faults take as long to recover from as a crash
 		case scenario.BrokerStop:
 			longest = max(longest, controlledShutdownTime)
 		case scenario.MachineLoss:

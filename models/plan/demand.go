@@ -169,7 +169,7 @@ func (d *Demand) fractionOfBrokersDown(n int, s ClusterState) float64 {
 }
 
 // catchUpSpeedup returns how many times faster than the ingress rate consumers must be to recover
-// from an outage in time: 1 + ConsumerOutage/CatchUpTime.
+// from an outage in time: 1 + ToleratedConsumerOutage/MaxCatchUpTime.
 func (d *Demand) catchUpSpeedup() float64 {
 	if d.ToleratedConsumerOutage <= 0 || d.MaxCatchUpTime <= 0 {
 		return 1

@@ -207,7 +207,7 @@ func (f *resultJSON) decodeMetric(name string, errs *decodeErrors) Metric {
 		errs.addf("%s: the kind is %q, not count, gauge, ratio or distribution", location, in.Kind)
 		return m
 	}
-	for key, value := range in.Quantiles { // order: sorted below
+	for key, value := range in.Quantiles { // order: the values are sorted below
 		q, err := strconv.ParseFloat(key, 64)
 		if err != nil || !(q >= 0 && q <= 1) {
 			errs.addf("%s: the quantile %q is not a number from 0 to 1", location, key)

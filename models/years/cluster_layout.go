@@ -106,7 +106,7 @@ func (l *clusterLayout) brokersOf(t *scenario.Target) []int {
 	for i := range t.Cluster {
 		offset += len(l.spec.Clusters[i].Brokers)
 	}
-	switch t.Kind { //nolint:exhaustive // the others are no brokers, or meet nobody by chance
+	switch t.Kind { //nolint:exhaustive // other targets are not brokers, or cannot overlap with a random failure
 	case scenario.TargetBroker:
 		return []int{offset + t.Node}
 	case scenario.TargetRack, scenario.TargetCluster:

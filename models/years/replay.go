@@ -19,7 +19,7 @@ type Replay struct {
 func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Replay, error) {
 	column := s.metrics.indexOf(metric)
 	if column < 0 {
-		return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
+		return nil, nil //nolint:nilnil // nil means that there is no incident to replay
 	}
 	k, highest := -1, 0.0
 	for i := range s.incidentClasses {
@@ -32,7 +32,7 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 		}
 	}
 	if k < 0 {
-		return nil, nil //nolint:nilnil // as above
+		return nil, nil //nolint:nilnil // nil means that there is no incident to replay
 	}
 	x := s.typicalIncident(&s.incidentClasses[k], column)
 	if spec, note := s.layout.replaySpec(x); spec != nil {

@@ -54,7 +54,7 @@ func simulateAndEvaluateWith(tb testing.TB, spec *scenario.Spec, options models.
 		Replay: func(ctx context.Context, n int) (*eventlog.Log, error) {
 			events, _, err := models.RecordEventLog(ctx, spec, options, n)
 			if errors.Is(err, models.ErrNoIncident) {
-				return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
+				return nil, nil //nolint:nilnil // having no incident to replay is not an error
 			}
 			return events, err
 		},

@@ -13,7 +13,7 @@ import (
 // which cannot evaluate them.
 func CheckSupported(spec *scenario.Spec, requestedModel string) error {
 	if modelName, err := models.ChooseModel(spec, requestedModel); len(spec.Alerts) == 0 || err != nil || modelName != "years" {
-		return nil //nolint:nilerr // the simulation reports that no model runs the scenario
+		return nil //nolint:nilerr // the simulation itself reports that no model supports the scenario
 	}
 	return fmt.Errorf("scenario %s: the yearly model cannot evaluate alert rules; leave them out, "+
 		"or see how often they fire without a cause with `kafkasim alerts --judge`", spec.Name)

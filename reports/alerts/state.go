@@ -145,7 +145,7 @@ func (ev *ruleEvaluator) alertOf(ctx context.Context, sample promql.Sample) (a *
 	b := labels.NewBuilder(sample.Metric).Del(model.MetricNameLabel)
 	isStable = true
 	var numericLabels []string          // names of the labels whose values contain changing numbers
-	for name, text := range ev.Labels { // order: numbers is a set
+	for name, text := range ev.Labels { // order: numericLabels is used as a set
 		value := ev.expandTemplate(ctx, text, sample)
 		b.Set(name, value)
 		if isVolatileTemplate(text) {

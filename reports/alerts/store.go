@@ -103,7 +103,7 @@ type sampleIterator struct {
 
 func (it *sampleIterator) Next() chunkenc.ValueType { return it.moveTo(it.index + 1) }
 
-//nolint:govet // the signature is Prometheus'
+//nolint:govet // Prometheus's chunkenc.Iterator requires this signature
 func (it *sampleIterator) Seek(t int64) chunkenc.ValueType {
 	return it.moveTo(max(it.index, it.series.firstIndex, it.series.indexAtOrAfter(t)))
 }

@@ -35,7 +35,7 @@
 //
 // # Regressions
 //
-// The metric catalogue defines in which direction a metric improves (scenarios.Metric.Direction). A
+// The metric catalogue defines in which direction a metric improves (scenario.Metric.Direction). A
 // metric without a direction can differ, but is never better or worse. The size of a regression is
 // relative to A. For a ratio where higher is better, it is relative to the shortfall from 100 %: a
 // drop in availability from 99.9 % to 99.8 % doubles the unavailability.

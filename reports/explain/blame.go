@@ -165,7 +165,7 @@ func (ex *explainer) hasSlowdownFault(p int32, from, to time.Duration) bool {
 		if !f.IsStart || f.At > to || ex.hasFaultEnded(i, from) {
 			continue
 		}
-		switch ex.Spec.Faults[f.SpecIndex].Kind { //nolint:exhaustive // the others are seen by what becomes of a process
+		switch ex.Spec.Faults[f.SpecIndex].Kind { //nolint:exhaustive // other faults show up as changes in the state of a process
 		case scenario.NetworkDelay, scenario.NetworkLoss:
 			if !ex.targetsSpecificClients(f) {
 				return true

@@ -110,7 +110,7 @@ func describeNodeEvents(s *eventlog.Log, node int32) string {
 		if !f.IsStart {
 			continue
 		}
-		switch s.Spec.Faults[f.SpecIndex].Kind { //nolint:exhaustive // the others are seen by what becomes of a process
+		switch s.Spec.Faults[f.SpecIndex].Kind { //nolint:exhaustive // other faults show up as changes in the state of a process
 		case scenario.NetworkPartition:
 			if isCutOff(s, f, node) {
 				all = append(all, "cut off at "+formatDuration(f.At))

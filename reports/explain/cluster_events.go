@@ -333,7 +333,7 @@ func (ex *explainer) describeFaultEvent(f *eventlog.Fault) string {
 	if !f.IsStart {
 		return name + ": ends"
 	}
-	switch spec.Kind { //nolint:exhaustive // those that tellsFault names
+	switch spec.Kind { //nolint:exhaustive // only kinds that faultNeedsTimelineStep accepts reach this switch
 	case scenario.NetworkPartition:
 		return name + ": the network is cut between " + ex.describeFaultSides(spec)
 	case scenario.NetworkDelay:

@@ -366,7 +366,7 @@ func (ex *explainer) blameConsumerCapacity(w *recordWait, group, owner int32) st
 	g := &ex.Spec.Groups[group]
 	partitionCounts := ex.partitionsPerMember(group, w.to)
 	members, least := len(partitionCounts), len(ex.Partitions)
-	for _, n := range partitionCounts { // order: a least
+	for _, n := range partitionCounts { // order: a minimum does not depend on the order
 		least = min(least, n)
 	}
 	d, owned := newConsumerGroupLoad(ex.Spec, g), partitionCounts[owner]

@@ -178,7 +178,7 @@ func (ex *explainer) explainExpiredRecord(id int32) {
 	if producer.Client == scenario.FranzGo {
 		setting = "record_delivery_timeout"
 	}
-	switch end.Outcome { //nolint:exhaustive // the ends that are failures of a batch
+	switch end.Outcome { //nolint:exhaustive // only outcomes of failed batches reach this switch
 	case eventlog.Expired:
 		ex.addTimelineStep(end.At, "given up, %s after it was generated: %s is %s", formatDuration(end.At-r.At), setting, formatTimeout(c.DeliveryTimeout))
 		if producer.Client == scenario.FranzGo {

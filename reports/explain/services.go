@@ -157,7 +157,7 @@ func (ex *explainer) addServiceFaultSteps(from, until time.Duration) string {
 
 // describeServiceFault describes the effect of a fault on a service.
 func describeServiceFault(f *scenario.Fault) string {
-	switch f.Kind { //nolint:exhaustive // the others hit no service
+	switch f.Kind { //nolint:exhaustive // the only other service fault is a crash
 	case scenario.ServiceSlow:
 		return "takes " + formatCount(int64(f.Factor)) + " times as long"
 	case scenario.ServiceErrors:

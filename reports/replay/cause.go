@@ -33,7 +33,7 @@ func (r *Replayer) newRerunner() *advice.Rerunner {
 		Replay: func(ctx context.Context, n int) (*eventlog.Log, error) {
 			log, err := r.replayRun(ctx, n)
 			if errors.Is(err, models.ErrNoIncident) {
-				return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
+				return nil, nil //nolint:nilnil // having no incident to replay is not an error
 			}
 			return log, err
 		},

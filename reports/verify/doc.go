@@ -21,7 +21,7 @@
 // Every metric that both sides observed has rows. A row counts towards the verdict if it meets
 // three conditions:
 //
-//   - Users rely on its metric (its weight is scenarios.Judged).
+//   - Users rely on its metric (its role is scenario.RoleDecidesVerdict).
 //   - It does not duplicate an earlier row in every sample of both sides. Examples of duplicates
 //     are a single topic's label and the total, or the p50 and max of partitions that fail over
 //     together (within 1 %).

@@ -124,7 +124,7 @@ func (r *redactor) redactValue(value *token.Token) {
 		value = value.Next
 	}
 	next := value.Next
-	switch value.Type { //nolint:exhaustive // all others are single values
+	switch value.Type { //nolint:exhaustive // all other tokens are scalar values
 	case token.MappingStartType, token.SequenceStartType, token.SequenceEntryType, token.CollectEntryType, token.MappingEndType,
 		token.SequenceEndType, token.CommentType, token.DocumentHeaderType, token.DocumentEndType:
 		return

@@ -28,7 +28,7 @@ func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.Conf
 				continue
 			}
 			value := *e.value
-			switch unit { //nolint:exhaustive // the others are written alike
+			switch unit { //nolint:exhaustive // values of other units need no conversion
 			case autoscale.DurationValue, autoscale.IntervalValue:
 				if quantity.IsNumber(value.text) {
 					value.text += " s"

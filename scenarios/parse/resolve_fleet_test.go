@@ -15,8 +15,8 @@ topics:
 faults:
 `
 
-// WithDefaultFleet adds the typical random failures of the cluster's hardware to a scenario without
-// random faults. The result equals a file with a "fleet:" entry for that machine type.
+// WithDefaultFailurePreset adds the typical random failures of the cluster's hardware to a scenario
+// without random faults. The result equals a file with a "fleet:" entry for that machine type.
 func TestWithDefaultFleetAddsTypicalHardwareFailures(t *testing.T) {
 	t.Parallel()
 	for hardware, fleet := range map[string]string{

@@ -123,7 +123,7 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 func checkMetricComesFirst(text string) error {
 	value, op, metric, err := splitAtComparison(text)
 	if number, _ := quantity.CutLeadingNumber(value); err != nil || number == "" || metric == "" {
-		return nil //nolint:nilerr // what else is wrong is said where it is read
+		return nil //nolint:nilerr // other syntax errors are reported when the objective is parsed
 	}
 	switch op {
 	case scenario.OpLess:

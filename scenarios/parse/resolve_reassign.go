@@ -101,7 +101,7 @@ func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present [
 		s.errorf(raw.target.node.pos, "target: broker %d is not in the cluster at %s; name another one", f.Target.Node, quantity.FormatDuration(f.At))
 		return present
 	}
-	switch f.Kind { //nolint:exhaustive // a broker that is replaced keeps its replicas
+	switch f.Kind { //nolint:exhaustive // a replaced broker keeps its replicas
 	case scenario.AddBrokers:
 		present = slices.Concat(present, f.Move.Fill)
 		f.Move.Onto = present

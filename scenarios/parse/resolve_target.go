@@ -146,7 +146,7 @@ func (s *resolver) resolveTargetInCluster(t scenario.Target, w parsedTarget) (sc
 	if len(c.Brokers) == 0 {
 		return t, errAlreadyReported // the cluster's brokers: key is invalid and has its own error
 	}
-	switch w.kind { //nolint:exhaustive // the others name nothing in a cluster
+	switch w.kind { //nolint:exhaustive // other targets do not refer to a part of a cluster
 	case scenario.TargetBroker:
 		if w.idOrIndex < 1 || w.idOrIndex > len(c.Brokers) {
 			return t, fmt.Errorf("does not exist; %s", describeBrokerRange(len(c.Brokers)))

@@ -118,7 +118,7 @@ type FaultSyntax struct {
 }
 
 // AllFaultTraits returns the traits of every fault kind, in the order of the FaultKind constants.
-func AllFaultTraits() []FaultTraits { //nolint:funlen // a table
+func AllFaultTraits() []FaultTraits { //nolint:funlen // the function is a single table
 	brokers := []TargetKind{TargetBroker, TargetLeaderOf, TargetFollowerOf, TargetRandomBroker, TargetEachBroker, TargetRack, TargetCluster}
 	controllers := []TargetKind{TargetController, TargetActiveController}
 	servers := append(slices.Clip(brokers), controllers...)

@@ -322,7 +322,7 @@ func keywordsForQuantity(quantity MeasuredQuantity) []string {
 		return strings.Fields("member members consumers pods replicas instances mitglieder konsumenten consommateurs membres miembros consumidores membri consumatori membros leden czlonkowie")
 	case IngressTraffic:
 		return strings.Fields("in incoming produced written ingested traffic throughput load rate rates eingehend eingehende verkehr durchsatz last " +
-			"entrant entrants debit trafic entrantes trafico traffico verkeer ruch " + //nolint:misspell // French
+			"entrant entrants debit trafic entrantes trafico traffico verkeer ruch " + //nolint:misspell // these words are French
 
 			"message messages msg msgs record records rec recs event events evt evts request requests req reqs ops rows nachricht nachrichten datensatze ereignisse " +
 			"enregistrements evenements mensajes registros eventos messaggi eventi mensagens berichten gebeurtenissen wiadomosci komunikaty rekordy zdarzenia")

@@ -72,7 +72,7 @@ func splitRows(text string, separator rune) ([]row, error) {
 		case errors.As(err, &parseErr):
 			return nil, fmt.Errorf("line %d: a quotation mark is not closed, or stands inside a cell; write it twice there", parseErr.Line)
 		case err != nil:
-			return rows, nil //nolint:nilerr // it is the end of the text: all others are ParseErrors
+			return rows, nil //nolint:nilerr // the error is io.EOF, because all other errors are ParseErrors
 		}
 		line, _ := r.FieldPos(0)
 		for i := range cells {

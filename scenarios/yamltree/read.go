@@ -224,7 +224,7 @@ func (c *tokenChecker) checkToken(tk *token.Token) {
 		c.rejectSecondDocument(tk)
 		return
 	}
-	switch tk.Type { //nolint:exhaustive // only these matter here
+	switch tk.Type { //nolint:exhaustive // other tokens need no check
 	case token.AnchorType, token.AliasType:
 		c.reject(tk, "anchors and aliases (& and *) are not part of the scenario language; write the value out, or quote a text that begins so")
 	case token.TagType:
@@ -336,7 +336,7 @@ func (c *tokenChecker) checkForEmptyValue(tk *token.Token) {
 	if next == nil {
 		return
 	}
-	switch next.Type { //nolint:exhaustive // only what cannot begin a value on the same level
+	switch next.Type { //nolint:exhaustive // the listed tokens cannot start a value at the same level
 	case token.CollectEntryType, token.MappingEndType, token.SequenceEndType, token.MappingValueType:
 	default:
 		isNestedList := next.Type == token.SequenceEntryType && tk.Type == token.MappingValueType && next.Position.Column == column

@@ -22,7 +22,7 @@ const (
 //
 // The zero value is an empty sketch, and a nil *Sketch can be read as an empty one. The total
 // weight must stay below 2⁶⁴ (585 years in nanoseconds); exceeding it panics. Assigning a Sketch
-// shares its memory, so use Merge or Compact to copy one.
+// shares its memory, so use Merge or CompactCopy to copy one.
 type Sketch struct {
 	totalWeight uint64
 	sumHighWord uint64 // high word of Σ value × weight, which is below 2¹²⁷ because the total weight is below 2⁶⁴

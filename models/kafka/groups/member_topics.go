@@ -19,7 +19,7 @@ func (m *Member) OnTopicMetadata(now sim.Time, known []PartitionCount, out []Mem
 
 // hasUnassignedPartitions reports whether a topic has gained partitions since this member, as
 // leader, computed the assignment. Only the leader rejoins for that reason
-// (ConsumerCoordinator.rejoinNeededOrPending, partitionCountsAtAssignment; kgo consumer_group.go
+// (ConsumerCoordinator.rejoinNeededOrPending, assignmentSnapshot; kgo consumer_group.go
 // findNewAssignments).
 func (m *Member) hasUnassignedPartitions() bool {
 	return m.isLeader && m.state == MemberStable && !slices.Equal(m.partitionCountsAtAssignment, m.knownPartitionCounts)

@@ -153,7 +153,7 @@ func (m *Model) stepCurveFromIntervals(all []IntervalResult, records func(*Inter
 	return workload.NewCurve(c, m.spec.Duration)
 }
 
-// roundUpToLoadLevel rounds a rate up to the next multiple of peak/loadSteps.
+// roundUpToLoadLevel rounds a rate up to the next multiple of peak/loadLevelCount.
 func roundUpToLoadLevel(rate, peak float64) float64 {
 	if peak <= 0 {
 		return 0
